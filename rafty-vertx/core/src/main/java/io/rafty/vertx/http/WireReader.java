@@ -14,6 +14,9 @@ import java.util.function.Function;
  */
 final class WireReader {
 
+  /** What Java decodes invalid UTF-8 to. */
+  private static final char REPLACEMENT = 0xFFFD;
+
   private final Buffer in;
   private int at;
   private int version = WireCodec.OLDEST;
@@ -86,7 +89,7 @@ final class WireReader {
     byte[] bytes = in.getBytes(at, at + length);
     String value = new String(bytes, StandardCharsets.UTF_8);
     // otherwise an id would change when it is encoded again
-    if (!Arrays.equals(bytes, value.getBytes(StandardCharsets.UTF_8))) {
+    if (value.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(bytes, value.getBytes(StandardCharsets.UTF_8))) {
       throw malformed(field + " is not UTF-8");
     }
     at += length;
@@ -94,7 +97,7 @@ final class WireReader {
   }
 
   ServerId server(String field) {
-    return new ServerId(text(field), number(field + ".incarnation"));
+    return new ServerId(text(field), number(field));
   }
 
   /** A slice of the message, not a copy: it keeps the whole message in memory. */

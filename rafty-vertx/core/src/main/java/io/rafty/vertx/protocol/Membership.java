@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 final class Membership {
 
-  private record Placed(long index, Configuration configuration) {
+  private record Placed(long index, Configuration configuration, List<Member> others) {
   }
 
   private final String selfId;
@@ -84,7 +84,7 @@ final class Membership {
 
   /** All other members, learners included: they receive the log. */
   List<Member> others() {
-    return current().everybody().stream().filter(member -> !member.id().equals(selfId)).toList();
+    return placed.isEmpty() ? List.of() : latest().others();
   }
 
   /** The address at which a member is reached: where it was last found, until the log has its new address. */
@@ -116,7 +116,8 @@ final class Membership {
   }
 
   private void place(long index, Configuration configuration) {
-    placed.add(new Placed(index, configuration));
+    placed.add(new Placed(index, configuration,
+      configuration.everybody().stream().filter(member -> !member.id().equals(selfId)).toList()));
     metAt.entrySet().removeIf(met -> configuration.member(met.getKey())
       .filter(member -> !member.address().equals(met.getValue())).isEmpty());
   }

@@ -39,7 +39,7 @@ public final class Envelope {
   static final int TIMEOUT = 37;
   static final int COMMAND = 41;
   /** The highest number and index. No log has so many entries. */
-  private static final long LARGEST = (1L << 48) - 1;
+  static final long LARGEST = (1L << 48) - 1;
 
   private Envelope() {
   }
@@ -109,22 +109,7 @@ public final class Envelope {
 
   /** Whether the bytes are an envelope. */
   public static boolean valid(Buffer data) {
-    return valid(data, new EnvelopeHead().of(data));
-  }
-
-  static boolean valid(Buffer data, EnvelopeHead head) {
-    int length = data.length();
-    if (length < PLAIN_COMMAND) {
-      return false;
-    }
-    boolean known = switch (head.kind()) {
-      case PLAIN -> true;
-      case NUMBERED -> length >= COMMAND && head.lowest() > 0 && head.number() < LARGEST;
-      case KEYED -> length >= COMMAND && head.number() == 1 && head.lowest() == 1;
-      default -> false;
-    };
-    return known && (!hasMachine(data) || length > start(data) && length >= start(data) + 1 + nameLength(data)
-      && nameLength(data) > 0);
+    return new EnvelopeHead().of(data).valid();
   }
 
   /** Writes the cluster's time, which only the leader knows, into an envelope that will be appended to the log. */
@@ -132,32 +117,13 @@ public final class Envelope {
     data.setShort(TIME, (short) (time >>> 32)).setInt(TIME + Short.BYTES, (int) time);
   }
 
-  private static int start(Buffer data) {
-    return (data.getByte(0) & ~ADDRESSED) == PLAIN ? PLAIN_COMMAND : COMMAND;
-  }
-
-  private static int nameLength(Buffer data) {
-    return data.getUnsignedByte(start(data));
-  }
-
-  private static boolean hasMachine(Buffer data) {
-    return (data.getByte(0) & ADDRESSED) != 0;
-  }
-
   /** The name of the state machine for which the command is; empty for the one without a name. */
   public static String machine(Buffer data) {
-    int name = start(data) + 1;
-    return hasMachine(data) ? data.getString(name, name + nameLength(data)) : "";
+    return new EnvelopeHead().of(data).machine(data);
   }
 
   /** The command in an envelope. */
   public static Buffer command(Buffer data) {
-    int start = start(data) + (hasMachine(data) ? 1 + nameLength(data) : 0);
-    return start == data.length() ? Buffer.buffer() : data.slice(start, data.length());
-  }
-
-  /** The command, preceded by the name of its state machine if that has one. */
-  static Buffer addressed(Buffer data) {
-    return data.slice(start(data), data.length());
+    return new EnvelopeHead().of(data).command(data);
   }
 }

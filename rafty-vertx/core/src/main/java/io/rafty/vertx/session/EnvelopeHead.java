@@ -15,13 +15,56 @@ final class EnvelopeHead {
   static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
 
-  private final byte[] bytes = new byte[Envelope.COMMAND];
+  /** With one more byte, for the length of a state machine's name. */
+  private final byte[] bytes = new byte[Envelope.COMMAND + 1];
+  private int length;
 
   /** Reads the next envelope. */
   EnvelopeHead of(Buffer data) {
-    int length = Math.min(bytes.length, data.length());
-    data.getBytes(0, length, bytes, 0);
+    length = data.length();
+    data.getBytes(0, Math.min(bytes.length, length), bytes, 0);
     return this;
+  }
+
+  /** Whether the bytes are an envelope. Otherwise, the other methods may return parts of the previous one. */
+  boolean valid() {
+    boolean known = switch (kind()) {
+      case Envelope.PLAIN -> true;
+      case Envelope.NUMBERED -> lowest() > 0 && number() < Envelope.LARGEST;
+      case Envelope.KEYED -> number() == 1 && lowest() == 1;
+      default -> false;
+    };
+    return known && length >= commandStart() && (!hasMachine() || nameLength() > 0);
+  }
+
+  String machine(Buffer data) {
+    return hasMachine() ? data.getString(end() + 1, commandStart()) : "";
+  }
+
+  Buffer command(Buffer data) {
+    return commandStart() == length ? Buffer.buffer() : data.slice(commandStart(), length);
+  }
+
+  /** A digest of the command and its state machine, which shows whether a key was used for another command. */
+  long digest(Buffer data) {
+    long digest = SessionId.digest(data.getBytes(end(), length)).getLong(0);
+    return hasMachine() ? ~digest : digest;
+  }
+
+  private boolean hasMachine() {
+    return (bytes[0] & Envelope.ADDRESSED) != 0;
+  }
+
+  private int end() {
+    return kind() == Envelope.PLAIN ? Envelope.PLAIN_COMMAND : Envelope.COMMAND;
+  }
+
+  private int nameLength() {
+    return Byte.toUnsignedInt(bytes[end()]);
+  }
+
+  private int commandStart() {
+    return hasMachine() ? end() + 1 + nameLength() : end();
   }
 
   private long at(int position) {

@@ -18,6 +18,8 @@ final class Machines {
   private final Map<String, StateMachine> byName = new HashMap<>();
   /** The last entry that each had applied before the node started; 0 unless it stores its state itself. */
   private final Map<String, Long> appliedTo = new HashMap<>();
+  /** Kept apart, because most commands are for this one. */
+  private final StateMachine unnamed;
   private final boolean stateless;
   /** The largest of them. Most commands come after it, which is quicker to see than to look each up by name. */
   private long furthest;
@@ -25,17 +27,19 @@ final class Machines {
   /** Creates the state machines of a node. */
   Machines(StateMachines machines) {
     byName.putAll(machines.byName());
+    unnamed = byName.get(StateMachines.UNNAMED);
     stateless = false;
   }
 
   /** Those of a witness: it knows all names, to forward commands, and applies all to one machine without a state. */
   Machines(StateMachines machines, StateMachine witness) {
     machines.byName().keySet().forEach(name -> byName.put(name, witness));
+    unnamed = witness;
     stateless = true;
   }
 
   StateMachine get(String name) {
-    StateMachine found = byName.get(stateless ? StateMachines.UNNAMED : name);
+    StateMachine found = stateless || name.isEmpty() ? unnamed : byName.get(name);
     if (found == null) {
       throw new IllegalStateException("this server has no state machine '" + name + "', but others have used it: start"
         + " this server with a version that has it");
@@ -44,7 +48,7 @@ final class Machines {
   }
 
   boolean has(String name) {
-    return byName.containsKey(name);
+    return name.isEmpty() || byName.containsKey(name);
   }
 
   /** Whether a command for the state machine of that name can be applied here. */

@@ -79,7 +79,7 @@ public final class SessionMachine implements StateMachine {
   @Override
   public Future<Buffer> apply(long index, Buffer data) {
     settle();
-    if (!Envelope.valid(data, head.of(data))) {
+    if (!head.of(data).valid()) {
       return Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED));
     }
     table.advance(head.time());
@@ -92,7 +92,7 @@ public final class SessionMachine implements StateMachine {
    */
   private Future<Buffer> once(long index, Buffer data) {
     long number = head.number();
-    long digest = head.kind() == Envelope.KEYED ? digest(data) : 0;
+    long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
     Optional<Session> known = table.use(head.sessionHigh(), head.sessionLow());
     if (known.isPresent()) {
       table.forgetBelow(known.get(), head.lowest());
@@ -116,12 +116,6 @@ public final class SessionMachine implements StateMachine {
       unsettled = Optional.of(() -> table.keep(session, number, index, answer.result()));
     }
     return answer;
-  }
-
-  /** A digest that shows whether a key was used for another command. */
-  private static long digest(Buffer data) {
-    long digest = SessionId.digest(Envelope.addressed(data).getBytes()).getLong(0);
-    return Envelope.machine(data).isEmpty() ? digest : ~digest;
   }
 
   /**
@@ -168,13 +162,13 @@ public final class SessionMachine implements StateMachine {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
     }
-    String name = Envelope.machine(data);
+    String name = head.machine(data);
     if (machines.hasApplied(name, index)) {
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
     Future<Buffer> result;
     try {
-      result = machines.get(name).apply(index, table.time(), Envelope.command(data));
+      result = machines.get(name).apply(index, table.time(), head.command(data));
     } catch (CommandFailedException e) {
       return Future.succeededFuture(Answer.failed(e));
     }
