@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
  */
 final class ClusterCheck {
 
+  /** Servers answer a stranger with their cluster. A member's request would also change its entry in the log. */
+  private static final String NO_SUCH_CLUSTER = "?";
+
   private final Promise<Void> verdict = Promise.promise();
   private final Map<String, String> foreign = new TreeMap<>();
   private final String clusterId;
@@ -45,7 +48,7 @@ final class ClusterCheck {
       return Future.succeededFuture();
     }
     ClusterCheck check = new ClusterCheck(hardState.clusterId(), others.size());
-    JoinRequest question = new JoinRequest(hardState.clusterId(), hardState.server(), options.getAddress(), List.of());
+    JoinRequest question = new JoinRequest(NO_SUCH_CLUSTER, hardState.server(), options.getAddress(), List.of());
     Env.Timer timer = env.schedule(options.getMinElectionTimeout(), check::judge);
     for (String address : others) {
       context.thread().ask(() -> peerCache.at(address, env.now()).join(question),

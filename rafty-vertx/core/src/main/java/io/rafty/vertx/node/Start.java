@@ -6,12 +6,17 @@ import io.rafty.vertx.PeersProvider;
 import io.rafty.vertx.RecoveredLog;
 import io.rafty.vertx.SnapshotMeta;
 import io.rafty.vertx.TermRun;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** The steps from a closed log to a running node. None writes to the log, but a newer snapshot may replace it. */
+/**
+ * The steps from a closed log to a running node. A refused start must change nothing. So the checks come before the
+ * snapshot is restored, perhaps into a database, and a newer snapshot replaces the log only after it has been read.
+ */
 final class Start {
 
   /** What a node begins with. */
@@ -59,12 +64,10 @@ final class Start {
           + snapshot.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
             .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log, or empty both"
           + " folders, and the server joins again"));
-      } else if (snapshot.isPresent() && replaces(snapshot.get(), recovered)) {
-        SnapshotMeta meta = snapshot.get();
-        thread.ask(() -> context.log().compact(meta.lastIncludedIndex(), meta.lastIncludedTerm()), done -> lastApplied(
-          new Beginning(replaced(meta, recovered), snapshot, 0), success, failure), failure);
+      } else if (recovered.hardState().fresh() || recovered.lastIndex() == 0 && snapshot.isEmpty()) {
+        restore(recovered, snapshot, success, failure);
       } else {
-        lastApplied(new Beginning(recovered, snapshot, 0), success, failure);
+        checkCluster(recovered.hardState(), () -> restore(recovered, snapshot, success, failure), failure);
       }
     }, failure);
   }
@@ -85,34 +88,32 @@ final class Start {
       meta.lastIncludedIndex(), List.of(), List.of());
   }
 
-  private void lastApplied(Beginning found, Consumer<Beginning> success, Consumer<Throwable> failure) {
-    RecoveredLog recovered = found.recovered();
+  private void restore(RecoveredLog found, Optional<SnapshotMeta> snapshot, Consumer<Beginning> success,
+                       Consumer<Throwable> failure) {
+    Optional<SnapshotMeta> newer = snapshot.filter(meta -> replaces(meta, found));
+    RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
+    Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
+      : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
     thread.ask(context.machine()::lastApplied, lastApplied -> {
       if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
         failure.accept(new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
           + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together"));
-      } else if (found.snapshot().isPresent()) {
+      } else if (snapshot.isPresent()) {
         Restore.run(context, index ->
-          cluster(new Beginning(recovered, found.snapshot(), index), success, failure), failure);
+          thread.ask(replaceLog, done -> success.accept(new Beginning(recovered, snapshot, index)), failure), failure);
       } else {
-        cluster(found, success, failure);
+        success.accept(new Beginning(recovered, snapshot, 0));
       }
     }, failure);
   }
 
-  private void cluster(Beginning beginning, Consumer<Beginning> success, Consumer<Throwable> failure) {
-    HardState hardState = beginning.recovered().hardState();
-    Consumer<List<String>> ask = addresses -> thread.back(
-      ClusterCheck.run(context, peerCache, hardState, addresses), nothing -> success.accept(beginning), failure);
-    if (hardState.fresh() || beginning.recovered().lastIndex() == 0) {
-      success.accept(beginning);
-    } else {
-      Promise<List<String>> addresses = context.env().promise();
-      Env.Timer patience = context.env().schedule(PATIENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout(),
-        () -> addresses.tryComplete(List.of()));
-      thread.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
-        unknown -> addresses.tryComplete(List.of()));
-      thread.back(addresses.future().onComplete(known -> patience.cancel()), ask, failure);
-    }
+  private void checkCluster(HardState hardState, Runnable success, Consumer<Throwable> failure) {
+    Promise<List<String>> addresses = context.env().promise();
+    Env.Timer patience = context.env().schedule(PATIENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout(),
+      () -> addresses.tryComplete(List.of()));
+    thread.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
+      unknown -> addresses.tryComplete(List.of()));
+    thread.back(addresses.future().onComplete(known -> patience.cancel()), known -> thread.back(
+      ClusterCheck.run(context, peerCache, hardState, known), nothing -> success.run(), failure), failure);
   }
 }

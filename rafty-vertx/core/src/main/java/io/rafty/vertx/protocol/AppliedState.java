@@ -19,6 +19,7 @@ public final class AppliedState {
   /** The skipped entries that this state does not contain. */
   private final List<Long> lacking = new ArrayList<>();
   private long restoredTo;
+  private long restoreBegan;
   private long lastApplied;
   private long failedAt;
   private String trouble = "";
@@ -29,11 +30,21 @@ public final class AppliedState {
     snapshot.ifPresent(this::restored);
   }
 
-  /** The state was restored from a snapshot. */
+  /** The state was restored from a snapshot, or will be next. */
   void restored(SnapshotMeta meta) {
     lacking.clear();
     lacking.addAll(meta.configuration().skipped());
     restoredTo = meta.lastIncludedIndex();
+    restoreBegan = replica.now();
+  }
+
+  /** True if this server could not answer commands as the leader, although its log may be up to date. */
+  boolean unavailable() {
+    return failedAt > 0 || restoresSlowly();
+  }
+
+  private boolean restoresSlowly() {
+    return lastApplied < restoredTo && replica.now() - restoreBegan > replica.options().getMinElectionTimeout();
   }
 
   long lastApplied() {
@@ -106,9 +117,9 @@ public final class AppliedState {
     return failedAt;
   }
 
-  /** What the operator should do about a failure; empty if there is none. */
+  /** Why the state is unavailable, and what the operator should do; empty if it is available. */
   String trouble() {
-    return trouble;
+    return trouble.isEmpty() && restoresSlowly() ? "restoring the leader's snapshot" : trouble;
   }
 
   /** Rejects commands and reads after a failure. Names the leader, unless that is this server. */

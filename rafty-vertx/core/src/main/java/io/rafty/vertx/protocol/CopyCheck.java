@@ -21,12 +21,14 @@ final class CopyCheck {
   /** Unanswered questions become less frequent, down to one in so many election timeouts. */
   private static final int LONGEST_PAUSE = 8;
 
+  /** The highest incarnation marks a server that has found itself to be a copy, also after a restart. */
+  private static final long COPY = (1L << 53) - 1;
+
   private final Replica replica;
   private final long process;
   private final Set<String> here = new HashSet<>();
   private String claimed = "";
   private boolean answered;
-  private boolean met;
   private long nextQuestion;
   private long pause;
 
@@ -45,7 +47,8 @@ final class CopyCheck {
   /** The introduction of this server, with the number of its process. */
   JoinRequest introduction(List<String> names) {
     return new JoinRequest(replica.clusterId(), replica.self(), replica.options().getAddress(), names,
-      replica.priority(), replica.options().isWitness(), process, replica.membership().neverVoted(replica.self()), "");
+      replica.priority(), replica.options().isWitness(), process,
+      !met() && replica.membership().neverVoted(replica.self()), "");
   }
 
   /** The answer to a server with this server's identity: the server itself, or a copy. */
@@ -59,7 +62,7 @@ final class CopyCheck {
 
   /** When the next question is due. */
   long deadline() {
-    return met || claimed.isEmpty() && isHere(address()) ? Long.MAX_VALUE : nextQuestion;
+    return met() || claimed.isEmpty() && isHere(address()) ? Long.MAX_VALUE : nextQuestion;
   }
 
   /** Asks at the addresses in question. They need not answer: the server may have moved here from one of them. */
@@ -91,8 +94,7 @@ final class CopyCheck {
   void answered(String address, JoinResponse response) {
     if (response.server().equals(replica.self()) && (address.equals(address()) || address.equals(claimed))) {
       if (response.standing() == Standing.ID_IN_USE) {
-        met = true;
-        replica.beginLife(replica.clusterId());
+        replica.beginLife(COPY);
       } else if (response.standing() == Standing.NOT_LEADER) {
         here.add(address);
       }
@@ -113,7 +115,7 @@ final class CopyCheck {
 
   /** True if another process was found to have this identity, at an address where the others expect it. */
   boolean met() {
-    return met;
+    return replica.self().incarnation() == COPY;
   }
 
   /** True if this server has just started at a new address, so that it may still turn out to be a copy. */

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Decides who should lead instead of this server. That is a voter of higher priority that has kept up for an election
- * timeout; instead of a witness, any voter; and instead of a server whose disk is stalled or whose state machine has
- * failed, any voter that can do better.
+ * timeout; instead of a witness, any voter; and instead of a server whose disk is stalled or whose state is
+ * unavailable, any voter that can do better.
  */
 final class LeaderPreference {
 
@@ -33,7 +33,7 @@ final class LeaderPreference {
   private long notBefore = Progress.NEVER;
   private List<Member> quick = List.of();
   private long quickAfter = -1;
-  /** Servers that were asked to lead instead of this one, whose state machine has failed, and could not either. */
+  /** Servers that were asked to lead instead of this one, and have not taken over. */
   private final Set<String> asked = new HashSet<>();
 
   LeaderPreference(Replica replica) {
@@ -61,9 +61,9 @@ final class LeaderPreference {
   /** The server that should take over now, without an operator's request. Called at every tick of a leader. */
   Optional<String> preferred(Leadership leader) {
     if (replica.options().isWitness()) {
-      return best(leader);
+      return inTurn(leader);
     }
-    if (replica.applied().failedAt() > 0) {
+    if (replica.applied().unavailable()) {
       return healthy(leader);
     }
     Optional<String> quicker = quicker(leader);
@@ -95,6 +95,24 @@ final class LeaderPreference {
     }
     return replica.diskSilentFor(slow) && leader.hasLedFor(SETTLED * replica.options().getMaxElectionTimeout())
       ? quick.stream().max(Comparator.comparing(Member::priority)).map(Member::id) : Optional.empty();
+  }
+
+  /**
+   * A witness asks one voter after the other, since the best one may be unable to lead. It pauses after each round,
+   * because members cannot change during a transfer, and the only possible successor may be waiting to be admitted.
+   */
+  private Optional<String> inTurn(Leadership leader) {
+    if (term != replica.term()) {
+      term = replica.term();
+      asked.clear();
+    }
+    Optional<String> next = replica.now() < notBefore ? Optional.empty() : best(leader, asked);
+    next.ifPresent(asked::add);
+    if (next.isEmpty() && !asked.isEmpty()) {
+      asked.clear();
+      notBefore = replica.now() + replica.options().getMinElectionTimeout();
+    }
+    return next;
   }
 
   /** Asks each server once, and again after a while: it may run a version by then that can apply the entry. */

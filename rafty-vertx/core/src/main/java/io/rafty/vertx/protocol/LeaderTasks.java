@@ -123,11 +123,11 @@ final class LeaderTasks {
   /** True if the leader asks this server to take over, and this server has all entries that the leader had then. */
   boolean takesOver(AppendEntries request) {
     return request.timeoutNow() && replica.mayCampaign() && !replica.options().isWitness()
-      && (replica.applied().failedAt() == 0 || isWitness(request.leaderId().name()))
+      && (!replica.applied().unavailable() || isWitness(request.leaderId().name()))
       && replica.log().contains(request.prevLogIndex(), request.prevLogTerm());
   }
 
-  /** A server whose state machine has failed takes over only from a witness: any other leader has failed, too. */
+  /** A server whose state is unavailable takes over only from a witness: any other leader is at least as good. */
   private boolean isWitness(String id) {
     return replica.configuration().member(id).filter(member -> member.role() == MemberRole.WITNESS).isPresent();
   }

@@ -74,12 +74,10 @@ final class Membership {
       && before.member(server.name()).filter(member -> member.serverId().equals(server)).isPresent();
   }
 
-  /** True if no known configuration has this server as a voter. False if they list only its other incarnations. */
+  /** True if no known configuration has this incarnation of a server as a voter. */
   boolean neverVoted(ServerId server) {
-    List<Member> named = placed.stream().flatMap(each -> each.configuration().everybody().stream())
-      .filter(member -> member.id().equals(server.name())).toList();
-    List<Member> self = named.stream().filter(member -> member.serverId().equals(server)).toList();
-    return self.isEmpty() ? named.isEmpty() : self.stream().noneMatch(member -> member.role().votes());
+    return placed.stream().flatMap(each -> each.configuration().everybody().stream())
+      .noneMatch(member -> member.serverId().equals(server) && member.role().votes());
   }
 
   /** All other members, learners included: they receive the log. */

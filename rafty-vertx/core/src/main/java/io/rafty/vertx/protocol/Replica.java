@@ -45,7 +45,7 @@ final class Replica {
     this.log = new ReplicaLog(options, recovered);
     this.writes = new Writes(log, recovered.hardState());
     if (self().equals(ServerId.NONE)) {
-      beginLife(HardState.NONE);
+      beginLife(Math.max(1, random.nextLong() >>> 11));
     }
     if (log.lastTerm() > term()) {
       // after a crash there may be a leader's snapshot without the hard state that should have followed it
@@ -82,9 +82,9 @@ final class Replica {
     return copyCheck;
   }
 
-  /** The priority is 0 after the state machine has failed: attempts to hand leadership here would delay requests. */
+  /** The priority is 0 while the state is unavailable: attempts to hand leadership here would delay requests. */
   int priority() {
-    return applied.failedAt() > 0 ? 0 : options.getPriority();
+    return applied.unavailable() ? 0 : options.getPriority();
   }
 
   Configuration configuration() {
@@ -165,9 +165,8 @@ final class Replica {
    * Begins a new incarnation, because the disk is empty or a copy: this server does not know what an earlier one has
    * promised, or another process keeps those promises.
    */
-  void beginLife(String clusterId) {
-    writes.change(new HardState(new ServerId(selfId(), Math.max(1, random.nextLong() >>> 11)), clusterId, term(),
-      votedFor()));
+  void beginLife(long incarnation) {
+    writes.change(new HardState(new ServerId(selfId(), incarnation), clusterId(), term(), votedFor()));
   }
 
   /** The server has joined a cluster, which is in that term or a later one. */
@@ -267,10 +266,10 @@ final class Replica {
 
   /**
    * A random election timeout, drawn anew each time so that votes seldom split (Raft paper, section 5.2). A server
-   * whose state machine has failed waits longer than all others, and a witness longer still.
+   * whose state is unavailable waits longer than all others, and a witness longer still.
    */
   long electionTimeout() {
-    long others = (options.isWitness() ? 2 : applied.failedAt() > 0 ? 1 : 0) * options.getMaxElectionTimeout();
+    long others = (options.isWitness() ? 2 : applied.unavailable() ? 1 : 0) * options.getMaxElectionTimeout();
     return others + random.nextLong(options.getMinElectionTimeout(), options.getMaxElectionTimeout() + 1);
   }
 

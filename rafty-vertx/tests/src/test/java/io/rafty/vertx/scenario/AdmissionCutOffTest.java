@@ -80,6 +80,34 @@ class AdmissionCutOffTest {
     cluster.runUntil("it is added again", 60_000, this::isMember);
   }
 
+  /** Its part of the log lists its earlier incarnation, as the log in a copied folder does. */
+  @Test
+  void aMemberWithANewDiskIsAddedAgain() {
+    snapshots.setLogBytes(0);
+    cluster.start(FIVE);
+    cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
+    cluster.run(1_000);
+    cluster.await(cluster.leader().orElseThrow().node().transferLeadership("1"));
+    for (int i = 0; i < 300; i++) {
+      cluster.await(cluster.request("1", "x" + i));
+    }
+    SimServer emptied = cluster.server("5");
+    emptied.wipe();
+    cluster.run(3_000);
+    // the entry that admits server 5 reaches no disk
+    List<String> others = List.of("1", "2", "3", "4");
+    others.forEach(id -> cluster.server(id).disk().stall(true));
+    cluster.request("1", "keeps the disks busy");
+    emptied.start();
+    cluster.runUntil("it has the beginning of the log", 15_000, () -> emptied.state().durableIndex() > 0);
+    for (String id : others) {
+      cluster.server(id).crash();
+      cluster.server(id).disk().stall(false);
+      cluster.server(id).start();
+    }
+    cluster.runUntil("it is added again", 60_000, () -> emptied.state().lastApplied() > 300);
+  }
+
   @Test
   void itIsAddedAgainIfItHasOnlyASnapshot() {
     isAddedAgainWithoutThatEntry();

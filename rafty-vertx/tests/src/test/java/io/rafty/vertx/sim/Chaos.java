@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
@@ -26,6 +27,7 @@ final class Chaos {
   private final World world;
   private final Mix mix;
   private final Selection selection;
+  private final Operators operators;
   private final Series faults;
   private final Series rareFaults;
   private final Optional<Neighbour> neighbour;
@@ -76,7 +78,7 @@ final class Chaos {
     this.mix = mix;
     this.selection = selection;
     Faults breaks = new Faults(this, cluster);
-    Operators operators = new Operators(this, cluster, mix);
+    operators = new Operators(this, cluster, mix);
     Mishaps mishaps = new Mishaps(this, cluster, operators, mix);
     faults = new Series("chaos", 1, mix.gapMillis())
       .with(mix.partitions(), breaks::partition)
@@ -195,7 +197,7 @@ final class Chaos {
     world.tell("all faults end");
     cluster.heal();
     cluster.network().weather(Network.Weather.CALM);
-    updateSeedsOfLateServers();
+    correctSeeds();
     for (SimServer server : cluster.servers()) {
       server.disk().failWrites(false);
       server.disk().stall(false);
@@ -210,10 +212,17 @@ final class Chaos {
     }
   }
 
-  /** A late server knows only one address, which may be unused by now: its operator would give it a new one. */
-  private void updateSeedsOfLateServers() {
-    List<String> addresses = cluster.servers().stream().map(SimServer::address).toList();
-    cluster.servers().stream().filter(server -> server.id().startsWith("late")).forEach(server ->
-      server.seeds(addresses));
+  /**
+   * A late server, or one with an empty log, may know only addresses that no member has any more, or other addresses
+   * than its fellow founders. It says so, and its operator would correct them.
+   */
+  private void correctSeeds() {
+    cluster.servers().stream().filter(server -> server.durableEntries().isEmpty() || server.id().startsWith("late"))
+      .forEach(server -> server.seeds(operators.addresses()));
+  }
+
+  /** Checks the members that the cluster has in the end against the answers that operators have got. */
+  void checkMembers(Configuration members) {
+    operators.checkRejectedChanges(members);
   }
 }

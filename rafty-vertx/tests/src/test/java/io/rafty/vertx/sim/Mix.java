@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  * @param snapshotBytes   size of the log between two snapshots; 0 for none
  * @param chunkBytes      limit of a message with a piece of a snapshot
  * @param preferences     whether servers have different priorities as leaders
- * @param witness         whether one of the servers is a witness
+ * @param witness         whether there are witnesses
  * @param pendingBytes    limit of uncommitted commands
  * @param sessionMillis   timeout of unused sessions; 0 for none
  */

@@ -4,7 +4,9 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.sim.fault.Fault;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,8 @@ final class Operators {
   private final Chaos chaos;
   private final SimCluster cluster;
   private final Mix mix;
+  /** The changes that were made, or whose outcome is unknown. */
+  private final List<MembershipChange> possible = new ArrayList<>();
   private boolean fewVoters;
 
   Operators(Chaos chaos, SimCluster cluster, Mix mix) {
@@ -64,11 +68,30 @@ final class Operators {
         List<String> voters = leader.state().configuration().voters();
         String member = voters.get(fault.random().nextInt(voters.size()));
         chaos.tell(fault, asked, asked.id() + " is asked to remove " + member);
-        asked.node().remove(member).onSuccess(done -> {
+        change(asked, MembershipChange.NONE.removing(member)).onSuccess(done -> {
           cluster.coverage().count("members removed");
           cluster.world().tell(member + " is removed");
         });
       }));
+  }
+
+  private Future<Configuration> change(SimServer asked, MembershipChange change) {
+    possible.add(change);
+    return asked.node().changeMembers(change).onFailure(failure -> {
+      if (failure instanceof RejectedException) {
+        possible.remove(change);
+      }
+    });
+  }
+
+  /** A rejected request has no effect, and a member is only removed on request (guarantees). */
+  void checkRejectedChanges(Configuration members) {
+    for (ServerId gone : members.removed()) {
+      if (members.member(gone.name()).isEmpty()
+        && possible.stream().noneMatch(change -> change.remove().contains(gone.name()))) {
+        throw new Violation("rejected changes", gone + " is removed, but every request to remove it was rejected");
+      }
+    }
   }
 
   private void transfer(Fault fault) {
@@ -105,7 +128,7 @@ final class Operators {
         MembershipChange wanted = replacement(fault, leader);
         chaos.tell(fault, asked, asked.id() + " is asked to change " + wanted.toJson());
         boolean itself = wanted.remove().contains(leader.name());
-        asked.node().changeMembers(wanted)
+        change(asked, wanted)
           .onSuccess(done -> cluster.coverage().count(itself ? "leaders replaced" : "members replaced in one step"))
           .onFailure(failure -> {
             count(failure, RejectedException.Reason.INVALID_CHANGE, "changes refused");

@@ -55,7 +55,7 @@ public final class SimRun {
       .setLeaseReads(mix.leases()).setMaxClockDrift(mix.clockBound())
       .setIdleSlowdown(isMostlyIdle(seed) ? 1 + random.nextInt(10) : 1)
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
-      .setWitness(mix.witness() && options.getNodeId().equals(FIVE[4])));
+      .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId())));
     cluster.slowCommands(rarities.late());
     LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver
       ? random.nextLong(3_000_000) : 50 + random.nextLong(2_000);
@@ -81,6 +81,10 @@ public final class SimRun {
     return Math.floorMod(seed, 8) == 6;
   }
 
+  private static List<String> witnesses(long seed) {
+    return Math.floorMod(seed, 3) == 2 ? List.of("4", "5") : List.of("5");
+  }
+
   /** Runs the seed to its end; throws a {@link Violation} if an invariant is broken. */
   public SimRun run() {
     chaos.begin();
@@ -92,6 +96,7 @@ public final class SimRun {
     cluster.runUntil("there is a leader, and all members are up to date", 60_000, this::membersUpToDate);
     cluster.runUntil("the neighbouring cluster has a leader", 60_000, chaos::neighbourIsHealthy);
     compareReplicas();
+    chaos.checkMembers(cluster.leader().orElseThrow().state().configuration());
     Linearizability.check(clients.history()).ifPresent(why -> {
       throw new Violation("linearizability", why);
     });
@@ -136,13 +141,11 @@ public final class SimRun {
     }) && noServerWaitsToJoin(leader.get().state().configuration());
   }
 
-  /** True if every server is a member, has a cluster, was removed, or knows no address of a current member. */
+  /** True if every server is a member, has a cluster, or was removed. */
   private boolean noServerWaitsToJoin(Configuration configuration) {
-    List<String> addresses = configuration.members().stream().map(Member::address).toList();
     return cluster.servers().stream().allMatch(server -> configuration.member(server.name()).isPresent()
       || !server.state().configuration().clusterId().isEmpty()
-      || configuration.removed().contains(server.serverId())
-      || server.seeds().stream().noneMatch(addresses::contains));
+      || configuration.removed().contains(server.serverId()));
   }
 
   private void compareReplicas() {

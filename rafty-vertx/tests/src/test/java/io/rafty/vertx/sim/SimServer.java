@@ -362,7 +362,7 @@ public final class SimServer {
 
   /** The latest configuration that it knows, in memory or on the disk. */
   Configuration latestMembers() {
-    if (running) {
+    if (running && state().running()) {
       return state().configuration();
     }
     for (int i = record.durable().size() - 1; i >= 0; i--) {

@@ -3,7 +3,6 @@ package io.rafty.vertx.sim.invariant;
 import io.rafty.vertx.LogEntry;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
-import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,7 @@ final class LogMatching implements Observer {
   private record Place(long index, long term) {
   }
 
-  private record Content(long previousTerm, Buffer data) {
+  private record Content(long previousTerm, LogEntry entry) {
   }
 
   private final Map<Place, Content> seen = new HashMap<>();
@@ -30,7 +29,7 @@ final class LogMatching implements Observer {
     long previousTerm = server.durableTermAt(entries.get(0).index() - 1);
     for (LogEntry entry : entries) {
       Place place = new Place(entry.index(), entry.term());
-      Content content = new Content(previousTerm, entry.data());
+      Content content = new Content(previousTerm, entry);
       Content before = seen.putIfAbsent(place, content);
       if (before != null && !before.equals(content) && !place.equals(FOUNDING)) {
         throw new Violation("log matching", server.id() + " has another entry " + entry.index() + " of term "

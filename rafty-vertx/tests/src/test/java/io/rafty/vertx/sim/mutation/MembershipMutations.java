@@ -46,9 +46,6 @@ final class MembershipMutations {
         new Edit("protocol/Screening", "replica.fresh() || !clusterId.equals(replica.clusterId())", "replica.fresh()"),
         new Edit("protocol/Screening", "if (!to.equals(replica.self())) {", "if (to.name().isEmpty()) {")),
         "terms begin with an election", "clusters apart", "liveness"),
-      edit("A server founds a cluster beside one that it has found", "Section 5.2", "protocol/Founding",
-        "answer.standing() != Standing.FRESH && answer.standing() != Standing.FOUNDED", "answer.names().isEmpty()",
-        "election safety").byScenario("two-of-three-come-back-empty"),
       edits("The new voters alone decide while two sets should", "Section 6", List.of(
         new Edit("protocol/Quorum", "\n      && (!configuration.joint() || majority(configuration.outgoingVoters(), "
           + "condition))", ""),

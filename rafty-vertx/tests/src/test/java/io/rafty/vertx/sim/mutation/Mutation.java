@@ -5,6 +5,7 @@ import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimRun;
 import io.rafty.vertx.sim.script.Scenario;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -19,15 +20,13 @@ import java.util.function.Supplier;
  */
 record Mutation(String name, String source, Supplier<Supplier<Plant>> prepare, Trial trial, Set<String> caught) {
 
-  /** A run in which the bug shows. */
-  interface Trial {
-
-    /** Runs it; throws a violation if something is wrong. */
-    void run(long seed, Plant plant);
-  }
-
   /** Random faults, drawn from the seed. */
   static final Trial CHAOS = (seed, plant) -> new SimRun(seed, plant).run();
+
+  /** Random actions on the protocol alone. The fuzzer is loaded together with the mutated code. */
+  static final Trial FUZZER = (seed, plant) ->
+    ServiceLoader.load(Trial.class, plant.nodes().getClass().getClassLoader()).findFirst().orElseThrow()
+      .run(seed, plant);
 
   /** A bug in the production code. */
   static Mutation edit(String name, String source, String file, String text, String instead, String... caught) {

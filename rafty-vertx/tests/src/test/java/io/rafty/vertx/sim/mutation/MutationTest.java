@@ -15,7 +15,8 @@ class MutationTest {
   static final Hunt HUNT = new Hunt("_mutations.adoc", Integer.getInteger("rafty.sim.mutation.seeds", 100),
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
-      ReadMutations.all(), FoundMutations.all(), SessionMutations.all()).flatMap(List::stream).toList());
+      ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all())
+      .flatMap(List::stream).toList());
 
   @Test
   void everyBugIsCaughtByTheExpectedInvariant() throws IOException {
@@ -34,6 +35,7 @@ class MutationTest {
     };
     int seed = 0;
     Mutation.CHAOS.run(seed, none);
+    Mutation.FUZZER.run(seed, none);
     Scripts.elections(seed, none);
     Scripts.crowd(seed, none);
     Troubles.foundings(seed, none);

@@ -10,15 +10,15 @@ import java.util.stream.Stream;
 /** Planted bugs in shared data. Clients notice all but one of them, without a reference copy of the code. */
 final class SharedMutations {
 
-  static final Mutation.Trial CLIENTS = (seed, plant) -> new SharedRun(seed, plant).brief().withoutReference()
+  static final Trial CLIENTS = (seed, plant) -> new SharedRun(seed, plant).brief().withoutReference()
     .run();
-  private static final Mutation.Trial REPLICAS = (seed, plant) -> new SharedRun(seed, plant).brief().run();
+  private static final Trial REPLICAS = (seed, plant) -> new SharedRun(seed, plant).brief().run();
 
   private SharedMutations() {
   }
 
   /** Begins with a seed that is known to show the bug, because few seeds do. */
-  private static Mutation.Trial from(long first) {
+  private static Trial from(long first) {
     return (seed, plant) -> CLIENTS.run(first + seed, plant);
   }
 

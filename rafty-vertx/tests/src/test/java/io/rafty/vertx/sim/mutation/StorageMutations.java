@@ -26,12 +26,6 @@ final class StorageMutations {
         "durability", "fail stop"),
       edit("The hard state is not synced", "Figure 2", "log/HardStateFile",
         "    disk.forceBoth(file, copy);\n    newest = record;", "    newest = record;", "durability"),
-      edit("Only one file has the hard state", "Found here", "log/HardStateFile",
-        "    copy.write(record.number() % 2 * SLOT, ByteBuffer.wrap(bytes));\n", "", "durability")
-        .byScenario("spoiled-hard-state"),
-      edit("A new log is begun beside old snapshots", "Found here", "node/Start",
-        "if (!cluster.equals(recovered.hardState().clusterId())) {", "if (cluster.equals(\"no cluster\")) {",
-        "durability", "one change at a time").byScenario("lost-log"),
       edit("Checksums of entries are not compared", "Figure 2", "log/SegmentReader",
         "    return load(offset, size) && crc == crc(offset, size);", "    return load(offset, size) && crc != 0;",
         "state machine safety", "durability", "fail stop"));

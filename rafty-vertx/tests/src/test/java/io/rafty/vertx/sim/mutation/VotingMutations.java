@@ -13,7 +13,7 @@ final class VotingMutations {
   static List<Mutation> all() {
     return List.of(
       edit("A copied data folder speaks for its original", "Figure 2, persistent state", "protocol/CopyCheck",
-        "replica.beginLife(replica.clusterId());", "here.add(address);", "leader completeness",
+        "replica.beginLife(COPY);", "here.add(address);", "leader completeness",
         "committed entries").byScenario("copy-whose-original-is-off"),
       edit("A leader that is to go never campaigns", "Dissertation 4.2.2", "protocol/Replica",
         "(votes() || mayBeNeeded())", "(votes() || mayBeNeeded() && fresh())", "liveness")
@@ -30,11 +30,6 @@ final class VotingMutations {
         "    Election election = new Election(replica, false, transfer, replica.term());",
         "    Election election = new Election(replica, false, transfer, replica.term());\n"
           + "    election.granted.add(replica.self());", "majority of votes").byScenario("own-vote"),
-      edit("A candidate leads before its own term is durable", "Section 5.1, figure 2", "protocol/Election",
-        "granted.contains(replica.self()) && ", "", "promises").byScenario("elected-twice-in-a-term"),
-      edit("A vote counts for whoever was meant, not for who has given it", "Section 5.2", "protocol/Screening",
-        "if (!to.equals(replica.self())) {", "if (to.name().isEmpty()) {", "majority of votes")
-        .byScenario("two-servers-swap-addresses"),
       edit("Pre-votes count as votes", "Dissertation 9.6", "protocol/Election",
         "asked.preVote() == preVote && asked.term() == term", "asked.term() == term", "majority of votes")
         .by(Scripts::elections),

@@ -219,7 +219,8 @@ final class Transcript implements Observer {
         + asked.prevLogTerm() + (response.term() > asked.term() ? ": term " + asked.term() + " is over"
         : ": it has others, try " + response.conflictIndex()));
     } else if (request instanceof JoinRequest asked && message instanceof JoinResponse response
-      && TOLD.contains(response.standing())) {
+      && TOLD.contains(response.standing())
+      && (asked.fresh() || asked.clusterId().equals(response.configuration().clusterId()))) {
       answers(from, to, asked, "answers " + asked.server().name() + ", who introduces itself: " + response.standing());
     }
   }

@@ -1,0 +1,42 @@
+package io.rafty.vertx.sim.mutation;
+
+import static io.rafty.vertx.sim.mutation.Mutation.FUZZER;
+import static io.rafty.vertx.sim.mutation.Mutation.edit;
+
+import java.util.List;
+
+/**
+ * Bugs that reviewers have found while all tests passed. Random faults must now find each of them, without a scenario
+ * that leads there.
+ */
+final class ReviewMutations {
+
+  private static final String REVIEW = "Review";
+
+  private ReviewMutations() {
+  }
+
+  static List<Mutation> all() {
+    return List.of(
+      edit("A candidate leads before its own term is durable", REVIEW, "protocol/Election",
+        "granted.contains(replica.self()) && ", "", "persistence").by(FUZZER),
+      edit("A server answers messages that are for another one", REVIEW, "protocol/Screening",
+        "if (!to.equals(replica.self())) {", "if (to.name().isEmpty()) {", "votes").by(FUZZER),
+      edit("A server answers messages that are for another incarnation", REVIEW, "protocol/Screening",
+        "if (!to.equals(replica.self())) {", "if (!to.name().equals(replica.selfId())) {", "votes").by(FUZZER),
+      edit("A server founds a cluster beside one that it has found", REVIEW, "protocol/Founding",
+        "answer.standing() != Standing.FRESH && answer.standing() != Standing.FOUNDED", "answer.names().isEmpty()",
+        "election safety").by(FUZZER),
+      edit("A server with a new disk passes for the member that it was", REVIEW, "protocol/Replica",
+        "Math.max(1, random.nextLong() >>> 11)", "1", "leader completeness").by(FUZZER),
+      edit("A new log is begun beside old snapshots", REVIEW, "node/Start",
+        "if (!cluster.equals(recovered.hardState().clusterId())) {", "if (cluster.equals(\"no cluster\")) {",
+        "durability", "one change at a time"),
+      edit("A flipped bit in the last write is taken for a torn write", REVIEW, "log/Recovery",
+        "&& scan.follows(frame)) {\n        throw", "&& end < 0) {\n        throw", "durability"),
+      edit("Only one file has the hard state", REVIEW, "log/HardStateFile",
+        "    copy.write(record.number() % 2 * SLOT, ByteBuffer.wrap(bytes));\n", "", "durability"),
+      edit("A change of members that has begun is reported as rejected", REVIEW, "protocol/Reconfiguration",
+        "pending.entry == 0 && !leads", "!leads", "rejected changes"));
+  }
+}
