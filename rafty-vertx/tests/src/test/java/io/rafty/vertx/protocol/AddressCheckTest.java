@@ -117,4 +117,57 @@ class AddressCheckTest {
     moved.leads(TIMEOUT, "b", "c");
     assertEquals("elsewhere", moved.core().state().configuration().member("a").orElseThrow().address());
   }
+
+  @Test
+  void aLiveMemberChangesItsPriorityWhereItIs() {
+    leader.core().receive(leader.now(), ++calls,
+      new JoinRequest(CoreBench.CLUSTER, C, "at-c", List.of(), 7, false, 0, false, ""));
+    assertEquals(7, leader.core().state().configuration().member("c").orElseThrow().priority());
+  }
+
+  @Test
+  void aFloodOfAddressesCausesNoFloodOfConnections() {
+    for (int i = 0; i < 100; i++) {
+      introduce("", CoreBench.server("x" + i), "at-x" + i);
+    }
+    assertEquals(64, leader.taken().size());
+    assertEquals(3, leader.core().state().configuration().members().size(), "none is added unchecked");
+  }
+
+  @Test
+  void aBurstOfIntroductionsCausesOneQuestion() {
+    introduce("", D, "at-d");
+    introduce("", D, "at-d");
+    assertEquals(1, leader.taken().size());
+  }
+
+  @Test
+  void noServerIsAddedAtTheAddressToWhichTheLeaderHasMoved() {
+    CoreBench moved = CoreBench.of(options -> options.setAddress("elsewhere"), List.of("a", "b", "c"), 1, 1);
+    moved.elected().followedBy("b", "c");
+    moved.core().receive(moved.now(), ++calls, new JoinRequest("", D, "elsewhere", List.of()));
+    assertEquals(Optional.empty(), moved.core().state().configuration().member("d"));
+  }
+
+  /** Where a follower in term 2 asks for the vote of 'c', after 'c' has answered from elsewhere in that term. */
+  private static String whereCIsAsked(Optional<String> leaderId, long term) {
+    CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 2, 1);
+    leaderId.ifPresent(id -> follower.append(2, id, 1, 1, 1));
+    JoinRequest question = new JoinRequest(CoreBench.CLUSTER, CoreBench.ME, "at-a", List.of());
+    follower.core().answered(follower.now(), new Ready.SendJoin("elsewhere", question),
+      new JoinResponse(C, Standing.PENDING, follower.core().state().configuration(), term, "", List.of()));
+    return follower.pass(TIMEOUT).votesAsked().get(1).address();
+  }
+
+  @Test
+  void aFollowerLeavesTheAddressesOfOthersToItsLeaderIfItHasOne() {
+    assertEquals("at-c", whereCIsAsked(Optional.of("b"), 2));
+    assertEquals("elsewhere", whereCIsAsked(Optional.empty(), 2));
+  }
+
+  @Test
+  void theLeaderHasMovedOnlyIfItLeadsTheSameTermAtTheNewAddress() {
+    assertEquals("elsewhere", whereCIsAsked(Optional.of("c"), 2));
+    assertEquals("at-c", whereCIsAsked(Optional.of("c"), 1));
+  }
 }

@@ -174,4 +174,84 @@ class CopyCheckTest {
     original.leads(2 * TIMEOUT, "b", "c");
     assertEquals("at-a", original.core().state().configuration().member("a").orElseThrow().address());
   }
+
+  private static void hears(CoreBench bench, String address, String id, Standing standing, Configuration members) {
+    JoinRequest question = new JoinRequest(CoreBench.CLUSTER, CoreBench.ME, "at-a", List.of());
+    bench.core().answered(bench.now(), new Ready.SendJoin(address, question),
+      new JoinResponse(CoreBench.server(id), standing, members, 1, "at-b", List.of()));
+  }
+
+  private String noteAfter(String id, Standing standing) {
+    hears(server, "at-" + id, id, standing, server.core().state().configuration());
+    return server.core().state().note();
+  }
+
+  @Test
+  void aCopyStopsLeadingTheMomentThatItsOriginalAnswers() {
+    assertTrue(server.elected().core().isLeader());
+    noteAfter("a", Standing.ID_IN_USE);
+    assertFalse(server.core().isLeader());
+  }
+
+  @Test
+  void aCopyStopsCampaigningTheMomentThatItsOriginalAnswers() {
+    server.campaign();
+    assertEquals(Role.CANDIDATE, server.core().state().role());
+    noteAfter("a", Standing.ID_IN_USE);
+    assertEquals(Role.LEARNER, server.core().state().role());
+  }
+
+  @Test
+  void atFirstAServerAsksOnlyAtItsAddressInTheLog() {
+    assertEquals(List.of("at-a"), server.taken().stream().map(Ready.Send::address).toList());
+  }
+
+  /** The whole machine may have been copied. */
+  @Test
+  void aRestartedServerAsksAtItsAddressAlthoughItHasNotMoved() {
+    RaftCore core = new RaftCore(new RaftOptions().setNodeId("a").setAddress("at-a"), new RecoveredLog(
+      server.diskState(), 1, List.of(new TermRun(1, 1)),
+      List.of(new LogEntry(1, 1, EntryType.CONFIGURATION, server.core().state().configuration().toBuffer()))),
+      Optional.empty(), 0, new SplittableRandom(1), 0);
+    core.tick(0);
+    assertEquals(List.of("at-a"), core.drain().sends().stream().map(Ready.Send::address).toList());
+  }
+
+  /** A server at at-a that the leader has refused, because it knows this live member. */
+  private static CoreBench refusedFor(String address, long incarnation) {
+    CoreBench old = CoreBench.of(List.of("a", "b", "c"), 1, 1).pass(100 * TIMEOUT);
+    hears(old, "at-b", "b", Standing.ID_IN_USE,
+      old.core().state().configuration().with(CoreBench.member("a", MemberRole.VOTER, 0).at(address).in(incarnation)));
+    return old;
+  }
+
+  private static boolean claimsItsIdentity(CoreBench bench) {
+    bench.core().receive(bench.now(), 1, new JoinRequest(CoreBench.CLUSTER, CoreBench.ME, "elsewhere", List.of()));
+    return ((Ready.JoinReply) bench.turn().reply(1)).response().standing() == Standing.ID_IN_USE;
+  }
+
+  /** Otherwise both processes could give the identity up. */
+  @Test
+  void aServerDoesNotClaimItsIdentityWhileTheLeaderMayKnowItElsewhere() {
+    CoreBench old = refusedFor("elsewhere", 1);
+    hears(old, "at-c", "c", Standing.NOT_LEADER, old.core().state().configuration());
+    assertFalse(claimsItsIdentity(old));
+    hears(old, "elsewhere", "x", Standing.FRESH, Configuration.NONE);
+    assertTrue(claimsItsIdentity(old), "a stranger is there");
+    assertTrue(claimsItsIdentity(refusedFor("elsewhere", 2)), "the leader knows another incarnation");
+    assertTrue(claimsItsIdentity(refusedFor("at-a", 1)), "the leader knows this very process");
+  }
+
+  @Test
+  void aServerWhoseNewAddressIsRefusedSaysWhatToDo() {
+    assertEquals("telling the others the new address elsewhere", noteAfter("c", Standing.NOT_LEADER));
+    assertTrue(noteAfter("b", Standing.ID_IN_USE).endsWith("an id and an empty data folder of its own"));
+    assertTrue(noteAfter("b", Standing.ADDRESS_IN_USE).startsWith("another member is running at elsewhere"));
+  }
+
+  @Test
+  void aServerWithTwoNamesSaysThatTheOldOneIsStillUsed() {
+    noteAfter("a", Standing.NOT_LEADER);
+    assertTrue(noteAfter("b", Standing.ID_IN_USE).contains("still reach this server at its old address"));
+  }
 }

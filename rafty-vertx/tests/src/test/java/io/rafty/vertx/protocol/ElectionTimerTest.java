@@ -163,4 +163,49 @@ class ElectionTimerTest {
     follower.pass(1);
     assertTrue(preVoteGranted("c"), "an election timeout without a leader");
   }
+
+  private void idleHeartbeat() {
+    follower.core().receive(follower.now(), 1, new AppendEntries(CoreBench.CLUSTER, CoreBench.ME, 1,
+      CoreBench.server("b"), 1, 1, List.of(), 1, false, 10));
+  }
+
+  @Test
+  void aFollowerThatSuspectsItsIdleLeaderWakesItOnce() {
+    idleHeartbeat();
+    assertTrue(follower.core().suspect(follower.now()));
+    assertFalse(follower.core().suspect(follower.now()));
+    assertEquals(List.of(new RequestVote(CoreBench.CLUSTER, CoreBench.server("b"), 2, CoreBench.ME, 1, 1, true)),
+      follower.turn().votesAsked().stream().map(Ready.SendVote::message).toList());
+  }
+
+  @Test
+  void aFollowerOfAnIdleLeaderKeepsQuietForTheLongerTimeoutAndNoLonger() {
+    idleHeartbeat();
+    assertEquals(List.of(), follower.pass(10 * MIN - 1).taken());
+    assertEquals(2, follower.pass(10 * (RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT - MIN) + 1).votesAsked().size());
+  }
+
+  @Test
+  void aRequestForAVoteIsJudgedByTheTimeOfItsArrival() {
+    heartbeat();
+    follower.core().receive(follower.now() + MIN, 77, new RequestVote(CoreBench.CLUSTER, CoreBench.ME, 2,
+      CoreBench.server("c"), 1, 1, true));
+    assertTrue(follower.turn().voteAnswer(77).voteGranted());
+  }
+
+  @Test
+  void aCandidateDoesNotGiveWayToOneWithAShorterLog() {
+    CoreBench candidate = CoreBench.of(List.of("0", "a", "b"), 1, 1, 1);
+    Ready.SendVote asked = candidate.passToDeadline().votesAsked().get(0);
+    candidate.core().receive(candidate.now(), 77, new RequestVote(CoreBench.CLUSTER, CoreBench.ME, 2,
+      CoreBench.server("0"), 1, 1, true));
+    assertEquals(2, candidate.answer(asked, 1, true).votesAsked().size());
+  }
+
+  @Test
+  void learnersAreNotAskedForVotes() {
+    CoreBench candidate = CoreBench.with(options -> options, List.of(CoreBench.member("a", MemberRole.VOTER, 0),
+      CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("l", MemberRole.LEARNER, 0)), 1, 1);
+    assertEquals(List.of("b"), candidate.campaign().stream().map(Ready.SendVote::to).toList());
+  }
 }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
@@ -75,5 +76,61 @@ class JoinClientTest {
     noteAfter("a", Standing.ID_IN_USE);
     replica.now(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT + 1);
     assertEquals("asking the leader at at-a to join", noteAfter("b", Standing.NOT_LEADER));
+  }
+
+  @Test
+  void aFreshServerReportsThatItWasRemovedOrHasTheWrongPeers() {
+    refusalStays(Standing.FOREIGN, "was removed from the cluster");
+    refusalStays(Standing.OTHER_APPLICATION, "runs another application");
+  }
+
+  @Test
+  void aServerSaysThatItWaitsForDiscoveryAndLooksAgainAfterAHeartbeat() {
+    client.tick(false);
+    assertEquals(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL, client.deadline());
+    replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
+    assertEquals("waiting for discovery to name other servers", client.note());
+  }
+
+  @Test
+  void aServerWaitsOnlyForThoseThatDiscoveryHasNamedLast() {
+    client.seeds(List.of("at-a"));
+    client.tick(false);
+    replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
+    client.seeds(List.of("at-b"));
+    client.tick(false);
+    assertEquals("waiting for an answer from at-b", client.note());
+  }
+
+  private void isFresh(String id) {
+    client.answered("host-" + id, new JoinResponse(CoreBench.server(id), Standing.FRESH, Configuration.NONE, 0, "",
+      client.names()));
+  }
+
+  /** That server may have lost its disk since, and would be listed with an identity that nobody has. */
+  @Test
+  void noClusterIsFoundedOnAnOldAnswer() {
+    client.seeds(List.of("host-a", "host-b"));
+    isFresh("a");
+    replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
+    isFresh("b");
+    assertEquals("waiting for another answer from host-a", client.note());
+    assertTrue(replica.fresh());
+    isFresh("a");
+    assertFalse(replica.fresh());
+  }
+
+  private String noteWhenUnreachable(String own, String leaders) {
+    replica.options().setAddress(own);
+    client.answered("at-a", new JoinResponse(CoreBench.server("a"), Standing.UNREACHABLE, CLUSTER, 1, leaders,
+      List.of()));
+    return client.note();
+  }
+
+  @Test
+  void ifOnlyOneSideUsesLocalhostTheNoteSaysWhich() {
+    assertTrue(noteWhenUnreachable("at-d", "localhost:1").startsWith("the leader's address is localhost:1"));
+    assertTrue(noteWhenUnreachable("localhost:2", "at-a").startsWith("this server's address is localhost:2"));
+    assertTrue(noteWhenUnreachable("localhost:2", "localhost:1").startsWith("the leader does not reach"));
   }
 }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -123,5 +124,65 @@ class LeaderPreferenceTest {
     leader.followedBy("c", "d");
     leader.request(CommandRequest.Kind.TRANSFER, Buffer.buffer());
     assertEquals("d after 0", successor(0));
+  }
+
+  @Test
+  void ofEqualVotersItPicksTheOneWithTheLongestLog() {
+    leads(voter("b", 0), voter("c", 0), voter("d", 0));
+    leader.followedBy("b", "c", "d").propose(Buffer.buffer("x"));
+    leader.followedBy("c").request(CommandRequest.Kind.TRANSFER, Buffer.buffer());
+    assertEquals("c after 0", successor(0));
+  }
+
+  /** If all disks are slow from time to time, leadership would move in circles. */
+  @Test
+  void aNewLeaderDoesNotHandOverBecauseOfItsDisk() {
+    leads(voter("b", 0), voter("c", 0));
+    leader.followedBy("b", "c").propose(Buffer.buffer("x"));
+    for (long passed = 0; passed < TIMEOUT; passed += 100) {
+      leader.turn().appendsTo("c").forEach(leader::stored);
+      leader.pass(100);
+    }
+    assertEquals("nobody", successor(0));
+  }
+
+  @Test
+  void keepingUpInAnEarlierTermDoesNotCount() {
+    leads(voter("b", 2), voter("c", 1));
+    assertEquals("nobody", successor(TIMEOUT / 2, "b", "c"));
+    leader.append(3, "c", 2, 2, 2);
+    leader.sync().elected();
+    assertEquals("b after 1200", successor(5 * TIMEOUT, "b", "c"));
+  }
+
+  /** Ten commands arrive in each heartbeat interval, and the disk of 'b' is always so many entries behind. */
+  private boolean takesOverUnderLoad(int behind) {
+    leads(options -> options.setMaxAppendsInFlight(32), voter("a", 1), voter("b", 2));
+    Leadership leadership = leader.followedBy("b").core().leadership().orElseThrow();
+    for (long passed = 0; passed < 2 * TIMEOUT && !leadership.transferring(); passed += 10) {
+      long durable = Math.max(2, leader.propose(Buffer.buffer("x")) - behind);
+      leader.sync().appendsTo("b").forEach(each -> leader.stored(each, durable));
+      leader.pass(10);
+    }
+    return leadership.transferring();
+  }
+
+  @Test
+  void underLoadAVoterKeepsUpIfItIsLessThanAHeartbeatBehind() {
+    assertTrue(takesOverUnderLoad(5));
+    assertFalse(takesOverUnderLoad(15));
+  }
+
+  @Test
+  void aVoterOfHigherPriorityWaitsUntilAMembershipChangeIsCommitted() {
+    leads(voter("b", 2), voter("c", 0), voter("d", 0), voter("e", 0));
+    leader.followedBy("b", "c", "d").remove("e");
+    for (int beat = 0; beat < 15; beat++) {
+      leader.sync().taken().stream().map(Ready.SendAppend.class::cast)
+        .forEach(each -> leader.stored(each, each.to().equals("b") ? 3 : 2));
+      leader.passToDeadline();
+    }
+    assertEquals("nobody", successor(0));
+    assertTrue(successor(2 * TIMEOUT, "b", "c").startsWith("b after"));
   }
 }

@@ -129,4 +129,18 @@ class LeaderTasksTest {
     assertEquals(0, votesAskedWhenToldToTakeOver(UnaryOperator.identity(), 3), "it lacks entry 3");
     assertEquals(0, votesAskedWhenToldToTakeOver(options -> options.setWitness(true), 2), "a witness");
   }
+
+  @Test
+  void aTransferMayBeginInTheTurnInWhichTheLastOneFails() {
+    long first = handOver("b");
+    server.leads(TIMEOUT - 1, "b", "c").core().tick(server.now() + 1);
+    assertFalse(server.isAnswered(handOver("c")));
+    assertEquals(Reason.TRANSFER_FAILED, refusal(first));
+  }
+
+  @Test
+  void aTransferWithoutATargetIsRejectedIfNoVoterHasAnswered() {
+    CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected();
+    assertEquals(Reason.INVALID_CHANGE, leader.refusal(leader.request(Kind.TRANSFER, Buffer.buffer())).reason());
+  }
 }

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.AppendEntriesResponse;
+import io.rafty.vertx.CommandRequest;
 import io.rafty.vertx.EntryType;
+import io.rafty.vertx.JoinRequest;
 import io.rafty.vertx.LogEntry;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.ServerId;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Map;
@@ -168,5 +171,40 @@ class LeadershipTest {
     Ready.SendAppend probe = leader.appendsTo("b").get(0);
     leader.core().answered(leader.now(), probe, new AppendEntriesResponse(term, true, 2, 0, 0));
     return leader.core().drain().fetches().get(0);
+  }
+
+  /** The target may campaign at any later time, and the voters would not wait for the lease to end. */
+  @Test
+  void aLeaderThatHasTriedToHandOverAnswersNoReadByItsLease() {
+    CoreBench leader = CoreBench.of(options -> options.setLeaseReads(true), THREE, 1, 1).elected().followedBy("b", "c");
+    leader.request(CommandRequest.Kind.TRANSFER, Buffer.buffer("b"));
+    leader.core().readIndex(leader.now(), 91);
+    assertFalse(leader.turn().isAnswered(91));
+    leader.leads(2 * TIMEOUT, "b", "c").core().readIndex(leader.now(), 92);
+    assertFalse(leader.turn().isAnswered(92), "not even after the transfer has failed");
+    assertTrue(leader.followedBy("c").isAnswered(92));
+  }
+
+  /** The heartbeat had overtaken the entry before it. */
+  @Test
+  void aLateRefusalOfWhatTheFollowerHasStoredSinceIsIgnored() {
+    CoreBench leader = CoreBench.of(THREE, 1, 1).elected().sync();
+    Ready.SendAppend entry = leader.appendsTo("b").get(0);
+    Ready.SendAppend heartbeat = leader.passToDeadline().appendsTo("b").get(0);
+    leader.stored(entry).answer(heartbeat, new AppendEntriesResponse(2, false, 0, 0, 2));
+    assertEquals(List.of(), leader.appendsTo("b"));
+  }
+
+  @Test
+  void aNewIncarnationInheritsNeitherAcknowledgementsNorLostMessages() {
+    CoreBench leader = CoreBench.of(THREE, 1, 1).elected().followedBy("b", "c");
+    Ready.SendAppend old = leader.passToDeadline().appendsTo("c").get(0);
+    JoinRequest request = new JoinRequest("", new ServerId("c", 2), "at-c", List.of());
+    leader.leads(2 * TIMEOUT, "b").core().receive(leader.now(), 91, request);
+    leader.turn().answersAt("at-c", request.server()).core().receive(leader.now(), 92, request);
+    assertEquals(0, leader.core().followers().get(1).matchIndex());
+    leader.followedBy("b", "c").core().lost(leader.now(), old);
+    leader.propose(COMMAND);
+    assertEquals(1, leader.turn().appendsTo("c").size(), "it gets the command at once");
   }
 }

@@ -120,4 +120,44 @@ class MembershipTest {
     membership.appended(entry(8, A, B.at("b:3")));
     assertEquals("b:3", membership.addressOf(B.at("b:3")));
   }
+
+  @Test
+  void aChangeOfOtherMembersKeepsTheAddressWhereOneWasFound() {
+    membership.met(B.serverId(), "b:2");
+    membership.appended(entry(7, A, B, C));
+    assertEquals("b:2", membership.addressOf(B));
+  }
+
+  @Test
+  void aMemberThatWasFoundAtItsAddressInTheLogMovesWithTheLog() {
+    membership.met(B.serverId(), "b:1");
+    membership.appended(entry(7, A, B.at("b:2")));
+    assertEquals("b:2", membership.addressOf(B.at("b:2")));
+  }
+
+  @Test
+  void aSnapshotReplacesAllConfigurationsThatItCovers() {
+    SnapshotMeta meta = new SnapshotMeta(9, 1, new Configuration("c1", List.of(A, C)), 7);
+    membership.resetTo(meta);
+    assertEquals(meta, membership.snapshot(9, 1));
+    Membership restarted = new Membership("a", Optional.of(meta), List.of(entry(1, A), entry(4, A, B)));
+    assertEquals(meta.configuration(), restarted.current());
+  }
+
+  @Test
+  void onlyTheVotersOfThePreviousConfigurationVotedBefore() {
+    assertTrue(membership.votedBefore(A.serverId()));
+    assertFalse(membership.votedBefore(B.serverId()));
+    assertFalse(membership.votedBefore(A.in(2).serverId()), "another incarnation");
+  }
+
+  /** Only a server that has never voted may join again with its data folder. */
+  @Test
+  void aServerHasNeverVotedIfTheLogKnowsItAsALearnerOrNotAtAll() {
+    assertTrue(membership.neverVoted(C.serverId()));
+    membership.appended(entry(7, A, B.as(MemberRole.LEARNER), C));
+    assertTrue(membership.neverVoted(C.serverId()));
+    assertFalse(membership.neverVoted(B.serverId()), "it was a voter before");
+    assertFalse(membership.neverVoted(C.in(2).serverId()), "it has a copy of the log of another incarnation");
+  }
 }

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CommandRequest;
 import io.rafty.vertx.JoinRequest;
+import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Servers join the cluster of the leader 'a' on their own, and leave again. The cluster must survive that. */
@@ -227,5 +229,48 @@ class NewcomersTest {
     leader.request(CommandRequest.Kind.CHANGE, MembershipChange.NONE.adding("d", "at-d").toJson().toBuffer());
     leads(5 * TIMEOUT);
     assertEquals(0, leader.core().state().configuration().member("d").orElseThrow().since());
+  }
+
+  private void leadsWith(Member... others) {
+    alive.clear();
+    Stream.of(others).map(Member::id).forEach(alive::add);
+    leader = CoreBench.with(options -> options, Stream.concat(Stream.of(voter("a")), Stream.of(others)).toList(), 1, 1)
+      .elected().followedBy(alive.toArray(String[]::new));
+  }
+
+  private static Member voter(String id) {
+    return CoreBench.member(id, MemberRole.VOTER, 0);
+  }
+
+  /** In one step, a majority of the old voters and one of the new voters need not share a server. */
+  @Test
+  void twoVotersLoseTheirVotesByJointConsensus() {
+    leadsWith(voter("b"), voter("c"), voter("d"), voter("e"));
+    leader.leads(20 * TIMEOUT, "b", "c").pass(1);
+    assertEquals(List.of("a", "b", "c"), voters());
+    assertTrue(leader.core().state().configuration().joint());
+  }
+
+  @Test
+  void aReturningServerTakesTheVoteOfTheOneThatJoinedLast() {
+    leadsWith(voter("b"), voter("c"), voter("d").since(5), voter("e").since(9), voter("f").as(MemberRole.LEARNER));
+    leads(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL);
+    assertEquals(List.of("a", "b", "c", "d", "f"), voters());
+  }
+
+  /** They would take it from each other forever. */
+  @Test
+  void aLearnerTakesNoVoteFromAServerThatIsAsOld() {
+    leadsWith(voter("b"), voter("c"), voter("d"), voter("e"), voter("f").as(MemberRole.LEARNER));
+    leads(TIMEOUT);
+    assertEquals(2, leader.core().state().lastIndex(), "the members have never changed");
+  }
+
+  @Test
+  void aWitnessThatLeavesLosesItsVoteAlthoughOnlyOneVoterHasTheState() {
+    leadsWith(voter("u").as(MemberRole.WITNESS), voter("v").as(MemberRole.WITNESS), voter("w").as(MemberRole.WITNESS));
+    alive.remove("w");
+    leads(25 * TIMEOUT);
+    assertEquals(List.of("a", "u", "v"), voters());
   }
 }

@@ -126,4 +126,45 @@ class QuiescenceTest {
     assertEquals(BEAT, busy.now() - before);
     assertEquals(1, busy.appendsTo("b").get(0).message().timeoutFactor());
   }
+
+  @Test
+  void aLiveFollowerThatLacksEntriesKeepsTheLeaderAwake() {
+    leader.propose(Buffer.buffer("which the disk of c does not store"));
+    leader.followedBy("b");
+    for (long passed = 0; passed < 5 * TIMEOUT; passed += BEAT) {
+      assertEquals(BEAT, beat());
+      leader.taken().stream().map(Ready.SendAppend.class::cast)
+        .forEach(each -> leader.stored(each, each.to().equals("b") ? 3 : 2));
+    }
+  }
+
+  @Test
+  void aLeaderThatWasWokenStaysAwakeAlthoughItsFollowersDoNotKnowYet() {
+    becomesIdle("b", "c");
+    leader.core().suspect(leader.now());
+    leader.turn();
+    assertEquals(BEAT, beat());
+  }
+
+  @Test
+  void aFollowerThatIsDownIsStillDownWhenTheLeaderWakes() {
+    becomesIdle("b");
+    leader.core().suspect(leader.now());
+    assertEquals(List.of(true, false), leader.core().followers().stream().map(NodeVitals.Follower::alive).toList());
+  }
+
+  @Test
+  void followersHaveAWholeElectionTimeoutToAnswerASlowHeartbeat() {
+    becomesIdle("b", "c");
+    beat();
+    assertTrue(leader.pass(TIMEOUT).core().isLeader());
+  }
+
+  @Test
+  void noVoterLosesItsVoteBecauseHeartbeatsAreRare() {
+    CoreBench idle = CoreBench.of(options -> options.setIdleSlowdown(50).setHeartbeatInterval(160)
+      .setMaxElectionTimeout(750), List.of("a", "b", "c", "d"), 1, 1).elected();
+    idle.followedBy("b", "c", "d").leads(60 * TIMEOUT, "b", "c", "d");
+    assertEquals(2, idle.core().state().lastIndex(), "the members have never changed");
+  }
 }

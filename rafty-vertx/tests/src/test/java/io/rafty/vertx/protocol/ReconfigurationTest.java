@@ -290,4 +290,50 @@ class ReconfigurationTest {
     leader.request(Kind.TRANSFER, Buffer.buffer("b"));
     assertEquals(Reason.CHANGE_IN_PROGRESS, refusal(change(CHANGE)));
   }
+
+  /** Dissertation, section 4.2.2: it may be the only server that has the entry. */
+  @Test
+  void aRemovedServerCampaignsUntilItsRemovalIsCommitted() {
+    remove("a");
+    leader.append(3, "b", 2, 2, 2);
+    assertEquals(2, leader.sync().pass(TIMEOUT).votesAsked().size());
+    leader.append(3, "b", 3, 2, 3);
+    assertEquals(List.of(), leader.sync().pass(TIMEOUT).votesAsked());
+  }
+
+  /** The operator may have mistyped the id. */
+  @Test
+  void theRemovalOfAnUnknownServerIsRejected() {
+    assertTrue(leader.refusal(remove("x")).getMessage().contains("'x' is not a member"));
+    assertEquals(Reason.INVALID_CHANGE, refusal(change(MembershipChange.NONE.removing("x").removing("y"))));
+  }
+
+  @Test
+  void afterAChangeLearnersArePromotedAgain() {
+    remove("c");
+    leader.followedBy("b");
+    dAppears();
+    leader.leads(500, "b", "d");
+    assertEquals(MemberRole.VOTER, roleOfD());
+  }
+
+  @Test
+  void aChangeThatFailsNamesOnlyTheServersThatItWaitedFor() {
+    long call = change(CHANGE.adding("e", "at-e").adding("f", "at-f"));
+    dAppears();
+    appears("e");
+    String why = leader.leads(TIMEOUT, "b", "c", "d").refusal(call).getMessage();
+    assertTrue(why.contains("in time: [e, f]; not found at all: [f]"), why);
+  }
+
+  /** Only answers to earlier messages arrive. */
+  @Test
+  void aChangeFailsIfTheRemainingVotersDoNotShowInTimeThatTheyAreAlive() {
+    Ready.SendAppend early = leader.passToDeadline().appendsTo("b").get(0);
+    long call = leader.pass(1).remove("c");
+    for (long passed = 0; passed < TIMEOUT; passed += 100) {
+      leader.stored(early).pass(100);
+    }
+    assertTrue(leader.refusal(call).getMessage().contains("too few of the voters that would remain"));
+  }
 }

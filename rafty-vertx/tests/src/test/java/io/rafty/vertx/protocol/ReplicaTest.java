@@ -140,4 +140,18 @@ class ReplicaTest {
     assertEquals(Optional.of("c"), server.core().state().leaderId());
     assertEquals(Optional.of("c"), server.core().state().votedFor());
   }
+
+  @Test
+  void aShortRequestTimeoutLeavesThreeQuartersForTheOperation() {
+    RecoveredLog empty = new RecoveredLog(HardState.EMPTY, 0, List.of(), List.of());
+    assertEquals(1500, replica(new RaftOptions().setRequestTimeout(2000), empty, 1).operationDeadline());
+  }
+
+  /** It is catching up with a cluster that was recovered from another one. */
+  @Test
+  void aServerReportsItsOwnClusterWhileItsLogEndsWithTheOldOne() {
+    CoreBench server = CoreBench.of(List.of("a", "b"), 1, 1);
+    server.append(1, "b", 1, 1, 1, new LogEntry(2, 1, EntryType.CONFIGURATION, MEMBERS.of("old").toBuffer()));
+    assertEquals(MEMBERS, server.core().state().configuration());
+  }
 }

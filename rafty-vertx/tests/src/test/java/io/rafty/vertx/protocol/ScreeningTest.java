@@ -175,4 +175,31 @@ class ScreeningTest {
       }
     }
   }
+
+  @Test
+  void aVoteWithAnImplausibleTermDoesNotCount() {
+    List<Ready.SendVote> asked = follower.campaign();
+    follower.sync();
+    asked.forEach(each -> follower.answer(each, Long.MAX_VALUE, true));
+    assertFalse(follower.core().isLeader());
+  }
+
+  @Test
+  void aSnapshotOfALaterTermThanItsLeadersIsRefused() {
+    snapshotRefused(new SnapshotMeta(9, 6, follower.core().state().configuration(), 1), "of term 6 in term 5");
+  }
+
+  @Test
+  void aConfigurationWithoutMembersIsRefused() {
+    Buffer nobody = new Configuration(CoreBench.CLUSTER, List.of()).toBuffer();
+    refused(follower, follower.append(5, "b", 3, 5, 0, new LogEntry(4, 5, EntryType.CONFIGURATION, nobody)), "members");
+  }
+
+  @Test
+  void aRefusalIsReportedForTenElectionTimeouts() {
+    follower.elected().followedBy("b", "c").vote(-1, "b", 3, 5);
+    follower.leads(10 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT, "b", "c");
+    assertTrue(follower.core().state().note().contains("claims to be in term -1"));
+    assertEquals("", follower.pass(1).core().state().note());
+  }
 }

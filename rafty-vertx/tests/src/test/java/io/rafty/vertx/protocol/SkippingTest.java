@@ -200,4 +200,65 @@ class SkippingTest {
     assertEquals(SKIPPING, Configuration.fromBuffer(SKIPPING.toBuffer()));
     assertFalse(MEMBERS.toJson().containsKey("skipped"));
   }
+
+  @Test
+  void aBatchThatEndsWithTheSkippedEntryHasNotAppliedIt() {
+    server.append(1, "b", 4, 1, 5, skipEntry(5));
+    server.sync().core().applied(3);
+    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughPassedOver());
+  }
+
+  @Test
+  void aServerKnowsWhichEntriesItHasFromTheLeadersSnapshot() {
+    server.core().snapshots().installed(7, new SnapshotMeta(9, 1, MEMBERS, 1));
+    assertTrue(server.core().appliedState().restored(9));
+    assertFalse(server.core().appliedState().restored(10));
+  }
+
+  @Test
+  void aFailedServerSaysWhatToDoAndSendsClientsOnlyToAnotherLeader() {
+    AppliedState state = leadsAndFails().core().appliedState();
+    assertTrue(server.core().state().note().contains("has failed at entry 3 (why)"));
+    assertEquals(HardState.NONE, state.refusal().leaderId());
+    server.append(3, "b", 5, 2, 5);
+    assertEquals("b", state.refusal().leaderId());
+    assertTrue(state.refusal().getMessage().endsWith("ask another server"));
+  }
+
+  /** By then they may run a version that can apply the entry. */
+  @Test
+  void aFailedLeaderAsksTheOthersAgainAfterAWhile() {
+    Leadership leader = leadsAndFails().core().leadership().orElseThrow();
+    server.leads(20 * TIMEOUT - 1, "b", "c");
+    assertFalse(leader.transferring());
+    server.leads(1, "b", "c");
+    assertTrue(leader.transferring());
+  }
+
+  @Test
+  void aNewLeaderSkipsNothingWhileAVoterThatHasNotAnsweredMayBeAlive() {
+    CoreBench leader = CoreBench.with(UnaryOperator.identity(), List.of(CoreBench.member("a", MemberRole.VOTER, 0),
+      CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1, 1, 1);
+    leader.elected().followedBy("w").core().applied(2);
+    leader.core().appliedState().fail(leader.now(), "why");
+    leader.request(Kind.CHANGE, Skipping.wish(3));
+    assertEquals(List.of(), leader.leads(TIMEOUT, "w").core().state().configuration().skipped());
+    assertEquals(List.of(3L), leader.leads(1, "w").core().state().configuration().skipped());
+  }
+
+  @Test
+  void aSkipThatADeposedLeaderHasNotBegunIsRejected() {
+    leadsAndFails();
+    long call = skip(3);
+    server.append(3, "b", 5, 2, 5);
+    assertEquals(Reason.CHANGE_NOT_MADE, refusal(call).reason());
+  }
+
+  @Test
+  void aSkipThatADeposedLeaderHasBegunHasAnUnknownOutcome() {
+    leadsAndFails().leads(3 * TIMEOUT, "b", "c");
+    long call = skip(3);
+    server.append(3, "b", 5, 2, 5);
+    assertInstanceOf(Ready.UnknownReply.class, server.reply(call));
+  }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.AppendEntriesResponse;
 import io.rafty.vertx.InstallSnapshot;
 import io.rafty.vertx.InstallSnapshotResponse;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotMeta;
@@ -111,5 +112,24 @@ class SnapshotDeliveryTest {
     leader.core().snapshots().answered(leader.now(), leader.installs().get(0),
       new InstallSnapshotResponse(99, false, 0));
     assertFalse(leader.core().isLeader(), "c has seen a later term");
+  }
+
+  @Test
+  void aFollowerThatLacksOnlyTheLastCompactedEntryGetsTheSnapshotToo() {
+    CoreBench other = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b");
+    other.core().applied(2);
+    other.core().snapshots().compact(2);
+    other.answer(other.passToDeadline().appendsTo("c").get(0), new AppendEntriesResponse(2, false, 0, 0, 2));
+    assertEquals(List.of(new Ready.Install(CoreBench.server("c"), "at-c", 2)), other.installs());
+  }
+
+  @Test
+  void aSnapshotIsOfferedToTheWitnessesThatHaveItsEntries() {
+    CoreBench other = CoreBench.with(options -> options, List.of(CoreBench.member("a", MemberRole.VOTER, 0),
+      CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("v", MemberRole.WITNESS, 0),
+      CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1).elected().followedBy("b", "w");
+    other.core().applied(2);
+    SnapshotProtocol snapshots = other.core().snapshots();
+    assertEquals(List.of(new Ready.Install(CoreBench.server("w"), "at-w", 2)), snapshots.witnesses(snapshots.next()));
   }
 }

@@ -10,6 +10,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.HardState;
 import io.rafty.vertx.InstallSnapshot;
 import io.rafty.vertx.InstallSnapshotResponse;
+import io.rafty.vertx.JoinRequest;
 import io.rafty.vertx.JoinResponse;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
@@ -21,6 +22,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SnapshotProtocolTest {
@@ -138,5 +140,53 @@ class SnapshotProtocolTest {
     assertEquals(List.of(7L), ready.replies().stream().map(Ready.Reply::call).toList(), "the leader may try again");
     core.persisted(3);
     assertTrue(core.snapshots().receive(4, 8, piece));
+  }
+
+  @Test
+  void aCompactedLogKnowsWhereItBeginsAndAllowsAnotherSnapshot() {
+    CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 3, 1, 2, 2, 3);
+    follower.append(3, "b", 4, 3, 3);
+    follower.core().applied(3);
+    SnapshotProtocol snapshots = follower.core().snapshots();
+    snapshots.compact(3);
+    assertEquals(3, snapshots.baseIndex());
+    assertEquals(2, snapshots.termAt(3));
+    assertTrue(snapshots.possible());
+  }
+
+  /** It takes none itself, and could never compact its log. */
+  @Test
+  void aWitnessCopiesASnapshotOnceAlthoughItHasTheEntries() {
+    CoreBench witness = CoreBench.of(options -> options.setWitness(true), List.of("a", "b", "c"), 3, 1, 1, 1);
+    witness.append(3, "b", 3, 1, 3);
+    assertTrue(accepts(witness, 7, 3, 3));
+    witness.core().snapshots().installed(7, new SnapshotMeta(3, 1, MEMBERS, 1));
+    assertFalse(accepts(witness, 8, 3, 3));
+  }
+
+  private static String clusterAfter(RaftCore core, JoinResponse.Standing standing) {
+    core.answered(0, new Ready.SendJoin("at-b", new JoinRequest("", CoreBench.ME, "at-a", List.of())),
+      new JoinResponse(CoreBench.server("b"), standing, MEMBERS, 3, "at-b", List.of()));
+    return core.clusterId();
+  }
+
+  private static void leavesOnlyAfter(Consumer<SnapshotProtocol> outcome) {
+    RaftCore core = new RaftCore(new RaftOptions().setNodeId("a").setAddress("at-a"), new RecoveredLog(
+      new HardState(CoreBench.ME, HardState.NONE, 0, ServerId.NONE), 0, List.of(), List.of()), Optional.empty(), 0,
+      new SplittableRandom(1), 0);
+    clusterAfter(core, JoinResponse.Standing.ACCEPTED);
+    core.drain();
+    core.persisted(0);
+    assertTrue(core.snapshots().receive(0, 7, new InstallSnapshot(CoreBench.CLUSTER, CoreBench.ME, 3,
+      CoreBench.server("b"), new SnapshotMeta(3, 2, MEMBERS, 1), 0, Buffer.buffer("some"), false)));
+    assertEquals(CoreBench.CLUSTER, clusterAfter(core, JoinResponse.Standing.FOREIGN));
+    outcome.accept(core.snapshots());
+    assertEquals(HardState.NONE, clusterAfter(core, JoinResponse.Standing.FOREIGN));
+  }
+
+  @Test
+  void aServerWhoseAdmissionWasUndoneLeavesOnceNoChunkIsBeingStored() {
+    leavesOnlyAfter(snapshots -> snapshots.kept(7, 4));
+    leavesOnlyAfter(snapshots -> snapshots.refuse(7, "the disk is full"));
   }
 }

@@ -130,4 +130,13 @@ class WritesTest {
     writes.finish();
     assertFalse(writes.stalled(1_501, 1_000));
   }
+
+  /** There may be no next write. */
+  @Test
+  void aVoteThatIsBeingWrittenWaitsOnlyForThatWrite() {
+    writes.change(inTerm(3, "b"));
+    writes.next(0);
+    assertEquals(Optional.empty(), writes.gate(0, reply(1)));
+    assertEquals(List.of(reply(1)), writes.finish());
+  }
 }
