@@ -54,7 +54,8 @@ public final class AppliedState {
   /** Every entry up to {@code index} was applied, or skipped as decided. */
   void appliedTo(long index) {
     Invariant.check(index > lastApplied, "entries are applied in order", index, lastApplied);
-    passedOver().stream().filter(skipped -> skipped > lastApplied && skipped <= index).forEach(lacking::add);
+    passedOver().stream().filter(skipped -> skipped > lastApplied && skipped <= index && !restored(skipped))
+      .forEach(lacking::add);
     lastApplied = index;
     replica.membership().applied(index);
   }

@@ -288,9 +288,6 @@ final class Leadership {
         follower.beginInstall();
         replica.install(installAt(member));
       }
-      if (replica.now() - follower.lastSent() >= quiescence.interval()) {
-        follower.heartbeat();
-      }
       while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
         stream(member, follower);
       }

@@ -145,11 +145,6 @@ final class Progress {
     return lastSent;
   }
 
-  /** A heartbeat is due: another probe may be sent, whatever became of the last one. */
-  void heartbeat() {
-    awaitingProbe = false;
-  }
-
   void heard(long now) {
     lastHeard = now;
   }

@@ -101,6 +101,7 @@ class CopyCheckTest {
     again.pass(100 * TIMEOUT).pass(TIMEOUT);
     assertEquals(List.of(), again.votesAsked());
     assertEquals(Reason.WRONG_SERVER, again.refusal(again.vote(2, "b", 1, 1)).reason());
+    assertTrue(again.core().state().note().startsWith("this server is a copy"));
   }
 
   /** The others may have votes and entries from the original that this process does not know. */

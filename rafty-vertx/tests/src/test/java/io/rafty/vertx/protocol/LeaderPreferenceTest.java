@@ -10,7 +10,9 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -184,5 +186,28 @@ class LeaderPreferenceTest {
     }
     assertEquals("nobody", successor(0));
     assertTrue(successor(2 * TIMEOUT, "b", "c").startsWith("b after"));
+  }
+
+  @Test
+  void aWitnessAsksOneVoterAfterTheOtherAndThenPauses() {
+    leads(options -> options.setWitness(true), CoreBench.member("a", MemberRole.WITNESS, 0), voter("b", 2),
+      voter("c", 1));
+    assertEquals("b after 100", successor(TIMEOUT, "b", "c"));
+    leader.leads(TIMEOUT, "b", "c");
+    assertEquals("c after 0", successor(TIMEOUT, "b", "c"));
+    leader.leads(TIMEOUT, "b", "c");
+    assertEquals("b after 500", successor(TIMEOUT, "b", "c"));
+  }
+
+  @Test
+  void aLeaderThatStillRestoresASnapshotHandsOver() {
+    leader = CoreBench.of(List.of("a", "b", "c"), 1, 1);
+    leader.core().snapshots().installed(7, new SnapshotMeta(9, 1, leader.core().state().configuration(), 1));
+    leader.core().drain();
+    leader.core().persisted(leader.now());
+    assertEquals("", leader.core().state().note(), "most snapshots are restored at once");
+    leader.elected();
+    assertEquals("restoring the leader's snapshot", leader.core().state().note());
+    assertEquals("b after 100", successor(TIMEOUT, "b"));
   }
 }

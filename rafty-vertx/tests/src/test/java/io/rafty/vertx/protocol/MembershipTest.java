@@ -158,6 +158,6 @@ class MembershipTest {
     membership.appended(entry(7, A, B.as(MemberRole.LEARNER), C));
     assertTrue(membership.neverVoted(C.serverId()));
     assertFalse(membership.neverVoted(B.serverId()), "it was a voter before");
-    assertFalse(membership.neverVoted(C.in(2).serverId()), "it has a copy of the log of another incarnation");
+    assertTrue(membership.neverVoted(C.in(2).serverId()), "the vote was that of another incarnation");
   }
 }

@@ -81,8 +81,6 @@ class ProgressTest {
     assertTrue(follower.mayProbe());
     follower.sentEmpty(new Ready.Round(0, 2));
     assertFalse(follower.mayProbe(), "one probe at a time");
-    follower.heartbeat();
-    assertTrue(follower.mayProbe(), "a lost probe is repeated with the heartbeat");
     follower.matched(3);
     assertTrue(follower.mayStream());
     assertFalse(follower.probing());
@@ -103,8 +101,6 @@ class ProgressTest {
     assertEquals(10, follower.nextIndex());
     assertFalse(follower.mayStream());
     assertFalse(follower.mayProbe());
-    follower.heartbeat();
-    assertTrue(follower.mayProbe());
   }
 
   @Test

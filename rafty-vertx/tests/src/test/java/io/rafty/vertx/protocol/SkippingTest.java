@@ -261,4 +261,19 @@ class SkippingTest {
     server.append(3, "b", 5, 2, 5);
     assertInstanceOf(Ready.UnknownReply.class, server.reply(call));
   }
+
+  @Test
+  void aServerNoticesThatTheSnapshotWhichItIsRestoringContainsASkippedEntry() {
+    CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 1, 1);
+    RaftCore core = follower.core();
+    Configuration members = core.state().configuration();
+    core.snapshots().installed(7, new SnapshotMeta(9, 1, members, 1));
+    core.drain();
+    core.persisted(follower.now());
+    LogEntry skip = new LogEntry(10, 2, EntryType.CONFIGURATION, members.skipping(List.of(3L)).toBuffer());
+    core.receive(follower.now(), 8,
+      new AppendEntries("c1", CoreBench.ME, 2, CoreBench.server("c"), 9, 1, List.of(skip), 10));
+    core.applied(9);
+    assertEquals(Optional.of(3L), core.appliedState().appliedThoughPassedOver());
+  }
 }

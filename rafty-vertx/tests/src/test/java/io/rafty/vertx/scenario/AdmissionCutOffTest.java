@@ -94,12 +94,13 @@ class AdmissionCutOffTest {
     SimServer emptied = cluster.server("5");
     emptied.wipe();
     cluster.run(3_000);
-    // the entry that admits server 5 reaches no disk
-    List<String> others = List.of("1", "2", "3", "4");
+    // the entry that admits server 5 reaches only the leader's disk, which is lost
+    List<String> others = List.of("2", "3", "4");
     others.forEach(id -> cluster.server(id).disk().stall(true));
     cluster.request("1", "keeps the disks busy");
     emptied.start();
     cluster.runUntil("it has the beginning of the log", 15_000, () -> emptied.state().durableIndex() > 0);
+    cluster.server("1").wipe();
     for (String id : others) {
       cluster.server(id).crash();
       cluster.server(id).disk().stall(false);
