@@ -84,6 +84,10 @@ final class Session {
     return lastApplied;
   }
 
+  void answeredAt(long index) {
+    lastApplied = Math.max(lastApplied, index);
+  }
+
   void used(long time) {
     lastUsed = time;
   }
@@ -128,7 +132,7 @@ final class Session {
 
   /** Stores the answer to a command that was applied as entry {@code index}. */
   void keep(long number, long index, Buffer answer) {
-    lastApplied = Math.max(lastApplied, index);
+    answeredAt(index);
     int length = answers.length;
     while (number - lowest >= length) {
       length *= 2;

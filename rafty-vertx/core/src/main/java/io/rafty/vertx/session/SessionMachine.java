@@ -98,10 +98,7 @@ public final class SessionMachine implements StateMachine {
       table.forgetBelow(known.get(), head.lowest());
       Optional<Buffer> before = known.get().answer(number);
       if (before.isPresent()) {
-        // the key was forgotten after this command was first sent, so it is unknown whether the command was applied
-        return known.get().digest() == digest ? Future.succeededFuture(before.get())
-          : head.since() < known.get().floor() ? Future.succeededFuture(Answer.expired(index))
-          : Future.succeededFuture(Answer.of(Answer.Kind.REUSED));
+        return Future.succeededFuture(known.get().digest() == digest ? before.get() : reused(known.get(), index));
       }
     }
     if (head.since() < (known.isPresent() ? known.get().floor() : table.forgotten())) {
@@ -116,6 +113,17 @@ public final class SessionMachine implements StateMachine {
       unsettled = Optional.of(() -> table.keep(session, number, index, answer.result()));
     }
     return answer;
+  }
+
+  /** The answer to a command whose key belongs to another command. */
+  private Buffer reused(Session key, long index) {
+    if (head.since() < key.floor()) {
+      // the key was forgotten after this command was first sent, so it is unknown whether the command was applied
+      return Answer.expired(index);
+    }
+    // a delayed copy of the rejected command must not count as new once the key is forgotten
+    key.answeredAt(index);
+    return Answer.of(Answer.Kind.REUSED);
   }
 
   /**

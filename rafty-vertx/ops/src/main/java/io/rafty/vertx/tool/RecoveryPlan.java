@@ -64,7 +64,8 @@ record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuration befor
     checkMajority(report.configuration(), sorted);
     ServerId server = report.hardState().server();
     if (!resumed && report.configuration().everybody().stream().noneMatch(member -> member.serverId().equals(server))) {
-      throw refused("server '" + self.id() + "' has joined the cluster, but never caught up: recover another survivor");
+      throw refused("server '" + self.id() + "' has joined the cluster, but never caught up, or its folder is a"
+        + " copy: recover another survivor");
     }
     if (sorted.get(0) != self) {
       throw refused("server '" + sorted.get(0).id() + "' has the better log: recover that one. Empty the folder of this"

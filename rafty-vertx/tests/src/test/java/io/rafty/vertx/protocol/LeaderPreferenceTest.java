@@ -201,10 +201,9 @@ class LeaderPreferenceTest {
 
   @Test
   void aLeaderThatStillRestoresASnapshotHandsOver() {
-    leader = CoreBench.of(List.of("a", "b", "c"), 1, 1);
-    leader.core().snapshots().installed(7, new SnapshotMeta(9, 1, leader.core().state().configuration(), 1));
-    leader.core().drain();
-    leader.core().persisted(leader.now());
+    leader = CoreBench.of(List.of("a", "b", "c"), 2, 1, 1);
+    leader.core().snapshots().installed(7, new SnapshotMeta(2, 2, leader.core().state().configuration(), 1));
+    leader.sync();
     assertEquals("", leader.core().state().note(), "most snapshots are restored at once");
     leader.elected();
     assertEquals("restoring the leader's snapshot", leader.core().state().note());
