@@ -3,8 +3,9 @@ package io.rafty.vertx;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.Journal;
+import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LocalNode;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
@@ -21,8 +22,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A server with any number of groups. Each group is a Raft cluster of its own, with one node here. The nodes share one
- * port, one connection to each other server, and the threads for the disk. Deploy this verticle, then a {@link
- * #verticle} for each group, on as many event loops as there are; a node runs on the event loop of its verticle.
+ * port, one connection to each other server, the threads for the disk, and a journal in which one sync serves all busy
+ * groups. Deploy this verticle, then a {@link #verticle} for each group, on as many event loops as there are; a node
+ * runs on the event loop of its verticle.
  *
  * <p>The group {@code orders} has the routes of {@link io.rafty.vertx.http.RaftRouter} under {@code /groups/orders},
  * and keeps its files in {@code groups/orders} in the data folder. A request for a group that is not deployed here
@@ -38,11 +40,17 @@ public final class RaftGroups extends VerticleBase {
 
   private static final int LONGEST_WORK_MINUTES = 10;
 
+  /** The limit of the journal, whose entries are also in memory. The larger it is, the rarer are checkpoints. */
+  private static final int JOURNAL_BYTES = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  private static final long CHECKPOINT_MILLIS = 30_000;
+
   /** The default slowdown of heartbeats in an idle group: there may be a thousand groups. */
   private static final int IDLE_SLOWDOWN = 10;
 
   /** What the groups share while this verticle is deployed. */
-  private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks) {
+  private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks,
+                        Journal journal) {
   }
 
   private final RaftOptions options;
@@ -121,12 +129,20 @@ public final class RaftGroups extends VerticleBase {
     }
     return ports.open(vertx).map(bound -> {
       GroupRouter router = GroupRouter.create(vertx, bound, ports.security());
+      Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,
+        JOURNAL_BYTES, Env.of(vertx).random());
+      vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
       shared = Optional.of(new Shared(bound, router, HttpPeers.create(vertx, bound, ports.security()),
-        vertx.createSharedWorkerExecutor("rafty-disk-" + deploymentID(), DISK_THREADS, LONGEST_WORK_MINUTES,
-          TimeUnit.MINUTES)));
+        threads("disk", DISK_THREADS), journal));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  /** Vert.x closes them after {@link #stop}. */
+  private WorkerExecutor threads(String purpose, int count) {
+    return vertx.createSharedWorkerExecutor("rafty-" + purpose + "-" + deploymentID(), count, LONGEST_WORK_MINUTES,
+      TimeUnit.MINUTES);
   }
 
   /** Stops the nodes first: they need the connections to hand leadership over, and the threads to close their files. */
@@ -136,7 +152,7 @@ public final class RaftGroups extends VerticleBase {
       Optional<Shared> open = shared;
       shared = Optional.empty();
       return Future.join(ports.close(), open.map(all -> all.peers.close()).orElse(Future.succeededFuture()),
-        open.map(all -> all.disks.close()).orElse(Future.succeededFuture()));
+        open.map(all -> all.journal.close()).orElse(Future.succeededFuture()));
     });
   }
 
@@ -163,7 +179,7 @@ public final class RaftGroups extends VerticleBase {
       RaftOptions bound = bound(server.bound);
       Routers routers = Routers.apart(onVertx);
       return Future.succeededFuture(new NodeResources(bound, routers, guardedByTheServer -> { },
-        () -> FileLog.create(server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
+        () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
         () -> FileSnapshots.create(server.disks, bound.getDataFolder() + "/snapshots"),
         () -> server.peers.group(name, groupOptions.getPeers()), node -> serve(server, routers, node)));
     }

@@ -25,6 +25,7 @@ class UpgradesPageTest {
     "messages between servers", List.of("http/WireCodec"),
     "`hard-state` and its copy", List.of("log/StateRecord"),
     "`*.log`", List.of("log/SegmentHeader"),
+    "the journal of groups", List.of("log/JournalRecord"),
     "`*.snapshot`, backups", List.of("log/SnapshotFile"),
     "sessions in a snapshot", List.of("session/TableSnapshot"),
     "commands, results and snapshots of the key-value machine and of shared data", List.of("kv/KvCommand",

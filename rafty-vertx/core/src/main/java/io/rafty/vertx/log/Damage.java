@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.LogUnavailableException;
 
 /** Builds the messages about damage: what is damaged, where, and what to do. */
 final class Damage {
@@ -14,6 +15,17 @@ final class Damage {
 
   static CorruptLogException ofSnapshot(Disk disk, String file, long offset, String what) {
     return damaged("The newest snapshot in ", disk, file, offset, what);
+  }
+
+  static CorruptLogException ofParked(Disk journal, String file) {
+    String what = "the checksum of the parked entries is wrong";
+    return new CorruptLogException("The file " + file + " in " + journal.describe() + " is damaged: " + what
+      + ". Remove this server from that group, empty the group's folder and let the server join again", file, 0, what);
+  }
+
+  static LogUnavailableException withoutJournal(Disk disk) {
+    return new LogUnavailableException("The log in " + disk.describe() + " is incomplete: " + Finding.NO_JOURNAL
+      + ". To go on, " + Finding.BRING_JOURNAL);
   }
 
   private static CorruptLogException damaged(String kind, Disk disk, String file, long offset, String what) {

@@ -39,6 +39,11 @@ public final class FileLog implements Log {
   /** The size of the first segment of a log that is one of many, so that a new log costs next to nothing. */
   private static final int SMALL_SEGMENT_BYTES = 64 << 10;
 
+  /** Blocking work on the files. */
+  interface Work<T> {
+    T on(Storage storage) throws IOException;
+  }
+
   private final Disk disk;
   private final int segmentBytes;
   private final int firstSegmentBytes;
@@ -51,7 +56,7 @@ public final class FileLog implements Log {
   private Future<Void> removing = Future.succeededFuture();
   private Optional<Storage> storage = Optional.empty();
 
-  private FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
+  FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
     if (segmentBytes < MIN_SEGMENT_BYTES) {
       throw new IllegalArgumentException("segmentBytes " + segmentBytes + " must be " + MIN_SEGMENT_BYTES + " or more");
     }
@@ -82,7 +87,11 @@ public final class FileLog implements Log {
    *                     of its own
    */
   public static FileLog create(WorkerExecutor workers, String folder, int segmentBytes) {
-    return new FileLog(new SharedDisk(workers, folder), segmentBytes, Math.min(SMALL_SEGMENT_BYTES, segmentBytes));
+    return ofMany(new SharedDisk(workers, folder), segmentBytes);
+  }
+
+  static FileLog ofMany(Disk disk, int segmentBytes) {
+    return new FileLog(disk, segmentBytes, Math.min(SMALL_SEGMENT_BYTES, segmentBytes));
   }
 
   /** Creates a log on any disk. Closing the log closes the disk. */
@@ -93,23 +102,39 @@ public final class FileLog implements Log {
   /** {@inheritDoc} After any failure, the folder is unlocked again. */
   @Override
   public Future<RecoveredLog> open() {
+    return open(false);
+  }
+
+  /** Opens files that a {@link Journal} may continue. */
+  Future<RecoveredLog> openWithTicket() {
+    return open(true);
+  }
+
+  private Future<RecoveredLog> open(boolean ticketAllowed) {
     if (!opened.compareAndSet(false, true)) {
       return Future.failedFuture(new IllegalStateException("the log in " + disk.describe() + " was opened before"));
     }
-    return submit(() -> finalIfFailed(this::openStorage))
+    return submit(() -> finalIfFailed(() -> openStorage(ticketAllowed)))
       .recover(cause -> close().transform(ignored -> Future.failedFuture(cause)));
   }
 
-  private RecoveredLog openStorage() {
+  private RecoveredLog openStorage(boolean ticketAllowed) {
     try {
       disk.lock();
       Storage open = Storage.open(disk, segmentBytes, firstSegmentBytes);
+      if (!ticketAllowed && open.ticket() != StateRecord.NO_TICKET) {
+        throw Damage.withoutJournal(disk);
+      }
       storage = Optional.of(open);
       return open.recovered();
     } catch (IOException e) {
-      throw new LogUnavailableException("The log in " + disk.describe() + " cannot be opened: " + e
-        + ". Check that the disk works and has free space, and that this process may read and write the files", e);
+      throw unavailable(e);
     }
+  }
+
+  LogUnavailableException unavailable(IOException e) {
+    return new LogUnavailableException("The log in " + disk.describe() + " cannot be opened: " + e
+      + ". Check that the disk works and has free space, and that this process may read and write the files", e);
   }
 
   @Override
@@ -151,6 +176,20 @@ public final class FileLog implements Log {
     })).mapEmpty();
     removing = Future.join(removing, removed).mapEmpty();
     return removed;
+  }
+
+  /** Runs work that only reads. */
+  <T> Future<T> inspect(Work<T> work) {
+    return submit(() -> work.on(storage()));
+  }
+
+  /** Runs work that writes, so that its failure is final. */
+  <T> Future<T> change(Work<T> work) {
+    return submit(() -> finalIfFailed(() -> work.on(storage())));
+  }
+
+  boolean works() {
+    return failure.get().isEmpty() && !closing.get();
   }
 
   private Storage storage() {

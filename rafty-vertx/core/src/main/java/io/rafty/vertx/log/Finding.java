@@ -24,6 +24,10 @@ public record Finding(Severity severity, String file, long offset, String what, 
 
   static final String NOTHING = "nothing that was durable";
   static final String NEXT_START = "nothing: the next start puts it right";
+  static final String NO_JOURNAL = "its newest entries are in the journal of a server with groups, and that journal is"
+    + " not here, or is of another time";
+  static final String BRING_JOURNAL = "deploy the group in a RaftGroups whose folder 'journal' was written together"
+    + " with this folder. If that is lost, empty the group's folder and let this server join the group again";
   static final String REPLACE = "leave the file as it is. If a majority of the other servers works, empty the data"
     + " folder and let this server join again; if not, restore a backup, or recover another surviving server";
 }

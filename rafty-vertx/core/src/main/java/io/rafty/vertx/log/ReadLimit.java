@@ -18,6 +18,10 @@ final class ReadLimit {
     this.maxBytes = maxBytes;
   }
 
+  static ReadLimit none() {
+    return new ReadLimit(Integer.MAX_VALUE, Long.MAX_VALUE);
+  }
+
   /** True if the next entry is part of the result. */
   boolean take(LogEntry entry) {
     full = full || bytes > 0 && bytes + entry.size() > maxBytes;

@@ -42,18 +42,29 @@ final class SharedDisk extends FolderDisk {
   }
 
   private final WorkerExecutor workers;
+  private final boolean returnsToCaller;
   private final Queue<Piece<?>> waiting = new ConcurrentLinkedQueue<>();
   /** Tasks that wait or run. Raising this from 0 starts a thread; a task that leaves it above 0 starts the next. */
   private final AtomicInteger open = new AtomicInteger();
 
   SharedDisk(WorkerExecutor workers, String folder) {
+    this(workers, folder, true);
+  }
+
+  private SharedDisk(WorkerExecutor workers, String folder, boolean returnsToCaller) {
     super(Path.of(folder));
     this.workers = workers;
+    this.returnsToCaller = returnsToCaller;
+  }
+
+  /** A disk whose Futures do not wait for the caller's event loop, which may be that of another group. */
+  static SharedDisk completingOnWorker(WorkerExecutor workers, String folder) {
+    return new SharedDisk(workers, folder, false);
   }
 
   @Override
   public <T> Future<T> submit(Callable<T> work) {
-    Piece<T> piece = new Piece<>(work, Vertx.currentContext(), Promise.promise());
+    Piece<T> piece = new Piece<>(work, returnsToCaller ? Vertx.currentContext() : null, Promise.promise());
     waiting.add(piece);
     if (open.getAndIncrement() == 0) {
       next();

@@ -16,8 +16,10 @@ import java.util.Optional;
  * @param cutIndex     the index from which a tail was replaced last
  * @param cutWrite     the number of the last write before that replacement
  * @param base         the entry after which the log begins
+ * @param ticket       under which a {@link Journal} may have entries that continue the log, or {@link #NO_TICKET}
  */
-record StateRecord(long number, HardState hardState, long durableIndex, long cutIndex, long cutWrite, Base base) {
+record StateRecord(long number, HardState hardState, long durableIndex, long cutIndex, long cutWrite, Base base,
+                   long ticket) {
 
   /** The entry after which the log begins; index and term are 0 if the log has its first entry. */
   record Base(long index, long term) {
@@ -25,8 +27,11 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
     static final Base NONE = new Base(0, 0);
   }
 
+  /** The log is complete without a journal. */
+  static final long NO_TICKET = 0;
+
   /** The record of a new log: nothing is durable, and nothing was replaced. */
-  static final StateRecord FIRST = new StateRecord(1, HardState.EMPTY, 0, 1, 0, Base.NONE);
+  static final StateRecord FIRST = new StateRecord(1, HardState.EMPTY, 0, 1, 0, Base.NONE, NO_TICKET);
 
   /** The size of a record on the disk, in bytes. */
   static final int SIZE = 4096;
@@ -36,27 +41,33 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
   /** Marks a record with a base. A record without one keeps the old format, which any version can read. */
   private static final int MAGIC_WITH_BASE = 0x52414602;
 
-  /** The last byte of {@link #MAGIC_WITH_BASE}. */
-  private static final int NEWEST_FORMAT = 2;
+  /** Marks a record with a base and a ticket, which a version that knows no journal must refuse. */
+  private static final int MAGIC_WITH_TICKET = 0x52414603;
+  /** The last byte of {@link #MAGIC_WITH_TICKET}. */
+  private static final int NEWEST_FORMAT = 3;
   private static final int PREFIX = 8;
 
   StateRecord next(HardState next, long nowDurable) {
-    return new StateRecord(number + 1, next, nowDurable, cutIndex, cutWrite, base);
+    return new StateRecord(number + 1, next, nowDurable, cutIndex, cutWrite, base, ticket);
   }
 
   /** The next record, which voids entries from {@code index} on that were written up to {@code lastWrite}. */
   StateRecord cut(HardState next, long index, long lastWrite) {
-    return new StateRecord(number + 1, next, index - 1, index, lastWrite, base);
+    return new StateRecord(number + 1, next, index - 1, index, lastWrite, base, ticket);
   }
 
   /** The next record, with a base that is an entry of the log. */
   StateRecord compacted(Base next, long nowDurable) {
-    return new StateRecord(number + 1, hardState, nowDurable, cutIndex, cutWrite, next);
+    return new StateRecord(number + 1, hardState, nowDurable, cutIndex, cutWrite, next, ticket);
   }
 
   /** The next record, with a base that the log does not have, which voids everything in the log. */
   StateRecord reset(Base next, long lastWrite) {
-    return new StateRecord(number + 1, hardState, next.index, next.index + 1, lastWrite, next);
+    return new StateRecord(number + 1, hardState, next.index, next.index + 1, lastWrite, next, ticket);
+  }
+
+  StateRecord withTicket(long next, long nowDurable) {
+    return new StateRecord(number + 1, hardState, nowDurable, cutIndex, cutWrite, base, next);
   }
 
   /** True if the entry was replaced. It may still be on the disk. */
@@ -70,14 +81,15 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
   }
 
   /**
-   * Encodes the record: CRC (4 bytes), length (4), magic (4), numbers, texts, the base if there is one, zeros up to the
+   * Encodes the record: CRC (4 bytes), length (4), magic (4), numbers, texts, base and ticket if any, zeros up to the
    * full size. The CRC covers the length, too.
    */
   byte[] encode() {
-    boolean based = !base.equals(Base.NONE);
+    boolean ticketed = ticket != NO_TICKET;
+    boolean based = ticketed || !base.equals(Base.NONE);
     ServerId votedFor = hardState.votedFor();
     byte[][] texts = {utf8(hardState.server().name()), utf8(hardState.clusterId()), utf8(votedFor.name())};
-    int length = 4 + (based ? 9 : 7) * 8;
+    int length = 4 + (ticketed ? 10 : based ? 9 : 7) * 8;
     for (byte[] text : texts) {
       length += 4 + text.length;
     }
@@ -85,7 +97,8 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
       throw new IllegalArgumentException("node id, cluster id and candidate id are too long: together " + length
         + " bytes, at most " + (SIZE - PREFIX) + " fit");
     }
-    ByteBuffer to = ByteBuffer.allocate(SIZE).putInt(0).putInt(length).putInt(based ? MAGIC_WITH_BASE : MAGIC)
+    ByteBuffer to = ByteBuffer.allocate(SIZE).putInt(0).putInt(length)
+      .putInt(ticketed ? MAGIC_WITH_TICKET : based ? MAGIC_WITH_BASE : MAGIC)
       .putLong(number).putLong(durableIndex).putLong(cutIndex).putLong(cutWrite)
       .putLong(hardState.server().incarnation()).putLong(votedFor.incarnation()).putLong(hardState.term());
     for (byte[] text : texts) {
@@ -93,6 +106,9 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
     }
     if (based) {
       to.putLong(base.index).putLong(base.term);
+    }
+    if (ticketed) {
+      to.putLong(ticket);
     }
     return to.putInt(0, crc(to, length)).array();
   }
@@ -131,7 +147,8 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
       HardState state = new HardState(new ServerId(text(from), incarnation), text(from), term,
         new ServerId(text(from), votedForIncarnation));
       Base base = magic == MAGIC ? Base.NONE : new Base(from.getLong(), from.getLong());
-      return Optional.of(new StateRecord(number, state, durableIndex, cutIndex, cutWrite, base));
+      long ticket = magic == MAGIC_WITH_TICKET ? from.getLong() : NO_TICKET;
+      return Optional.of(new StateRecord(number, state, durableIndex, cutIndex, cutWrite, base, ticket));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -65,6 +65,19 @@ final class Storage {
     return recovered;
   }
 
+  long lastIndex() {
+    return lastIndex;
+  }
+
+  /** See {@link StateRecord#ticket()}. */
+  long ticket() {
+    return stateFile.newest().ticket();
+  }
+
+  void ticket(long next) throws IOException {
+    stateFile.write(stateFile.newest().withTicket(next, lastIndex));
+  }
+
   private StateRecord.Base base() {
     return stateFile.newest().base();
   }

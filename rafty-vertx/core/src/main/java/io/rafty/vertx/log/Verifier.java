@@ -3,6 +3,7 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Finding.Severity;
+import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -24,6 +25,8 @@ public final class Verifier {
 
   private final Disk disk;
   private final Optional<Disk> snapshots;
+  private final Optional<Disk> journal;
+  private final boolean running;
   private final String prefix;
   private final List<FileReport> files = new ArrayList<>();
   private final List<Finding> findings = new ArrayList<>();
@@ -37,9 +40,11 @@ public final class Verifier {
   private Optional<SnapshotMeta> newest = Optional.empty();
   private boolean newestDamaged;
 
-  private Verifier(Disk disk, Optional<Disk> snapshots, String prefix) {
+  private Verifier(Disk disk, Optional<Disk> snapshots, String prefix, Optional<Disk> journal, boolean running) {
     this.disk = disk;
     this.snapshots = snapshots;
+    this.journal = journal;
+    this.running = running;
     this.prefix = prefix;
   }
 
@@ -52,7 +57,18 @@ public final class Verifier {
    * @throws io.rafty.vertx.UnknownFormatException if a later version of this library wrote the files
    */
   public static FolderReport verify(Disk log, Optional<Disk> snapshots, String prefix) throws IOException {
-    Verifier verifier = new Verifier(log, snapshots, prefix);
+    return verify(log, snapshots, prefix, Optional.empty(), false);
+  }
+
+  /**
+   * As {@link #verify(Disk, Optional, String)}, for folders that may be those of a group.
+   *
+   * @param journal the folder of the server's {@link Journal}, if there is one
+   * @param running true if the log is in use: the journal is then not read, since it changes too fast
+   */
+  public static FolderReport verify(Disk log, Optional<Disk> snapshots, String prefix, Optional<Disk> journal,
+                                    boolean running) throws IOException {
+    Verifier verifier = new Verifier(log, snapshots, prefix, journal, running);
     verifier.log();
     if (snapshots.isPresent()) {
       verifier.snapshots(snapshots.get());
@@ -72,6 +88,10 @@ public final class Verifier {
       hard = state.hardState();
       base = state.base();
       sound(Recovery.examine(disk, state));
+      if (state.ticket() != StateRecord.NO_TICKET) {
+        backlog(state.ticket());
+      }
+      terms();
     } catch (CorruptLogException e) {
       damaged(state, e);
     }
@@ -104,13 +124,44 @@ public final class Verifier {
     if (!scan.clean()) {
       torn(scan);
     }
-    for (LogEntry entry : scan.configurations()) {
-      if (entry.index() <= lastIndex) {
+    configurations(scan.configurations());
+  }
+
+  private void configurations(List<LogEntry> entries) {
+    for (LogEntry entry : entries) {
+      if (entry.type() == EntryType.CONFIGURATION && entry.index() <= lastIndex) {
         configuration = Configuration.fromBuffer(entry.data());
         configurationIndex = entry.index();
       }
     }
-    terms();
+  }
+
+  /** Reports the entries that are only in the journal, as a part of the log. */
+  private void backlog(long ticket) throws IOException {
+    String later = "any entries after " + lastIndex;
+    if (running) {
+      findings.add(new Finding(Severity.NOTE, Journal.FOLDER, 0, later + " are in the journal of the running server,"
+        + " and were not checked", Finding.NOTHING, "nothing, but do not copy this folder while the group runs"));
+      return;
+    }
+    try {
+      Optional<Backlog> found = journal.isEmpty() ? Optional.empty() : new JournalFolder(journal.get()).find(ticket);
+      if (found.isEmpty()) {
+        findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, Finding.NO_JOURNAL, later,
+          Finding.BRING_JOURNAL));
+        return;
+      }
+      List<LogEntry> entries = found.get().after(lastIndex, disk);
+      findings.add(new Finding(Severity.REPAIRABLE, Journal.FOLDER, 0, "the log needs the journal of the server, which"
+        + " has " + entries.size() + " more of its entries", Finding.NOTHING, Finding.NEXT_START));
+      runs = Backlog.termRuns(runs, entries);
+      lastIndex += entries.size();
+      lastTerm = termAt(lastIndex);
+      configurations(entries);
+    } catch (CorruptLogException e) {
+      findings.add(new Finding(Severity.DAMAGE, Journal.FOLDER + "/" + e.file(), e.offset(), e.what(), later,
+        Finding.REPLACE));
+    }
   }
 
   private void torn(Scan scan) {

@@ -1,10 +1,12 @@
 package io.rafty.vertx.metrics;
 
 import io.micrometer.core.instrument.Clock;
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -13,6 +15,22 @@ import java.util.concurrent.atomic.AtomicReference;
  * without a leader from no server. A gauge cannot wait, so it shows the result of the last poll, or NaN.
  */
 final class PolledMeters {
+
+  /** A server may have a thousand groups, and a poll costs far more than the heartbeats of an idle one. */
+  private static final long QUIET_INTERVAL_OF_GROUPS = 60_000;
+
+  /** What a node knows of the margin without asking. */
+  private record View(Optional<String> leader, Configuration members, int alive, boolean well) {
+
+    static View of(NodeVitals vitals) {
+      int alive = 0;
+      for (NodeVitals.Follower follower : vitals.followers()) {
+        alive += follower.alive() ? 1 : 0;
+      }
+      return new View(vitals.state().leaderId(), vitals.state().configuration(), alive,
+        !vitals.diskStalled() && vitals.failedAt() == 0);
+    }
+  }
 
   private record Values(double margin, JsonObject disk) {
 
@@ -27,20 +45,24 @@ final class PolledMeters {
   }
 
   /** A poll that is still open has the values of the one before. */
-  private record Poll(long began, boolean open, Values values) {
+  private record Poll(long began, View view, boolean open, Values values) {
   }
 
   private final RaftNode node;
   private final Clock clock;
   private final long interval;
+  private final long quietInterval;
   private final AtomicReference<Poll> latest;
   private volatile long electionTimeout;
+  private volatile View view = new View(Optional.empty(), Configuration.NONE, 0, false);
 
-  PolledMeters(RaftNode node, MeterSet meters, Clock clock, long interval) {
+  PolledMeters(RaftNode node, MeterSet meters, Clock clock, RaftMetersOptions options) {
     this.node = node;
     this.clock = clock;
-    this.interval = interval;
-    this.latest = new AtomicReference<>(new Poll(now() - interval, false, Values.UNKNOWN));
+    this.interval = options.getPollInterval();
+    this.quietInterval = options.getQuietPollInterval() == 0 && !node.group().isEmpty() ? QUIET_INTERVAL_OF_GROUPS
+      : options.getQuietPollInterval();
+    this.latest = new AtomicReference<>(new Poll(now() - interval, view, false, Values.UNKNOWN));
     meters.gauge("rafty.quorum.margin", "",
       "Voters that the cluster can still lose; negative if it has lost too many, NaN if this server cannot tell",
       () -> values().margin());
@@ -55,6 +77,7 @@ final class PolledMeters {
 
   void turned(NodeVitals vitals) {
     electionTimeout = vitals.maxElectionTimeout();
+    view = View.of(vitals);
     pollIfDue();
   }
 
@@ -68,10 +91,12 @@ final class PolledMeters {
   private void pollIfDue() {
     Poll last = latest.get();
     long now = now();
+    View seen = view;
     if (!last.open() && now - last.began() >= interval
-      && latest.compareAndSet(last, new Poll(now, true, last.values()))) {
+      && (now - last.began() >= quietInterval || !seen.equals(last.view()) || Double.isNaN(last.values().margin()))
+      && latest.compareAndSet(last, new Poll(now, seen, true, last.values()))) {
       ClusterStatus.of(node).map(Values::of).otherwise(Values.UNKNOWN)
-        .onSuccess(values -> latest.set(new Poll(now, false, values)));
+        .onSuccess(values -> latest.set(new Poll(now, seen, false, values)));
     }
   }
 

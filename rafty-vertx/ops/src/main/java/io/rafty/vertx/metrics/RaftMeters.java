@@ -7,6 +7,8 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.spi.RaftMeasurements;
+import io.rafty.vertx.spi.RaftMeasurements.Outcome;
+import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +41,7 @@ public final class RaftMeters implements AutoCloseable {
     Tags tags = Tags.of("node", node.state().id(), "group", group).and(options.getTags());
     this.node = node;
     this.meters = new MeterSet(registry, tags, options.isHistograms());
-    this.polled = new PolledMeters(node, meters, registry.config().clock(), options.getPollInterval());
+    this.polled = new PolledMeters(node, meters, registry.config().clock(), options);
     this.own = new NodeMeters(node, meters);
     this.running = new RunningGauge(node, registry, tags);
   }

@@ -9,6 +9,7 @@ public final class RaftMetersOptions {
   private Tags tags = Tags.empty();
   private boolean histograms;
   private long pollInterval = 5_000;
+  private long quietPollInterval;
 
   /** Creates the default options. */
   public RaftMetersOptions() {
@@ -55,6 +56,26 @@ public final class RaftMetersOptions {
       throw new IllegalArgumentException("pollInterval is " + pollInterval + " ms; allowed: 100 to 3600000");
     }
     this.pollInterval = pollInterval;
+    return this;
+  }
+
+  /** See {@link #setQuietPollInterval}. */
+  public long getQuietPollInterval() {
+    return quietPollInterval;
+  }
+
+  /**
+   * How often the node asks while it sees no change of its leader, its members, the followers that it hears, or its own
+   * health, in milliseconds; never more often than {@link #setPollInterval} says. The default, 0, means a minute in a
+   * group of {@link io.rafty.vertx.RaftGroups}, and the poll interval elsewhere.
+   *
+   * @throws IllegalArgumentException unless it is from 0 to an hour
+   */
+  public RaftMetersOptions setQuietPollInterval(long quietPollInterval) {
+    if (quietPollInterval < 0 || quietPollInterval > 3_600_000) {
+      throw new IllegalArgumentException("quietPollInterval is " + quietPollInterval + " ms; allowed: 0 to 3600000");
+    }
+    this.quietPollInterval = quietPollInterval;
     return this;
   }
 }

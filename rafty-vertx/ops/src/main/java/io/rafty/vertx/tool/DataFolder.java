@@ -4,6 +4,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -42,13 +43,32 @@ record DataFolder(Path log, Path snapshots, String prefix) {
       Disk logDisk = FolderDisk.readOnly(log, bar::add);
       Optional<Disk> snapshotDisk = Files.isDirectory(snapshots)
         ? Optional.of(FolderDisk.readOnly(snapshots, bar::add)) : Optional.empty();
+      Optional<Disk> journal = journal();
       try {
-        return Verifier.verify(logDisk, snapshotDisk, prefix);
+        return Verifier.verify(logDisk, snapshotDisk, prefix, journal, journal.isPresent() && inUse());
       } finally {
         logDisk.close();
         snapshotDisk.ifPresent(Disk::close);
+        journal.ifPresent(Disk::close);
       }
     }
+  }
+
+  /** The journal of the server, if this is the folder of one of its groups. */
+  private Optional<Disk> journal() {
+    return Optional.of(log.toAbsolutePath().resolve("../..").resolve(Journal.FOLDER).normalize())
+      .filter(Files::isDirectory).map(folder -> FolderDisk.readOnly(folder, bytes -> { }));
+  }
+
+  /** Copies the entries that only the journal has into the log. */
+  void replayJournal() {
+    journal().ifPresent(journal -> {
+      try {
+        Journal.replay(FolderDisk.of(log), journal);
+      } finally {
+        journal.close();
+      }
+    });
   }
 
   /**

@@ -109,6 +109,7 @@ final class RecoverCommand implements Callable<Integer> {
       print(plan);
     }
     if (!dryRun) {
+      folder.replayJournal();
       new ClusterRecovery(context, FolderDisk.of(place), plan).recover(reason).await();
       folder.relabelSnapshot(plan.after().clusterId());
     }

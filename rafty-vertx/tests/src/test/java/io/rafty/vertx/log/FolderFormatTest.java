@@ -205,9 +205,9 @@ class FolderFormatTest {
     Buffer file = files(folder).get("hard-state");
     int newest = file.getLong(12) > file.getLong(HardStateFile.SLOT + 12) ? 0 : HardStateFile.SLOT;
     Map<String, Buffer> changed =
-      withLaterFormat("hard-state", newest + 8, 0x52414603, newest, newest + 4, 4 + file.getInt(newest + 4));
-    assertRefused("hard-state", FileLog.create(FolderDisk.of(folder), SEGMENT_BYTES).open(), changed, "3",
-      "formats up to 2");
+      withLaterFormat("hard-state", newest + 8, 0x52414604, newest, newest + 4, 4 + file.getInt(newest + 4));
+    assertRefused("hard-state", FileLog.create(FolderDisk.of(folder), SEGMENT_BYTES).open(), changed, "4",
+      "formats up to 3");
   }
 
   @Test

@@ -18,12 +18,13 @@ import org.junit.jupiter.api.Test;
 class PolledMetersTest {
 
   private final SimCluster cluster = SimCluster.of(11);
+  private final RaftMetersOptions metering = new RaftMetersOptions();
   private long blocked;
   private final MeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT,
     new VirtualClock(() -> cluster.world().millis() + blocked));
 
   private void start(String... ids) {
-    cluster.start(ids).servers().forEach(server -> RaftMeters.create(server.node(), registry));
+    cluster.start(ids).servers().forEach(server -> RaftMeters.create(server.node(), registry, metering));
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
   }
 
@@ -94,6 +95,19 @@ class PolledMetersTest {
     assertTrue(heartbeats.count() - before <= 31, () -> heartbeats.count() - before + " heartbeats in 30 s");
     cluster.server("3").kill();
     assertEquals(List.of(0.0, 0.0), margins("1", "2"));
+  }
+
+  @Test
+  void withAQuietIntervalOnlyANodeThatSeesAChangePollsEarly() {
+    metering.setQuietPollInterval(60_000);
+    start("1", "2", "3");
+    assertEquals(List.of(1.0, 1.0, 1.0), margins("1", "2", "3"));
+    String leader = cluster.leader().orElseThrow().id();
+    List<String> followers = Stream.of("1", "2", "3").filter(id -> !id.equals(leader)).toList();
+    cluster.server(followers.get(0)).kill();
+    assertEquals(List.of(0.0, 1.0), margins(leader, followers.get(1)));
+    cluster.run(45_000);
+    assertEquals(List.of(0.0, 0.0), margins(leader, followers.get(1)));
   }
 
   @Test

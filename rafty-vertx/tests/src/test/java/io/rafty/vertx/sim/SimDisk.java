@@ -220,7 +220,7 @@ public final class SimDisk implements Disk {
   }
 
   /** Copies the current files of another disk. */
-  void copy(SimDisk other) {
+  public void copy(SimDisk other) {
     other.live.forEach((name, file) -> {
       SimFile copy = file.copy();
       live.put(name, copy);

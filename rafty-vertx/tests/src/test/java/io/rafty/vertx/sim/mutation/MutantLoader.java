@@ -28,7 +28,7 @@ final class MutantLoader extends ClassLoader {
    */
   private final boolean onTop;
 
-  private MutantLoader(Map<String, byte[]> mutated) {
+  MutantLoader(Map<String, byte[]> mutated) {
     super(MutantLoader.class.getClassLoader());
     this.mutated = mutated;
     this.onTop = !mutated.isEmpty() && mutated.keySet().stream().allMatch(name -> name.startsWith(ON_TOP));

@@ -1,0 +1,75 @@
+package io.rafty.vertx.log;
+
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.TermRun;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The entries of a group that are durable in the {@link Journal} under one ticket, and that the group's own files may
+ * lack.
+ *
+ * @param records in the order of their indexes; not immutable
+ */
+record Backlog(String group, long ticket, List<JournalRecord> records) {
+
+  Backlog(String group, long ticket) {
+    this(group, ticket, new ArrayList<>());
+  }
+
+  /** Adds the entries from an index on, as far as the limit allows. */
+  void read(long fromIndex, ReadLimit limit, List<LogEntry> into) {
+    int first = records.size() - 1;
+    while (first > 0 && records.get(first).firstIndex() > fromIndex) {
+      first--;
+    }
+    for (int i = Math.max(0, first); i < records.size() && !limit.full(); i++) {
+      for (LogEntry entry : records.get(i).entries()) {
+        if (entry.index() >= fromIndex && limit.take(entry)) {
+          into.add(entry);
+        }
+      }
+    }
+  }
+
+  /**
+   * The entries that continue the files of a log. A log only grows while it has a ticket, so it has all earlier ones.
+   *
+   * @throws CorruptLogException if entries are neither in the files nor here
+   */
+  List<LogEntry> after(long lastIndex, Disk folder) {
+    List<LogEntry> entries = new ArrayList<>();
+    read(lastIndex + 1, ReadLimit.none(), entries);
+    if (!entries.isEmpty() && entries.get(entries.size() - 1).index() != lastIndex + entries.size()) {
+      throw Damage.at(folder, HardStateFile.NAME, 0, "the files end with entry " + lastIndex + ", and the journal of"
+        + " the server does not continue them without a gap");
+    }
+    return entries;
+  }
+
+  /** Completes the files of a log that was just opened, so that it needs no journal. Returns what it has then. */
+  RecoveredLog replay(Storage storage, Disk folder) throws IOException {
+    RecoveredLog found = storage.recovered();
+    List<LogEntry> entries = after(found.lastIndex(), folder);
+    storage.append(found.hardState(), entries);
+    storage.ticket(StateRecord.NO_TICKET);
+    return new RecoveredLog(found.hardState(), found.baseIndex(), found.baseTerm(), storage.lastIndex(),
+      termRuns(found.termRuns(), entries), Stream.concat(found.configurations().stream(),
+      entries.stream().filter(entry -> entry.type() == EntryType.CONFIGURATION)).toList());
+  }
+
+  /** Where terms begin in a log that is continued by some entries. */
+  static List<TermRun> termRuns(List<TermRun> before, List<LogEntry> entries) {
+    List<TermRun> runs = new ArrayList<>(before);
+    for (LogEntry entry : entries) {
+      if (runs.isEmpty() || runs.get(runs.size() - 1).term() != entry.term()) {
+        runs.add(new TermRun(entry.index(), entry.term()));
+      }
+    }
+    return runs;
+  }
+}

@@ -1,0 +1,30 @@
+package io.rafty.vertx.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Random histories of groups that share a journal. {@code -Drafty.journal.seeds=20000} runs more of them. */
+class JournalCrashTest {
+
+  @Test
+  void afterEveryCrashAndFailureEachLogHasWhatItPromised() {
+    Set<String> events = new TreeSet<>();
+    for (long seed = 0; seed < Integer.getInteger("rafty.journal.seeds", 200); seed++) {
+      JournalHistory history = new JournalHistory(seed);
+      history.run();
+      events.addAll(history.events);
+    }
+    assertEquals(Set.of("a group failed", "a group was made anew", "entries were parked", "the journal failed",
+      "the journal was full"), events);
+  }
+
+  @Test
+  void thePowerMayFailAtEveryStepOfAHistory() {
+    for (int steps = 0; steps < 300; steps++) {
+      new JournalHistory(1).cutPowerAfter(steps);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.rafty.vertx.tool;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftGroups;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Waiting;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.Journal;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The folder of a busy group after its server was killed: its newest entries are in the server's journal. */
+class GroupFolderTest {
+
+  private static final int COMMANDS = 40;
+
+  private final Vertx vertx = Vertx.vertx();
+
+  @TempDir
+  private Path temp;
+  private Path killed;
+
+  private RaftGroups serve(String folder) {
+    // a copy does not lead while its original runs
+    List.copyOf(vertx.deploymentIDs()).forEach(id -> Waiting.await(vertx.undeploy(id)));
+    RaftGroups server = RaftGroups.create(new RaftOptions().setNodeId("1").setHost("127.0.0.1").setPort(0)
+      .setRequestTimeout(Waiting.HANGS).setDataFolder(temp.resolve(folder).toString()));
+    Waiting.await(vertx.deployVerticle(server));
+    for (String group : List.of("a", "b")) {
+      AtomicInteger count = new AtomicInteger();
+      Waiting.await(vertx.deployVerticle(server.verticle(group,
+        (index, command) -> Future.succeededFuture(Buffer.buffer().appendInt(count.incrementAndGet())))));
+    }
+    return server;
+  }
+
+  private static int count(RaftGroups server, String group) {
+    return Waiting.await(server.nodes().get(group).request(Buffer.buffer("one more"))).getInt(0);
+  }
+
+  @BeforeEach
+  void copyTheFolderOfABusyServer() throws IOException {
+    RaftGroups server = serve("running");
+    for (int i = 0; i < COMMANDS; i++) {
+      count(server, "a");
+      count(server, "b");
+    }
+    copy(temp.resolve("running"), temp.resolve("killed"));
+  }
+
+  private void copy(Path running, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(running)) {
+      for (Path file : files.filter(each -> !each.endsWith("lock")).toList()) {
+        Files.copy(file, to.resolve(running.relativize(file)));
+      }
+    }
+    killed = to.resolve("groups/a");
+  }
+
+  @AfterEach
+  void stop() {
+    Waiting.await(vertx.close());
+  }
+
+  @Test
+  void theNextStartFindsEveryCommand() {
+    Program.run("verify", killed).prints(".*the log needs the journal of the server.*");
+    assertEquals(COMMANDS + 1, count(serve("killed"), "a"));
+  }
+
+  @Test
+  void aRecoveryKeepsEveryEntryAndKnowsTheMembersFromTheJournal() throws IOException {
+    WorkerExecutor threads = vertx.createSharedWorkerExecutor("disk");
+    Journal journal = Journal.create(threads, temp + "/member/journal", 1 << 20, new SplittableRandom(1));
+    List<Log> logs = Stream.of("a", "b").map(name -> journal.log(name, threads, temp + "/member/groups/" + name, 4096))
+      .toList();
+    logs.forEach(log -> Waiting.await(log.open()));
+    HardState state = new HardState(new ServerId("1", 1), "cluster", 1, ServerId.NONE);
+    Configuration three = new Configuration("cluster",
+      Stream.of("1", "2", "3").map(id -> new Member(id, "localhost:" + id, MemberRole.VOTER).in(1)).toList());
+    for (int index = 1; index <= COMMANDS; index++) {
+      LogEntry entry = index < COMMANDS ? new LogEntry(index, 1, EntryType.NO_OP, Buffer.buffer())
+        : new LogEntry(index, 1, EntryType.CONFIGURATION, three.toBuffer());
+      logs.forEach(log -> Waiting.await(log.append(state, List.of(entry))));
+    }
+    copy(temp.resolve("member"), temp.resolve("survivor"));
+    Waiting.await(Future.join(logs.stream().map(Log::close).toList()).eventually(journal::close));
+
+    String survivor = Program.run("recover", killed, "--dry-run", "--offline").ends(ExitCode.OK).out().trim();
+    assertEquals(COMMANDS, Survivor.parse(survivor).index());
+    Program.run("recover", killed, "--offline", "--survivors", survivor, "--accept-data-loss", "--reason", "fire")
+      .ends(ExitCode.OK);
+    Log alone = FileLog.create(FolderDisk.of(killed), 4096);
+    assertEquals(COMMANDS + 1, alone.open().eventually(alone::close).await().lastIndex());
+  }
+
+  @Test
+  void withoutItsJournalTheFolderIsDamaged() throws IOException {
+    Files.move(temp.resolve("killed/journal"), temp.resolve("elsewhere"));
+    Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*that journal is not here.*");
+    Program.run("recover", killed, "--dry-run", "--offline").ends(ExitCode.DAMAGED);
+  }
+
+  @Test
+  void afterACleanStopTheFolderNeedsNoJournal() throws IOException {
+    Path folder = temp.resolve("running/groups/a");
+    Program.run("verify", folder).ends(ExitCode.OK).prints(".*in the journal of the running server.*");
+    stop();
+    Files.move(temp.resolve("running/journal"), temp.resolve("elsewhere"));
+    Program.run("verify", folder).ends(ExitCode.OK);
+  }
+}
