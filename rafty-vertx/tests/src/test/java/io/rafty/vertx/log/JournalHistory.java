@@ -29,7 +29,6 @@ import java.util.stream.Stream;
  */
 public final class JournalHistory implements Runnable {
 
-  static final int LIMIT = 24 << 10;
   private static final int LIVES = 6;
 
   private record Content(HardState state, long base, List<LogEntry> entries) {
@@ -64,6 +63,10 @@ public final class JournalHistory implements Runnable {
     return new SimDisk(random, time).latency(() -> random.nextInt(oneIn(20) ? 3000 : 100));
   }
 
+  private Journal newJournal() {
+    return new Journal(shared, 2048 << random.nextInt(5), random.nextLong());
+  }
+
   private boolean oneIn(int times) {
     return random.nextInt(times) == 0;
   }
@@ -87,7 +90,7 @@ public final class JournalHistory implements Runnable {
   }
 
   private void live(int steps, boolean faults) {
-    journal = new Journal(shared, LIMIT, random.nextLong());
+    journal = newJournal();
     List<Group> deployed = groups.stream().filter(group -> !oneIn(8)).toList();
     for (int step = 0; step < steps; step++) {
       if (faults && oneIn(40)) {
@@ -132,7 +135,7 @@ public final class JournalHistory implements Runnable {
   }
 
   private void openAll() {
-    journal = new Journal(shared, LIMIT, random.nextLong());
+    journal = newJournal();
     for (Group group : groups) {
       group.open();
       finish(group.operation);
