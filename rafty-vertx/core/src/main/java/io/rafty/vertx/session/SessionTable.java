@@ -4,9 +4,11 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * All sessions. They are the same on every server, because they depend only on the log, its order and the times in its
@@ -26,7 +28,7 @@ final class SessionTable {
    * @param sessions    the most sessions
    * @param numbers     the most command numbers in all sessions together, each from the lowest that may be repeated to
    *                    the highest applied one
-   * @param answerBytes when the answers exceed this size, the oldest are forgotten until half of it is left
+   * @param answerBytes when the answers exceed this size, those of the least recently used sessions are forgotten
    */
   record Limits(int sessions, long numbers, long answerBytes) {
 
@@ -35,6 +37,8 @@ final class SessionTable {
 
   private final Limits limits;
   private final Map<SessionId, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+  /** The sessions that were used since their answers were last forgotten, in the same order. */
+  private final Set<Session> withAnswers = new LinkedHashSet<>();
   private Optional<Session> latest = Optional.empty();
   private int generation;
   private long time;
@@ -56,7 +60,7 @@ final class SessionTable {
     return forgotten;
   }
 
-  /** The current sessions, least recently used first. Later changes do not affect them. */
+  /** The current sessions, least recently used first. Later commands can only make them forget answers. */
   List<Session> frozen() {
     generation++;
     latest = Optional.empty();
@@ -85,6 +89,7 @@ final class SessionTable {
 
   private void dropped(Session session) {
     forgotten = Math.max(forgotten, session.lastApplied());
+    withAnswers.remove(session);
     numbers -= session.span();
     bytes -= session.bytes();
     latest = Optional.empty();
@@ -109,7 +114,10 @@ final class SessionTable {
 
   /** Returns a session that can be changed: a copy if a snapshot may still need the original. */
   private Session own(Session session) {
-    return session.generation() == generation ? session : session.copy(generation);
+    Session own = session.generation() == generation ? session : session.copy(generation);
+    withAnswers.remove(session);
+    withAnswers.add(own);
+    return own;
   }
 
   /** Begins a session, perhaps again: commands older than the last forgotten one do not count as new. */
@@ -123,6 +131,7 @@ final class SessionTable {
   /** Adds a complete session. */
   void add(Session session) {
     sessions.put(session.id(), session);
+    withAnswers.add(session);
     numbers += session.span();
     bytes += session.bytes();
     latest = Optional.of(session);
@@ -162,19 +171,17 @@ final class SessionTable {
     }
   }
 
-  /** Forgets many answers at once, so that this happens rarely. */
+  /** Forgets no more than needed: to go through all sessions would hold up the event loop for tens of milliseconds. */
   private void forgetAnswers() {
-    latest = Optional.empty();
-    for (Map.Entry<SessionId, Session> each : sessions.entrySet()) {
-      if (bytes <= limits.answerBytes() / 2) {
-        return;
-      }
-      Session session = own(each.getValue());
-      each.setValue(session);
+    Iterator<Session> eldest = withAnswers.iterator();
+    while (bytes > limits.answerBytes() && eldest.hasNext()) {
+      Session session = eldest.next();
+      eldest.remove();
       bytes -= session.bytes();
       session.forgetAnswers();
       bytes += session.bytes();
     }
+    latest = Optional.empty();
   }
 
   /** Restores the time and the last forgotten entry from a snapshot. */

@@ -76,19 +76,39 @@ class SessionTableTest {
     table.keep(begun(table, 2), 1, 2, Buffer.buffer("y".repeat(60)));
     table.keep(begun(table, 3), 1, 3, Buffer.buffer("z".repeat(15)));
     assertEquals(Answer.Kind.FORGOTTEN, Answer.kind(table.use(0, 1).orElseThrow().answer(1).orElseThrow()));
-    assertEquals(Answer.Kind.FORGOTTEN, Answer.kind(table.use(0, 2).orElseThrow().answer(1).orElseThrow()));
+    assertEquals(60, table.use(0, 2).orElseThrow().answer(1).orElseThrow().length(), "no more than needed");
     assertEquals(15, table.use(0, 3).orElseThrow().answer(1).orElseThrow().length());
   }
 
-  /** A snapshot must contain the answers that existed when it began. */
+  /** A snapshot may lack an answer that the cluster has forgotten since, but never that its command was applied. */
   @Test
-  void aSnapshotInProgressKeepsForgottenAnswers() {
+  void aSnapshotInProgressKnowsTheCommandsOfForgottenAnswers() {
     SessionTable table = table(3, 100, 100);
     table.keep(begun(table, 1), 1, 1, Buffer.buffer("x".repeat(60)));
     Session frozen = table.frozen().get(0);
     table.keep(begun(table, 2), 1, 2, Buffer.buffer("y".repeat(60)));
-    assertEquals(60, frozen.answer(1).orElseThrow().length());
-    assertEquals(Answer.Kind.FORGOTTEN, Answer.kind(table.use(0, 1).orElseThrow().answer(1).orElseThrow()));
+    assertEquals(Optional.of(Answer.FORGOTTEN), frozen.answer(1));
+  }
+
+  /** Servers may differ in their answers, so these must not decide which session is dropped next. */
+  @Test
+  void answersStayWithinTheirLimitAndChangeNeitherSessionsNorTheirOrder() {
+    Random random = new Random(5);
+    SessionTable tight = table(8, 100, 300);
+    SessionTable ample = table(8, 100, Long.MAX_VALUE);
+    for (long index = 1; index <= 5_000; index++) {
+      long id = random.nextInt(12);
+      Buffer answer = Buffer.buffer(new byte[1 + random.nextInt(random.nextInt(20) == 0 ? 400 : 40)]);
+      for (SessionTable table : List.of(tight, ample)) {
+        Session session = table.use(0, id).orElseGet(() -> begun(table, id));
+        table.keep(session, session.end(), index, answer);
+      }
+      if (random.nextInt(5) == 0) {
+        List<Session> kept = tight.frozen();
+        assertEquals(ample.frozen().stream().map(Session::id).toList(), kept.stream().map(Session::id).toList());
+        assertTrue(kept.stream().mapToLong(Session::bytes).sum() <= 300, "after entry " + index);
+      }
+    }
   }
 
   @Test
