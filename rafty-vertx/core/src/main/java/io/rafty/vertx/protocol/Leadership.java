@@ -27,6 +27,7 @@ final class Leadership {
   private Optional<Transfer> transfer = Optional.empty();
   private long lastTick;
   private final Quiescence quiescence;
+  private final CommitNotice notice = new CommitNotice();
 
   /** Begins to lead the current term, by appending an entry of that term (section 8). */
   Leadership(Replica replica) {
@@ -92,6 +93,7 @@ final class Leadership {
     LogEntry entry = new LogEntry(replica.log().lastIndex() + 1, replica.term(), type, data);
     replica.append(entry);
     quiescence.end();
+    notice.appended(replica.now());
     if (type == EntryType.CONFIGURATION) {
       followConfiguration();
     }
@@ -256,6 +258,7 @@ final class Leadership {
     long reached = Quorum.reached(replica.configuration(), this::matchIndex);
     if (reached > replica.commitIndex() && replica.log().termAt(reached) == replica.term()) {
       replica.commitTo(reached);
+      notice.committed(replica.now());
     }
   }
 
@@ -291,7 +294,8 @@ final class Leadership {
       while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
         stream(member, follower);
       }
-      boolean due = replica.now() - follower.lastSent() >= quiescence.interval();
+      boolean due = replica.now() - follower.lastSent() >= quiescence.interval()
+        || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
       boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
       if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
         send(member, follower, List.of());
@@ -334,17 +338,20 @@ final class Leadership {
   private void send(Member member, Progress follower, List<LogEntry> entries) {
     long prevLogIndex = Math.max(follower.nextIndex() - 1, replica.log().baseIndex());
     boolean timeoutNow = entries.isEmpty() && transfer.filter(under -> under.tell(member.id(), follower)).isPresent();
+    follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));
     replica.send(new Ready.SendAppend(reads.round(), replica.membership().addressOf(member),
       new AppendEntries(replica.clusterId(), member.serverId(), replica.term(), replica.self(), prevLogIndex,
         replica.log().termAt(prevLogIndex), entries, replica.commitIndex(), timeoutNow, quiescence.timeoutFactor())));
   }
 
-  /** When the next heartbeat is due. */
+  /** When the next heartbeat or notice of a commit is due. */
   long deadline() {
     long oldest = lastTick;
+    boolean untold = false;
     for (Progress follower : followers.values()) {
       oldest = Math.min(oldest, follower.lastSent());
+      untold |= follower.awaitsNotice(replica.commitIndex());
     }
-    return quiescence.nextAfter(oldest);
+    return Math.min(quiescence.nextAfter(oldest), untold ? notice.due() : Long.MAX_VALUE);
   }
 }

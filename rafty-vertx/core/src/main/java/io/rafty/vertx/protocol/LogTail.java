@@ -91,7 +91,7 @@ final class LogTail {
     }
     long before = total(from - 1);
     long last = Math.min(lastIndex(), from + maxEntries - 1);
-    long end = from;
+    long end = total(last) - before <= maxBytes ? last : from;
     while (end < last && total(end + 1) - before <= maxBytes) {
       end++;
     }

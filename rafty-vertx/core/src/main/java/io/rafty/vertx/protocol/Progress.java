@@ -27,6 +27,7 @@ final class Progress {
   private final int window;
   private long nextIndex;
   private long matchIndex;
+  private long toldCommit;
   private boolean probing;
   private boolean awaitingProbe;
   private boolean fetching;
@@ -112,6 +113,16 @@ final class Progress {
     inFlight.add(new Sent(upTo, entries.size(), bytes));
     nextIndex = upTo + 1;
     lastSent = now;
+  }
+
+  /** The last message lets the follower commit up to {@code index}. */
+  void told(long index) {
+    toldCommit = index;
+  }
+
+  /** True if the follower has committed entries without knowing it, and no entries are on their way. */
+  boolean awaitsNotice(long commitIndex) {
+    return toldCommit < Math.min(commitIndex, matchIndex) && inFlight.isEmpty() && mayStream();
   }
 
   void sentEmpty(Ready.Round round) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * <li><b>Numbers of writes</b>, except their distance: only the order of writes matters.
  * <li><b>The order of answers that wait for the same write</b>: they are sent together, into a network without order.
  * <li><b>Which entries are in memory</b>: the others are read from the disk at once, and the whole log is included.
+ * <li><b>The pace of commits</b>: no scope has enough of them to delay a notice to the followers.
  * <li><b>Options, priorities, notes for people, and random generators</b>, which are always the same or have no effect.
  * </ul>
  */
@@ -31,7 +32,7 @@ final class Fingerprint {
   static final long EPOCH = 1L << 60;
 
   private static final Set<String> LEFT_OUT = Set.of("RaftOptions", "LogTail", "Preference", "JoinClient.note",
-    "Writes.startedAt");
+    "Writes.startedAt", "CommitNotice");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;

@@ -191,7 +191,8 @@ class LeadershipTest {
     CoreBench leader = CoreBench.of(THREE, 1, 1).elected().sync();
     Ready.SendAppend entry = leader.appendsTo("b").get(0);
     Ready.SendAppend heartbeat = leader.passToDeadline().appendsTo("b").get(0);
-    leader.stored(entry).answer(heartbeat, new AppendEntriesResponse(2, false, 0, 0, 2));
+    leader.stored(entry).taken();
+    leader.answer(heartbeat, new AppendEntriesResponse(2, false, 0, 0, 2));
     assertEquals(List.of(), leader.appendsTo("b"));
   }
 
