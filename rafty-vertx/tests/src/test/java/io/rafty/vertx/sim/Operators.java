@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Changes that operators make to a cluster, and damage that they must repair. */
 final class Operators {
@@ -233,11 +234,14 @@ final class Operators {
   /**
    * Any minority of the disks may be lost, at any time and together with any other faults: in every configuration that
    * a server knows or that a requested removal leads to, a majority of the voters must keep their disks. No protocol
-   * survives the loss of a majority.
+   * survives the loss of a majority. A learner counts as a voter when its own disk is at stake: the leader may promote
+   * it before it can notice the loss.
    */
   boolean mayLoseItsDisk(SimServer victim) {
     return !fewVoters && cluster.servers().stream().filter(server -> server.lives() > 0).map(SimServer::latestMembers)
       .allMatch(members -> majorityRemains(members.voters(), members, victim)
+        && (members.member(victim.name()).isEmpty() || majorityRemains(
+          Stream.concat(members.voters().stream(), Stream.of(victim.name())).distinct().toList(), members, victim))
         && removals.stream().allMatch(change -> majorityRemains(
           members.voters().stream().filter(id -> !change.remove().contains(id)).toList(), members, victim))
         && (!members.joint() || majorityRemains(members.outgoingVoters(), members, victim)));

@@ -1,10 +1,12 @@
 package io.rafty.vertx.sim.invariant;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.spi.EntryType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,11 +63,26 @@ final class CommittedEntries implements Observer {
       }
       checkCommitAheadOfItsDisk(server, state);
       byLeaders = Math.max(byLeaders, state.commitIndex());
-    } else if (to > byLeaders) {
+    } else if (to > byLeaders && !onTheNewMajority(server, state, to)) {
       // nobody observes the commit of a leader that is deposed, or whose disk fails, in the same turn
       requireMajority(server, state, to, server.durableTermAt(to));
     }
     before.put(server.id(), state);
+  }
+
+  /**
+   * Once a joint configuration is on both majorities, the leader appends the new one and counts by it (Raft paper,
+   * section 6). A follower may learn of such a commit before it has that entry.
+   */
+  private boolean onTheNewMajority(SimServer server, NodeState state, long index) {
+    Configuration joint = state.configuration();
+    long term = server.durableTermAt(index);
+    return joint.joint()
+      && server.durableEntries().stream().filter(entry -> entry.type() == EntryType.CONFIGURATION)
+        .reduce((earlier, later) -> later).filter(entry -> Configuration.fromBuffer(entry.data()).equals(joint)
+          && onAMajority(state, entry.index(), entry.term())).isPresent()
+      && Majorities.agree(new Configuration(joint.clusterId(), joint.members()),
+        voter -> cluster.hasHeld(voter, index, term));
   }
 
   private long committedAsLeader(SimServer server) {
