@@ -1,73 +1,57 @@
 package io.rafty.vertx.benchmarks;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Sends a fixed number of requests, with a bounded number outstanding. Unlike in a {@link Flow}, the first failure ends
- * it.
+ * Sends a fixed number of requests from the calling thread, with a bounded number outstanding. Unlike in a
+ * {@link Flow}, the first failure ends it.
  */
 final class Batch implements Contender.Answer {
 
   private static final int PATIENCE_SECONDS = 600;
 
-  private final Contender.Request request;
-  private final int count;
-  private final AtomicInteger made = new AtomicInteger();
-  private final AtomicInteger answered = new AtomicInteger();
-  private final CompletableFuture<Integer> done = new CompletableFuture<>();
+  private final Semaphore room;
+  private volatile Optional<Throwable> failure = Optional.empty();
 
-  private Batch(Contender.Request request, int count) {
-    this.request = request;
-    this.count = count;
+  private Batch(int outstanding) {
+    room = new Semaphore(outstanding);
   }
 
   /**
    * Sends the requests, and waits for the last answer.
    *
-   * @param where sends the first requests; the threads that bring the answers send the others
    * @return the number of answers, which is {@code count}
    * @throws IllegalStateException if one of them failed, or was not answered in ten minutes
    */
-  static int run(Executor where, Contender.Request request, int count, int outstanding)
-    throws InterruptedException {
-    Batch batch = new Batch(request, count);
-    where.execute(() -> {
-      for (int i = 0; i < Math.min(outstanding, count); i++) {
-        batch.next();
-      }
-    });
-    try {
-      return batch.done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("one of " + count + " requests failed", e.getCause());
-    } catch (TimeoutException e) {
-      throw new IllegalStateException(batch.answered + " of " + count + " requests were answered in "
-        + PATIENCE_SECONDS + " s", e);
+  static int run(Contender.Request request, int count, int outstanding) throws InterruptedException {
+    Batch batch = new Batch(outstanding);
+    for (int i = 0; i < count; i++) {
+      batch.awaitRoom(1);
+      request.make(batch);
     }
+    batch.awaitRoom(outstanding);
+    return count;
   }
 
-  private void next() {
-    if (made.incrementAndGet() <= count) {
-      request.make(this);
+  private void awaitRoom(int requests) throws InterruptedException {
+    if (!room.tryAcquire(requests, PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      throw new IllegalStateException("a request was not answered in " + PATIENCE_SECONDS + " s");
+    }
+    if (failure.isPresent()) {
+      throw new IllegalStateException("a request failed", failure.get());
     }
   }
 
   @Override
   public void answered() {
-    if (answered.incrementAndGet() == count) {
-      done.complete(count);
-    } else {
-      next();
-    }
+    room.release();
   }
 
   @Override
   public void failed(Throwable cause) {
-    done.completeExceptionally(cause);
+    failure = Optional.of(cause);
+    room.release();
   }
 }

@@ -116,7 +116,7 @@ final class CatchUp implements AutoCloseable {
   }
 
   private void write(RaftNode leader, int entries) throws InterruptedException {
-    Batch.run(work -> vertx.runOnContext(now -> work.run()), RaftyContender.writes(leader, new byte[PAYLOAD]), entries,
+    Batch.run(RaftyContender.writes(leader, new byte[PAYLOAD]), entries,
       OUTSTANDING);
   }
 

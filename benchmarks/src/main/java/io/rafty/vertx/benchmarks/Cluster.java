@@ -74,7 +74,7 @@ final class Cluster implements AutoCloseable {
 
   /** Runs the load for both times, and measures during the second. */
   Sample measure(Work work, double perSecond, long warmMillis, long millis) throws InterruptedException {
-    return new Flow(server(work.atFollower()), request(work), work.outstanding(), perSecond).run(warmMillis, millis);
+    return new Flow(request(work), work.outstanding(), perSecond).run(warmMillis, millis);
   }
 
   /** The requests of a load, at the server to which it sends them. */

@@ -75,7 +75,7 @@ interface Contender extends AutoCloseable {
     /** Linearizable reads at this server. */
     Request reads();
 
-    /** Runs work on the thread where sending requests costs least. */
+    /** Runs work on the thread on which the server reports its changes. Not for load. */
     default void run(Runnable work) {
       work.run();
     }

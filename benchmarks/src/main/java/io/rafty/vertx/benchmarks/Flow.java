@@ -1,174 +1,161 @@
 package io.rafty.vertx.benchmarks;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
-import org.HdrHistogram.Recorder;
 
 /**
- * A stream of requests with a bounded number outstanding.
+ * A stream of requests with a bounded number outstanding. The thread that runs it makes all requests; a contender's
+ * threads only put the answers into a queue. So each request pays for the way into the library and out again.
  *
- * <p>Without a rate it is a closed loop: every answer triggers the next request at once, on the same thread. A stall
- * then counts only for the requests that were outstanding. With a rate it is an open loop: requests are due at equal
- * intervals, and wait while too many are outstanding. Their latency begins when they are due, so that a stall counts
- * for every request that it delays.
+ * <p>Without a rate it is a closed loop: every answer allows the next request. A stall then counts only for the
+ * requests that were outstanding. With a rate it is an open loop: requests are due at equal intervals, and wait while
+ * too many are outstanding. Their latency begins when they are due, so a stall counts for every request that it delays.
  */
 final class Flow {
 
   private static final int DIGITS = 3;
-  private static final long MOST_FAILURES = 100_000;
-  private static final long PAUSE_MILLIS = 5;
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
   private static final long PATIENCE_SECONDS = 30;
-  private static final long TICK_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
-  private static final Executor LATER = CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  private static final long SHORTEST_WAIT = TimeUnit.MICROSECONDS.toNanos(100);
+  private static final long LONGEST_WAIT = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS, Runnable::run);
 
-  private final Contender.Server server;
   private final Contender.Request request;
-  private final int outstanding;
-  private final double perSecond;
-  private final Recorder latencies = new Recorder(DIGITS);
-  private final AtomicLong answered = new AtomicLong();
-  private final AtomicLong failures = new AtomicLong();
-  private final AtomicReference<Throwable> lastFailure = new AtomicReference<>();
-  private final Queue<Slot> free = new ConcurrentLinkedQueue<>();
-  private final CountDownLatch hopeless = new CountDownLatch(1);
-  private final CountDownLatch idle;
-  private volatile boolean stopped;
+  private final double nanosBetween;
+  private final List<Slot> slots;
+  private final Deque<Slot> free;
+  private final BlockingQueue<Slot> ended = new LinkedBlockingQueue<>();
+  private final List<Slot> taken = new ArrayList<>();
+  private final Histogram latencies = new Histogram(DIGITS);
+  private Optional<Throwable> lastFailure = Optional.empty();
+  private long failures;
+  private long origin;
+  private long made;
 
   /**
-   * Creates a flow, which does not start yet.
+   * Creates a flow, which runs once.
    *
    * @param perSecond 0 for a closed loop
    */
-  Flow(Contender.Server server, Contender.Request request, int outstanding, double perSecond) {
-    this.server = server;
+  Flow(Contender.Request request, int outstanding, double perSecond) {
     this.request = request;
-    this.outstanding = outstanding;
-    this.perSecond = perSecond;
-    this.idle = new CountDownLatch(outstanding);
+    this.nanosBetween = perSecond == 0 ? 0 : SECOND / perSecond;
+    this.slots = Stream.generate(Slot::new).limit(outstanding).toList();
+    this.free = new ArrayDeque<>(slots);
   }
 
   /** One of the requests that may be outstanding. */
   private final class Slot implements Contender.Answer {
 
     private long due;
-
-    void make(long dueNanos) {
-      due = dueNanos;
-      request.make(this);
-    }
+    private Optional<Throwable> failure = Optional.empty();
 
     @Override
     public void answered() {
-      long now = System.nanoTime();
-      latencies.recordValue(Math.max(0, now - due));
-      answered.incrementAndGet();
-      if (perSecond > 0) {
-        free.add(this);
-      } else if (stopped) {
-        idle.countDown();
-      } else {
-        make(now);
-      }
+      ended.add(this);
     }
 
     @Override
     public void failed(Throwable cause) {
-      lastFailure.set(cause);
-      if (failures.incrementAndGet() > MOST_FAILURES) {
-        hopeless.countDown();
-      } else if (stopped && perSecond == 0) {
-        idle.countDown();
-      } else {
-        LATER.execute(() -> server.run(() -> request.make(this)));
-      }
+      failure = Optional.of(cause);
+      LATER.execute(() -> ended.add(this));
     }
   }
 
-  /** Sends requests for both times, and measures during the second. */
+  /**
+   * Sends requests for both times, and measures during the second.
+   *
+   * @throws IllegalStateException if none is answered, or one never ends
+   */
   Sample run(long warmMillis, long millis) throws InterruptedException {
-    List<Slot> slots = new ArrayList<>();
-    for (int i = 0; i < outstanding; i++) {
-      slots.add(new Slot());
+    Usage before = Usage.now();
+    origin = System.nanoTime();
+    if (warmMillis > 0) {
+      sendUntil(origin + TimeUnit.MILLISECONDS.toNanos(warmMillis));
+      latencies.reset();
+      before = Usage.now();
     }
-    Thread pace = new Thread(this::keepPace, "pace");
-    if (perSecond > 0) {
-      free.addAll(slots);
-      pace.start();
-    } else {
-      server.run(() -> slots.forEach(slot -> slot.make(System.nanoTime())));
-    }
-    await(warmMillis);
-    latencies.reset();
-    Usage usageBefore = Usage.now();
-    long before = answered.get();
     long begin = System.nanoTime();
-    await(millis);
+    long end = begin + TimeUnit.MILLISECONDS.toNanos(millis);
+    sendUntil(end);
+    long count = latencies.getTotalCount();
     double seconds = (System.nanoTime() - begin) / 1e9;
-    long count = answered.get() - before;
     Usage usage = Usage.now();
-    Histogram histogram = latencies.getIntervalHistogram();
-    stopped = true;
-    drain(pace, slots);
+    finish(end);
     if (count == 0) {
-      throw new IllegalStateException("nothing was answered in " + millis + " ms; " + failures + " requests failed",
-        lastFailure.get());
+      throw new IllegalStateException("nothing was answered in " + millis + " ms; " + failures + " requests failed"
+        + lastFailure.map(cause -> ", the last with " + cause).orElse(""));
     }
-    return new Sample(count / seconds, micros(histogram, 50), micros(histogram, 99), micros(histogram, 99.9),
-      usage.cpuNanosSince(usageBefore) / 1e3 / count, (double) usage.allocatedSince(usageBefore) / count,
-      failures.get());
+    return new Sample(count / seconds, micros(50), micros(99), micros(99.9),
+      usage.cpuNanosSince(before) / 1e3 / count, (double) usage.allocatedSince(before) / count, failures);
   }
 
-  private static double micros(Histogram histogram, double percentile) {
-    return histogram.getValueAtPercentile(percentile) / 1e3;
+  private double micros(double percentile) {
+    return latencies.getValueAtPercentile(percentile) / 1e3;
   }
 
-  private void await(long millis) throws InterruptedException {
-    if (hopeless.await(millis, TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException(failures + " requests failed, the last with", lastFailure.get());
+  private long nextDue(long now) {
+    return nanosBetween == 0 ? now : origin + (long) (made * nanosBetween);
+  }
+
+  private void sendUntil(long end) throws InterruptedException {
+    for (long now = System.nanoTime(); now < end; now = System.nanoTime()) {
+      send(now);
+      long wait = free.isEmpty() ? end - now : Math.max(SHORTEST_WAIT, nextDue(now) - now);
+      collect(Math.min(LONGEST_WAIT, wait), true);
     }
   }
 
-  private void keepPace() {
-    double nanosBetween = TimeUnit.SECONDS.toNanos(1) / perSecond;
-    double due = System.nanoTime();
-    try {
-      while (!hopeless.await(TICK_NANOS, TimeUnit.NANOSECONDS) && !stopped) {
-        long now = System.nanoTime();
-        List<Runnable> requests = new ArrayList<>();
-        while (due <= now && !free.isEmpty()) {
-          Slot slot = free.remove();
-          long dueNanos = (long) due;
-          requests.add(() -> slot.make(dueNanos));
-          due += nanosBetween;
-        }
-        if (!requests.isEmpty()) {
-          server.run(() -> requests.forEach(Runnable::run));
+  private void send(long now) {
+    while (!free.isEmpty() && nextDue(now) <= now) {
+      Slot slot = free.pop();
+      slot.due = nextDue(now);
+      made++;
+      request.make(slot);
+    }
+  }
+
+  private void collect(long nanos, boolean repeat) throws InterruptedException {
+    Optional.ofNullable(ended.poll(nanos, TimeUnit.NANOSECONDS)).ifPresent(taken::add);
+    ended.drainTo(taken);
+    long now = System.nanoTime();
+    for (Slot slot : taken) {
+      if (slot.failure.isPresent()) {
+        failures++;
+        lastFailure = slot.failure;
+        slot.failure = Optional.empty();
+        if (repeat) {
+          request.make(slot);
+          continue;
         }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      latencies.recordValue(now - slot.due);
+      free.push(slot);
     }
+    taken.clear();
   }
 
-  /** Waits for the last answers, so that they do not disturb the next measurement. */
-  private void drain(Thread pace, List<Slot> slots) throws InterruptedException {
-    if (perSecond > 0) {
-      pace.join();
-      long begin = System.nanoTime();
-      while (free.size() < slots.size() && System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS)) {
-        await(1);
+  /** A stall at the end must count, too: waits for the last answers, and adds the requests that never got a turn. */
+  private void finish(long end) throws InterruptedException {
+    while (free.size() < slots.size()) {
+      if (System.nanoTime() - end > PATIENCE_SECONDS * SECOND) {
+        throw new IllegalStateException(slots.size() - free.size() + " requests were not answered in "
+          + PATIENCE_SECONDS + " s");
       }
-    } else if (!idle.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-      throw new IllegalStateException(idle.getCount() + " requests were not answered in " + PATIENCE_SECONDS + " s");
+      collect(LONGEST_WAIT, false);
+    }
+    for (long now = System.nanoTime(); nextDue(end) < end; made++) {
+      latencies.recordValue(now - nextDue(end));
     }
   }
 }

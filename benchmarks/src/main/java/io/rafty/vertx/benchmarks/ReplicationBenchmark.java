@@ -34,7 +34,6 @@ public class ReplicationBenchmark {
 
   private Scratch scratch;
   private Cluster cluster;
-  private Contender.Server leader;
   private Contender.Request command;
 
   /** Not measured. */
@@ -43,14 +42,13 @@ public class ReplicationBenchmark {
     scratch = Scratch.create();
     System.out.println(Scratch.warning(scratch.fileSystem()));
     cluster = Cluster.start(Row.OURS, Setup.of(nodes, true, true, scratch.path()));
-    leader = cluster.server(false);
-    command = leader.writes(new byte[payload]);
+    command = cluster.server(false).writes(new byte[payload]);
   }
 
   /** Measured. */
   @Benchmark
   public int commit() throws InterruptedException {
-    return Batch.run(leader::run, command, 1, 1);
+    return Batch.run(command, 1, 1);
   }
 
   /** Not measured. */

@@ -58,7 +58,6 @@ public class RequestBenchmark {
 
   private Scratch scratch;
   private Cluster cluster;
-  private Contender.Server server;
   private Contender.Request request;
 
   /** Not measured. */
@@ -68,7 +67,6 @@ public class RequestBenchmark {
     cluster = Cluster.start(contender, Setup.of(nodes, transport.equals("http"), log.equals("file"), scratch.path())
       .withLeases(leases));
     Work work = new Work(Work.Kind.valueOf(kind), payload, outstanding, 0);
-    server = cluster.server(work.atFollower());
     request = cluster.request(work);
   }
 
@@ -83,6 +81,6 @@ public class RequestBenchmark {
   @Benchmark
   @OperationsPerInvocation(REQUESTS)
   public int requests() throws InterruptedException {
-    return Batch.run(server::run, request, REQUESTS, outstanding);
+    return Batch.run(request, REQUESTS, outstanding);
   }
 }

@@ -37,7 +37,7 @@ final class ScalingRun {
       // the first block is not counted: its code is still being compiled
       for (int done = 0; done < entries + BLOCK; done += BLOCK) {
         long begin = System.nanoTime();
-        Batch.run(leader::run, command, BLOCK, OUTSTANDING);
+        Batch.run(command, BLOCK, OUTSTANDING);
         double rate = BLOCK / ((System.nanoTime() - begin) / 1e9);
         System.out.println(done + BLOCK + " entries, " + Spread.number(rate) + " commands/s");
         if (done > 0) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -25,29 +24,6 @@ class FlowTrial {
     answers.shutdownNow();
   }
 
-  private static final class Bare implements Contender.Server {
-
-    @Override
-    public boolean leads() {
-      return true;
-    }
-
-    @Override
-    public Contender.Request writes(byte[] command) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Contender.Request reads() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void close() {
-      // there is nothing
-    }
-  }
-
   @Test
   void aClosedLoopLimitsItsOutstandingRequests() throws Exception {
     AtomicInteger outstanding = new AtomicInteger();
@@ -59,7 +35,7 @@ class FlowTrial {
         answer.answered();
       });
     };
-    Sample sample = new Flow(new Bare(), request, 8, 0).run(0, MILLIS);
+    Sample sample = new Flow(request, 8, 0).run(0, MILLIS);
     assertTrue(sample.perSecond() > 0);
     assertTrue(most.get() <= 8, () -> most + " were outstanding");
   }
@@ -70,7 +46,7 @@ class FlowTrial {
     Contender.Request request = answer -> answers.schedule(answer::answered,
       made.incrementAndGet() == 1 ? STALL_MILLIS : 0, TimeUnit.MILLISECONDS);
     // with one outstanding, all that is due during the stall waits for room
-    Sample sample = new Flow(new Bare(), request, 1, 1_000).run(0, STALL_MILLIS + STALL_MILLIS / 2);
+    Sample sample = new Flow(request, 1, 1_000).run(0, STALL_MILLIS + STALL_MILLIS / 2);
     assertTrue(sample.p99() > 1_000.0 * STALL_MILLIS / 2, () -> "p99 is " + sample.p99() + " us");
     assertTrue(sample.p50() > 1_000, () -> "p50 is " + sample.p50() + " us: only the stalled one was counted");
   }
@@ -85,13 +61,13 @@ class FlowTrial {
         answer.answered();
       }
     });
-    assertEquals(1, new Flow(new Bare(), request, 2, 0).run(0, MILLIS).failures());
+    assertEquals(1, new Flow(request, 2, 0).run(0, MILLIS).failures());
   }
 
   @Test
   void aRunWithoutAnswersFails() {
     Contender.Request request = answer -> answers.execute(() -> answer.failed(new IllegalStateException("no leader")));
-    assertThrows(IllegalStateException.class, () -> new Flow(new Bare(), request, 1, 0).run(0, 20));
+    assertThrows(IllegalStateException.class, () -> new Flow(request, 1, 0).run(0, 20));
   }
 
   @Test
@@ -101,15 +77,14 @@ class FlowTrial {
       made.incrementAndGet();
       answers.execute(answer::answered);
     };
-    assertEquals(100, Batch.run(Runnable::run, request, 100, 7));
+    assertEquals(100, Batch.run(request, 100, 7));
     assertEquals(100, made.get());
   }
 
   @Test
   void aBatchFailsWithItsFirstRequest() {
     Contender.Request request = answer -> answers.execute(() -> answer.failed(new IllegalStateException("disk full")));
-    Executor here = Runnable::run;
-    IllegalStateException failure = assertThrows(IllegalStateException.class, () -> Batch.run(here, request, 10, 2));
+    IllegalStateException failure = assertThrows(IllegalStateException.class, () -> Batch.run(request, 10, 2));
     assertEquals("disk full", failure.getCause().getMessage());
   }
 
@@ -121,7 +96,7 @@ class FlowTrial {
       answers.execute(answer::answered);
     };
     long begin = System.nanoTime();
-    new Flow(new Bare(), request, 64, 500).run(0, MILLIS);
+    new Flow(request, 64, 500).run(0, MILLIS);
     double due = 500 * (System.nanoTime() - begin) / 1e9 + 1;
     assertTrue(made.get() <= due, () -> made + " requests were made, and " + due + " were due");
   }
