@@ -1,7 +1,8 @@
 package io.rafty.vertx.benchmarks;
 
-import io.rafty.vertx.benchmarks.Work.Kind;
-import io.vertx.core.json.JsonObject;
+import io.rafty.vertx.benchmarks.load.Work.Kind;
+import io.rafty.vertx.benchmarks.machine.Limits;
+import io.rafty.vertx.benchmarks.machine.Scratch;
 import java.util.List;
 
 /** Runs all benchmarks: the first argument says which one. */
@@ -10,16 +11,18 @@ public final class Benchmarks {
   private static final String HELP = """
     java -jar benchmarks.jar WHAT [name=value ...]
 
-      compare      every contender at the same work in turns; without arguments it writes table and plots of the
-                   documentation, otherwise it prints the table and writes into a folder if one is named: out=FOLDER
-                   rounds=2 seconds=2 warm-up=15 turns=1 losses=3 contenders=rafty-vertx,SOFAJRaft,...
-      own          what has no peer beside it, the same way: rounds=3 seconds=2 warm-up=15 entries=1000000 snapshot=1024
-                   recovered=10000000 scaled=10000000 parts=true out=FOLDER
+      compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
+                   parts=goals, which is durable,start,idle,http,client,groups,failover,follower (25 minutes)
+                   parts=more, which is loads,memory,elections,alone (15 minutes a round)
+                   rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100,1 neighbours=0 example=launcher (or java)
+                   contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,MicroRaft,etcd out=benchmarks/target/results
+      publish      writes the results in that folder into the manual and README: out=...
       throughput   commands a second at the leader, CPU and bytes allocated for each
-      replication  the same at leader and follower, also at a steady rate of half of that, with latencies from when due
+      replication  the same at leader and follower
       reads        linearizable reads at leader and follower;  leases: reads at the leader that trust in clocks
                    nodes=1,3,5 transport=http,inProcess log=file,memory payload=100,1024,65536
-                   outstanding=1,256,1024 contenders=... rounds=1 seconds=3 warm-up=10
+                   outstanding=1,256,1024 contenders=... rounds=1 seconds=3 warm-up=10 neighbours=0
+                   rate=0 (requests a second, for an open loop)
       election     the leader is frozen and killed: nodes=3,5 timeout=0,150 loss=killed,frozen log=file,memory losses=10
                    patience=60 (seconds for a new leader) trace=false contenders=...
       catch-up     a follower that is behind: entries=1000000, then snapshot=1024 (MiB); rounds=1
@@ -39,24 +42,15 @@ public final class Benchmarks {
   public static void main(String[] args) throws Exception {
     String what = args.length == 0 ? "help" : args[0];
     List<String> rest = args.length == 0 ? List.of() : List.of(args).subList(1, args.length);
-    switch (what) {
-      case "load-process" -> {
-        Child.endWithParent();
-        LoadProcess.run(LoadProcess.Task.of(new JsonObject(rest.get(0))));
+    try {
+      if (what.equals("jmh")) {
+        org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
+      } else {
+        asked(what, new Choices(rest), List.of(args));
       }
-      case "server-process" -> {
-        Child.endWithParent();
-        ServerProcess.run(rest.get(0), Integer.parseInt(rest.get(1)), Setup.of(new JsonObject(rest.get(2))));
-      }
-      case "jmh" -> org.openjdk.jmh.Main.main(rest.toArray(String[]::new));
-      default -> {
-        try {
-          asked(what, new Choices(rest), List.of(args));
-        } catch (UsageException e) {
-          System.err.println(e.getMessage());
-          System.exit(WRONG_ARGUMENTS);
-        }
-      }
+    } catch (UsageException e) {
+      System.err.println(e.getMessage());
+      System.exit(WRONG_ARGUMENTS);
     }
     System.exit(0);
   }
@@ -64,18 +58,11 @@ public final class Benchmarks {
   private static void asked(String what, Choices choices, List<String> args) throws Exception {
     switch (what) {
       case "compare" -> compare(choices, args);
-      case "own" -> {
-        OwnRun own = new OwnRun(choices);
-        Report report = Report.of(choices);
-        choices.check();
-        Machine machine = Machine.look(args);
-        own.run();
-        report.table("_benchmarks-own.adoc", own.text(machine));
-      }
-      case "throughput" -> new LoadRun(List.of(Kind.WRITE), false, false).run(choices);
-      case "replication" -> new LoadRun(List.of(Kind.WRITE, Kind.WRITE_AT_FOLLOWER), true, false).run(choices);
-      case "reads" -> new LoadRun(List.of(Kind.READ, Kind.READ_AT_FOLLOWER), false, false).run(choices);
-      case "leases" -> new LoadRun(List.of(Kind.READ), false, true).run(choices);
+      case "publish" -> Compare.publish(choices);
+      case "throughput" -> new LoadRun(List.of(Kind.WRITE), false).run(choices);
+      case "replication" -> new LoadRun(List.of(Kind.WRITE, Kind.WRITE_AT_FOLLOWER), false).run(choices);
+      case "reads" -> new LoadRun(List.of(Kind.READ, Kind.READ_AT_FOLLOWER), false).run(choices);
+      case "leases" -> new LoadRun(List.of(Kind.READ), true).run(choices);
       case "election" -> ElectionRun.run(choices);
       case "catch-up" -> CatchUp.run(choices);
       case "recovery" -> RecoveryRun.run(choices);
@@ -93,15 +80,10 @@ public final class Benchmarks {
   }
 
   private static void compare(Choices choices, List<String> args) throws Exception {
-    Compare compare = new Compare(choices);
-    Report report = Report.of(choices);
-    choices.check();
-    Machine machine = Machine.look(args);
-    compare.run();
-    Table table = new Table(compare, machine);
-    report.table("_benchmarks.adoc", table.text());
-    report.write("images/latency.svg", Plots.latency(compare.results()));
-    report.write("images/throughput.svg", Plots.throughput(compare.results()));
-    report.readme(Headlines.text(table.headlines(), machine));
+    List<String> failed = new Compare(choices).run(args);
+    if (!failed.isEmpty()) {
+      System.err.println("some parts have no new results; repeat them with parts=" + String.join(",", failed));
+      System.exit(1);
+    }
   }
 }

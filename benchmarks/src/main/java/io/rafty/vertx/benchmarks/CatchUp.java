@@ -5,6 +5,11 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.benchmarks.contenders.RaftyContender;
+import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.load.Batch;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Spread;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -47,10 +52,7 @@ final class CatchUp implements AutoCloseable {
   }
 
   private RaftVerticle server(int number, Ballast machine) {
-    RaftOptions options = new RaftOptions().setNodeId(Setup.id(number)).setHost("127.0.0.1")
-      .setPort(setup.ports().get(number)).setDataFolder(setup.folderOf(number).toString())
-      .setPeers(setup.ports().stream().map(port -> "127.0.0.1:" + port).toList())
-      .setSnapshots(new SnapshotOptions().setLogBytes(COMPACTION_BYTES));
+    RaftOptions options = setup.options(number).setSnapshots(new SnapshotOptions().setLogBytes(COMPACTION_BYTES));
     RaftVerticle verticle = RaftVerticle.create(options, machine);
     return mib == 0 ? verticle.snapshots(SnapshotStore.none()) : verticle;
   }
@@ -116,8 +118,7 @@ final class CatchUp implements AutoCloseable {
   }
 
   private void write(RaftNode leader, int entries) throws InterruptedException {
-    Batch.run(RaftyContender.writes(leader, new byte[PAYLOAD]), entries,
-      OUTSTANDING);
+    Batch.run(RaftyContender.writes(leader, new byte[PAYLOAD]), entries, OUTSTANDING);
   }
 
   private static void until(BooleanSupplier reached) throws InterruptedException {

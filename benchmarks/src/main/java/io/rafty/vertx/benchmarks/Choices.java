@@ -2,7 +2,6 @@ package io.rafty.vertx.benchmarks;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -25,11 +24,6 @@ final class Choices {
       }
       given.put(arg.substring(0, equals), arg.substring(equals + 1));
     }
-  }
-
-  /** The names on the command line, whether known or not. */
-  Set<String> given() {
-    return given.keySet();
   }
 
   String text(String name, String otherwise) {

@@ -1,154 +1,155 @@
 package io.rafty.vertx.benchmarks;
 
-import io.rafty.vertx.benchmarks.Elections.Way;
-import io.rafty.vertx.benchmarks.Work.Kind;
+import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.machine.Limits;
+import io.rafty.vertx.benchmarks.machine.Machine;
+import io.rafty.vertx.benchmarks.machine.Neighbours;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Names;
+import io.rafty.vertx.benchmarks.report.Report;
+import io.rafty.vertx.benchmarks.report.Results;
+import io.rafty.vertx.benchmarks.servers.Etcd;
+import io.rafty.vertx.benchmarks.servers.Example;
+import io.rafty.vertx.benchmarks.servers.Product;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.OptionalDouble;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Measures every contender with the same load, in turns: each round measures all of them once, so that other load on
- * the machine affects all alike. The report has the median and the range of the rounds.
+ * The comparison, in parts that each keep their results in a file. In a round of a part the contenders take turns, and
+ * every other round reverses their order, so that a machine whose speed drifts affects all alike.
  */
 final class Compare {
 
-  /** The contenders that have a network. */
-  static final List<String> NETWORKED = Contender.NAMES.stream().filter(name -> Contender.has(name, true, true))
-    .toList();
+  private static final List<String> GOALS =
+    List.of("durable", "start", "idle", "http", "client", "groups", "failover", "follower");
+  private static final List<String> MORE = List.of("loads", "memory", "elections", "alone");
+  private static final List<String> WITH_ETCD = List.of("start", "idle", "http", "client");
 
-  /** The rates of the open loop, as fractions of the best peer's throughput in a closed loop with 1024 outstanding. */
-  static final List<Double> SHARES = List.of(0.02, 0.1, 0.25, 0.5, 0.9, 1.5);
-
-  static final String DURABLE = "durable";
-  static final String OFFERED = "offered";
-  static final String MEMORY = "memory";
-  static final String WITHIN = "within";
-  static final String FIVE = "five";
-  static final String KILLED = "killed";
-  static final String FROZEN = "frozen";
-  static final String TUNED = " 150-300";
-  static final int SECONDS_FOR_A_LEADER = 15;
-
-  /** Bytes of a large command: 64 KiB. */
-  static final int LARGE = 1 << 16;
-
-  private static final int TUNED_MILLIS = 150;
-  private static final int KIB = 1024;
-
+  private final List<String> parts;
   private final int rounds;
-  private final int seconds;
-  private final int warmUp;
-  private final int turns;
+  private final Timing timing;
   private final int losses;
+  private final int neighbours;
   private final List<String> contenders;
-  private final Results results = new Results();
-  private final List<Limits> limits = new ArrayList<>();
-  private double offered;
+  private final List<Integer> groups;
+  private final Example example;
+  private final Path folder;
 
   Compare(Choices choices) {
-    rounds = choices.number("rounds", 2, 1);
-    seconds = choices.number("seconds", 2, 1);
-    warmUp = choices.number("warm-up", 15, 1);
-    turns = choices.number("turns", 1, 0);
-    losses = choices.number("losses", 3, 1);
-    contenders = choices.texts("contenders", String.join(",", Contender.NAMES), Contender.NAMES);
-  }
-
-  Results results() {
-    return results;
-  }
-
-  List<Limits> limits() {
-    return limits;
-  }
-
-  /** Commands per second, of which the rates of the open loop are fractions; 0 if no peer was measured. */
-  double offered() {
-    return offered;
-  }
-
-  /** How everything was measured, for the report. */
-  String described() {
-    String inTurns = turns == 1 ? "1 turn, " : turns + " turns of ";
-    return rounds + " rounds of " + seconds + " s for each figure after " + warmUp + " s to warm up; in " + inTurns
-      + losses + " losses of a leader of each kind after one that is not counted; a heap of "
-      + Results.HEAP + " for three servers in one process, of " + Elections.HEAP + " for one that is lost";
-  }
-
-  void run() throws Exception {
-    for (int round = 0; round < rounds; round++) {
-      try (Scratch scratch = Scratch.create()) {
-        limits.add(Limits.measure(scratch.path()));
-        System.out.println(limits.get(round).text());
-      }
-      for (String contender : having(true)) {
-        load(contender, DURABLE, 3, true, true, durableWorks());
-      }
-      offered = offered == 0 ? bestPeer().orElse(0) : offered;
-      for (String contender : having(true)) {
-        if (offered > 0) {
-          load(contender, OFFERED, 3, true, true, offeredWorks());
-        }
-      }
-      for (String contender : having(true)) {
-        load(contender, MEMORY, 3, true, false, writes(256, KIB));
-      }
-      for (String contender : contenders) {
-        if (Contender.has(contender, false, false)) {
-          load(contender, WITHIN, 3, false, false, writes(1, KIB));
-        }
-      }
-      if (contenders.contains(Row.OURS)) {
-        load(Row.OURS, FIVE, 5, true, true, writes(KIB));
-      }
-    }
-    for (int turn = 0; turn < turns; turn++) {
-      for (int timeout : List.of(0, TUNED_MILLIS)) {
-        for (Way way : Way.values()) {
-          for (String contender : having(true)) {
-            String name = way.name().toLowerCase(Locale.ROOT) + (timeout == 0 ? "" : TUNED);
-            ElectionRun.lose(results, contender, name,
-              new ElectionRun.Plan(way, timeout, losses, SECONDS_FOR_A_LEADER, false), 3, true);
-          }
-        }
-      }
+    parts = choices.texts("parts", "goals", joined(List.of("goals", "more"), joined(GOALS, MORE))).stream()
+      .flatMap(part -> Map.of("goals", GOALS, "more", MORE).getOrDefault(part, List.of(part)).stream()).toList();
+    rounds = choices.number("rounds", 3, 1);
+    timing = Timing.of(choices);
+    losses = choices.number("losses", 20, 1);
+    neighbours = choices.number("neighbours", 0, 0);
+    List<String> all = joined(Contender.NAMES, List.of(Etcd.NAME));
+    contenders = choices.texts("contenders", String.join(",", all), all);
+    groups = choices.numbers("groups", "100,1", 1);
+    example = choices.texts("example", "launcher", List.of("launcher", "java")).contains("java") ? Example.byJava()
+      : Example.byLauncher();
+    folder = folder(choices);
+    choices.check();
+    if (parts.stream().anyMatch(WITH_ETCD::contains) && !Files.exists(Example.JAR)) {
+      throw new UsageException("there is no " + Example.JAR + "; begin in the folder of the project, after"
+        + " ./mvnw -DskipTests package");
     }
   }
 
-  private List<String> having(boolean network) {
-    return contenders.stream().filter(name -> Contender.has(name, network, true)).toList();
+  private static Path folder(Choices choices) {
+    return Path.of(choices.text("out", "benchmarks/target/results"));
   }
 
-  private OptionalDouble bestPeer() {
-    String name = DURABLE + " " + new Work(Kind.WRITE, 100, KIB, 0).name();
-    return new Row("", true, contender -> results.of(contender, name, Sample::perSecond)).bestPeer();
+  private static List<String> joined(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static List<Work> writes(int... outstanding) {
-    return Arrays.stream(outstanding).mapToObj(each -> new Work(Kind.WRITE, 100, each, 0)).toList();
+  /** Writes the kept results into the manual and README. */
+  static void publish(Choices choices) throws IOException {
+    Path folder = folder(choices);
+    choices.check();
+    for (Path needed : List.of(folder, Report.MANUAL)) {
+      if (!Files.isDirectory(needed)) {
+        throw new UsageException("there is no folder " + needed + "; run 'compare' first, and both in the folder of"
+          + " the project");
+      }
+    }
+    new Report(Results.read(folder)).publish();
   }
 
-  private static List<Work> durableWorks() {
-    List<Work> works = new ArrayList<>(writes(1, 256, KIB));
-    works.add(new Work(Kind.WRITE, KIB, KIB, 0));
-    works.add(new Work(Kind.READ, 100, 256, 0));
-    works.add(new Work(Kind.WRITE, LARGE, 256, 0));
-    return works;
-  }
-
-  /** The same rising rates for every contender. */
-  static List<Work> offeredWorks() {
-    return SHARES.stream().map(share -> new Work(Kind.WRITE, 100, KIB, share)).toList();
-  }
-
-  private void load(String contender, String group, int nodes, boolean network, boolean durable, List<Work> works)
-    throws IOException, InterruptedException {
+  /** A part that fails keeps its earlier file, and the other parts go on. Returns the parts that failed. */
+  List<String> run(List<String> arguments) throws Exception {
+    Files.createDirectories(folder);
+    String machine = Machine.look(arguments).text();
+    String limits;
     try (Scratch scratch = Scratch.create()) {
-      results.load(group, new LoadProcess.Task(contender, Setup.of(nodes, network, durable, scratch.path()), works,
-        offered, 1_000L * warmUp, 1_000L * seconds));
+      limits = Limits.measure(scratch.path()).text();
     }
+    List<String> failed = new ArrayList<>();
+    for (String part : parts) {
+      Results results = new Results();
+      results.note(machine + " Its limits: " + limits + ".");
+      Neighbours busy = Neighbours.start(neighbours);
+      try (busy) {
+        for (int round = 0; round < (part.equals("failover") ? 1 : rounds); round++) {
+          System.out.println("== " + part + ", round " + (round + 1));
+          measure(part, round, results);
+        }
+        results.write(folder, part);
+      } catch (IllegalStateException e) {
+        System.err.println(part + " failed: " + e.getMessage());
+        failed.add(part);
+      }
+    }
+    Report report = new Report(Results.read(folder));
+    System.out.println(report.summary());
+    report.write(folder);
+    return failed;
+  }
+
+  private void measure(String part, int round, Results results) throws Exception {
+    LibraryParts libraries = new LibraryParts(timing,
+      inTurn(contenders.stream().filter(Contender.NAMES::contains).toList(), round), results);
+    switch (part) {
+      case "durable" -> libraries.durable();
+      case "start" -> servers(round, false, results).start();
+      case "idle" -> servers(round, false, results).idle();
+      case "http" -> servers(round, false, results).http();
+      case "client" -> servers(round, true, results).client();
+      case "groups" -> libraries.groups(inTurn(groups, round));
+      case "failover" -> libraries.failover(losses);
+      case "follower" -> results.add(Contender.OURS, Names.FOLLOWER, FollowerLag.measure(timing.seconds()));
+      case "loads" -> libraries.loads();
+      case "memory" -> libraries.memory();
+      case "elections" -> libraries.elections();
+      case "alone" -> libraries.alone();
+      default -> throw new IllegalArgumentException("there is no part '" + part + "'");
+    }
+  }
+
+  private ServerParts servers(int round, boolean grpc, Results results) throws IOException, InterruptedException {
+    List<Product> products = new ArrayList<>(List.of(example, new Etcd()));
+    products.removeIf(product -> !contenders.contains(product.name()));
+    if (Etcd.version().isEmpty() && products.remove(new Etcd())) {
+      results.note("etcd was skipped, because it is not on the PATH. Debian has it in the package `etcd-server`.");
+    }
+    ServerParts servers = new ServerParts(timing, inTurn(products, round), results);
+    if (round == 0) {
+      servers.prepare(grpc);
+    }
+    return servers;
+  }
+
+  private static <T> List<T> inTurn(List<T> all, int round) {
+    List<T> order = new ArrayList<>(all);
+    if (round % 2 == 1) {
+      Collections.reverse(order);
+    }
+    return order;
   }
 }

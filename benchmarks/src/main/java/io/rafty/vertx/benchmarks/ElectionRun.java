@@ -1,9 +1,17 @@
 package io.rafty.vertx.benchmarks;
 
-import io.rafty.vertx.benchmarks.Elections.Way;
+import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.failover.Elections;
+import io.rafty.vertx.benchmarks.failover.Elections.Way;
+import io.rafty.vertx.benchmarks.load.Metric;
+import io.rafty.vertx.benchmarks.load.Sample;
+import io.rafty.vertx.benchmarks.machine.Neighbours;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Names;
+import io.rafty.vertx.benchmarks.report.Results;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 
 /**
  * Freezes and kills the leaders of the contenders that the command line selects; each kind of loss has its own cluster.
@@ -18,7 +26,7 @@ final class ElectionRun {
   static void run(Choices choices) throws Exception {
     List<Integer> nodes = choices.numbers("nodes", "3", 2);
     List<Integer> timeouts = choices.numbers("timeout", "0,150", 0);
-    List<String> contenders = choices.texts("contenders", Row.OURS, Contender.NAMES);
+    List<String> contenders = choices.texts("contenders", Contender.OURS, Contender.NAMES);
     List<String> ways = choices.texts("loss", "killed,frozen", List.of("killed", "frozen"));
     // a process that is killed has no in-process network to the others, and loses its memory
     choices.texts("transport", "http", List.of("http"));
@@ -53,33 +61,33 @@ final class ElectionRun {
    * The plan for one cluster.
    *
    * @param timeout of an election, 0 for the contender's own
-   * @param losses  that count, after one that does not
    */
   record Plan(Way way, int timeout, int losses, int patience, boolean trace) {
   }
 
-  /** The first loss warms up the code of elections, and does not count, unless no server takes over. */
+  /** Every loss counts, also the first: a real cluster seldom has a second one. */
   static void lose(Results results, String contender, String name, Plan plan, int nodes, boolean durable)
     throws Exception {
     if (!Contender.has(contender, true, durable)) {
       System.out.println(contender + " | " + name + " | skipped: it has no network");
       return;
     }
+    Sample beside = Sample.of(Metric.OTHER_LOAD, Neighbours.load());
     try (Scratch scratch = Scratch.create();
       Elections elections = Elections.start(contender, Setup.of(nodes, true, durable, scratch.path())
         .withElectionTimeout(plan.timeout()), plan.trace())) {
-      for (int i = 0; i <= plan.losses(); i++) {
-        Optional<Elections.Loss> loss = elections.lose(plan.way(), plan.patience());
-        if (i > 0 || loss.isEmpty()) {
-          results.lost(contender, name, loss);
+      for (int i = 0; i < plan.losses(); i++) {
+        Elections.Loss loss = elections.lose(plan.way(), plan.patience()).orElseThrow(() ->
+          new IllegalStateException("no server took over within " + plan.patience() + " s"));
+        results.add(contender, name, beside.with(Metric.MILLIS, loss.millis()));
+        if (loss.beyond() >= 0) {
+          results.add(contender, name + Names.DETECTED, Sample.of(Metric.MILLIS, loss.beyond()));
         }
-        if (loss.isEmpty()) {
-          return;
-        }
+        loss.trace().forEach(step -> System.out.println("    " + step));
       }
     } catch (IllegalStateException e) {
       System.err.println(contender + " | " + name + " | " + e.getMessage());
-      results.lost(contender, name, Optional.empty());
+      results.add(contender, name, Sample.FAILED);
     }
   }
 }

@@ -4,6 +4,10 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.benchmarks.contenders.RaftyContender;
+import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.Usage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -93,9 +97,7 @@ final class IdleGroups {
   }
 
   private void figures(String what, int seconds, int groups) throws IOException, InterruptedException {
-    Usage before = Usage.now();
-    pause(seconds);
-    double cores = Usage.now().cpuNanosSince(before) / (seconds * 1e9);
+    double cores = Usage.during(1_000L * seconds, List.of()).process() / (seconds * 1e9);
     long heap = heapAfterCollection();
     System.out.printf("%s: %.1f %% of one core, heap %.1f MB, %d threads, %d files open, disk %.1f MB%n", what,
       100 * cores, heap / 1e6, Thread.activeCount(), openFiles(), diskBytes() / 1e6);

@@ -1,66 +1,90 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.Cluster;
+import io.rafty.vertx.benchmarks.contenders.Groups;
+import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.load.Request;
+import io.rafty.vertx.benchmarks.load.Sample;
+import io.rafty.vertx.benchmarks.load.Step;
+import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.benchmarks.machine.Child;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Results;
+import io.rafty.vertx.benchmarks.servers.Example;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** A process that measures one contender, and writes the results to its standard output. */
-final class LoadProcess {
+/**
+ * A new JVM that measures some steps, so that the first of them finds nothing compiled.
+ *
+ * @param subject a library, whose servers run in that JVM; so many {@link #groups}; or rafty-vertx as a client
+ * @param servers for a client, the ids of the servers' processes
+ */
+record LoadProcess(String subject, Setup setup, List<Step> steps, List<Long> servers) {
 
-  /** A contender that answers less than this fraction of the due requests is not measured at higher rates. */
-  private static final double KEEPS_UP = 0.5;
+  /** The memory is touched at the start. Otherwise the kernel does so later, at the cost of who allocates most. */
+  private static final List<String> FOR_A_CLUSTER = List.of("-Xms3g", "-Xmx3g", "-XX:+AlwaysPreTouch");
 
-  private static final int WARM_OUTSTANDING = 64;
+  private static final Pattern GROUPS = Pattern.compile("(\\d+) groups?");
+  private static final long PATIENCE_SECONDS = 120;
 
-  private LoadProcess() {
+  static String groups(int count) {
+    return count + (count == 1 ? " group" : " groups");
   }
 
-  /**
-   * The task of such a process.
-   *
-   * @param reference commands per second, of which steady rates are fractions; 0 for the throughput of the closed loop
-   *                  before each of them
-   */
-  record Task(String contender, Setup setup, List<Work> works, double reference, long warmUpMillis, long millis) {
-
-    JsonObject toJson() {
-      JsonArray all = new JsonArray();
-      works.forEach(work -> all.add(work.toJson()));
-      return new JsonObject().put("contender", contender).put("setup", setup.toJson()).put("works", all)
-        .put("reference", reference).put("warmUpMillis", warmUpMillis).put("millis", millis);
-    }
-
-    static Task of(JsonObject json) {
-      return new Task(json.getString("contender"), Setup.of(json.getJsonObject("setup")),
-        json.getJsonArray("works").stream().map(JsonObject.class::cast).map(Work::of).toList(),
-        json.getDouble("reference"), json.getLong("warmUpMillis"), json.getLong("millis"));
+  /** Measures a new cluster, whose setup is made for a new folder. */
+  static void measure(Results results, String subject, Function<Path, Setup> setup, List<Step> steps)
+    throws IOException, InterruptedException {
+    try (Scratch scratch = Scratch.create()) {
+      new LoadProcess(subject, setup.apply(scratch.path()), steps, List.of()).measure(results);
     }
   }
 
-  /** Measures one load after the other, each after a quarter of its time to warm up. */
-  static void run(Task task) throws Exception {
-    try (Cluster cluster = Cluster.start(task.contender(), task.setup())) {
-      Work first = task.works().get(0);
-      cluster.measure(new Work(first.kind(), first.payload(), Math.max(WARM_OUTSTANDING, first.outstanding()), 0), 0, 0,
-        Math.max(1_000, task.warmUpMillis()));
-      double closed = 0;
-      boolean keepsUp = true;
-      for (Work work : task.works()) {
-        JsonObject result = new JsonObject().put("name", work.name());
-        double rate = work.share() * (task.reference() > 0 ? task.reference() : closed);
-        if (rate > 0 && !keepsUp) {
-          Child.say(result.put("saturated", true));
-          continue;
-        }
-        try {
-          Sample sample = cluster.measure(work, rate, task.millis() / 4, task.millis());
-          closed = rate == 0 ? sample.perSecond() : closed;
-          keepsUp = rate == 0 || sample.perSecond() > KEEPS_UP * rate;
-          Child.say(result.put("sample", sample.toJson()));
-        } catch (IllegalStateException e) {
-          Child.say(result.put("failed", e.getMessage()));
-        }
+  /** Adds a sample for each step, also for those that fail. */
+  void measure(Results results) throws IOException, InterruptedException {
+    JsonObject task = JsonObject.of("subject", subject, "setup", setup.toJson(), "servers", new JsonArray(servers),
+      "steps", new JsonArray(steps.stream().map(Step::toJson).toList()));
+    Queue<Step> open = new ConcurrentLinkedQueue<>(steps);
+    try (Child child = Child.start(LoadProcess.class, servers.isEmpty() ? FOR_A_CLUSTER : List.of(),
+      List.of(task.encode()), result -> results.add(subject, open.remove().name(), Sample.of(result)))) {
+      if (!child.ended(PATIENCE_SECONDS + steps.stream().mapToLong(step -> step.lead() + step.seconds()).sum())) {
+        System.err.println(subject + " did not finish; " + Child.ADVICE);
       }
     }
+    open.forEach(step -> results.add(subject, step.name(), Sample.FAILED));
+  }
+
+  /** The new JVM. Its servers end with it. */
+  public static void main(String[] args) {
+    Child.run(() -> {
+      JsonObject task = new JsonObject(args[0]);
+      new LoadProcess(task.getString("subject"), Setup.of(task.getJsonObject("setup")),
+        task.getJsonArray("steps").stream().map(JsonObject.class::cast).map(Step::of).toList(),
+        task.getJsonArray("servers").stream().map(pid -> ((Number) pid).longValue()).toList()).run();
+    });
+  }
+
+  private void run() throws Exception {
+    Function<Work, Request> requests = start();
+    for (Step step : steps) {
+      Child.say(step.measure(requests.apply(step.work()), servers).toJson());
+    }
+  }
+
+  private Function<Work, Request> start() throws Exception {
+    Matcher groups = GROUPS.matcher(subject);
+    if (servers.isEmpty() && !groups.matches()) {
+      return Cluster.start(subject, setup)::request;
+    }
+    Request only = groups.matches() ? Groups.start(setup, Integer.parseInt(groups.group(1))) : Example.client(setup);
+    return work -> only;
   }
 }

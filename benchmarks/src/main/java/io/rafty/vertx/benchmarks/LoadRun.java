@@ -1,9 +1,17 @@
 package io.rafty.vertx.benchmarks;
 
-import io.rafty.vertx.benchmarks.Work.Kind;
+import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.load.Step;
+import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.benchmarks.load.Work.Kind;
+import io.rafty.vertx.benchmarks.report.Names;
+import io.rafty.vertx.benchmarks.report.Results;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Measures the contenders and the loads that the command line selects. Prints every figure of every round, and at the
@@ -11,23 +19,15 @@ import java.util.List;
  */
 final class LoadRun {
 
-  private static final double HALF = 0.5;
   private static final String HTTP = "http";
   private static final String FILE = "file";
 
   private final List<Kind> kinds;
-  private final boolean paced;
   private final boolean leases;
   private final Results results = new Results();
 
-  /**
-   * A run of these kinds of requests.
-   *
-   * @param paced also at a steady rate, half of what the contender can do
-   */
-  LoadRun(List<Kind> kinds, boolean paced, boolean leases) {
+  LoadRun(List<Kind> kinds, boolean leases) {
     this.kinds = kinds;
-    this.paced = paced;
     this.leases = leases;
   }
 
@@ -37,10 +37,12 @@ final class LoadRun {
     List<String> logs = choices.texts("log", FILE, List.of(FILE, "memory"));
     List<Integer> payloads = choices.numbers("payload", "100", 1);
     List<Integer> outstanding = choices.numbers("outstanding", "1,256,1024", 1);
-    List<String> contenders = choices.texts("contenders", Row.OURS, Contender.NAMES);
+    List<String> contenders = choices.texts("contenders", Contender.OURS, Contender.NAMES);
     int rounds = choices.number("rounds", 1, 1);
-    long warmUp = 1_000L * choices.number("warm-up", 10, 0);
-    long millis = 1_000L * choices.number("seconds", 3, 1);
+    int warmUp = choices.number("warm-up", 10, 0);
+    int seconds = choices.number("seconds", 3, 1);
+    int rate = choices.number("rate", 0, 0);
+    int neighbours = choices.number("neighbours", 0, 0);
     choices.check();
     if (nodes.contains(1) && kinds.stream().anyMatch(kind -> new Work(kind, 1, 1, 0).atFollower())) {
       throw new UsageException("nodes has '1': a server alone has no follower, at which this measures, too");
@@ -50,7 +52,9 @@ final class LoadRun {
         for (String transport : transports) {
           for (String log : logs) {
             for (String contender : contenders) {
-              measure(contender, each, transport, log, works(contender, payloads, outstanding), warmUp, millis);
+              String cluster = each + " nodes, " + transport + ", " + log + (leases ? ", leases, " : ", ");
+              List<Work> works = works(contender, payloads, outstanding, rate);
+              measure(contender, each, transport, log, steps(cluster, works, warmUp, seconds, neighbours));
             }
           }
         }
@@ -59,23 +63,28 @@ final class LoadRun {
     System.out.println(results.summary());
   }
 
-  private void measure(String contender, int nodes, String transport, String log, List<Work> works, long warmUp,
-                       long millis) throws IOException, InterruptedException {
+  /** The warm-up has the most outstanding requests, and is shown, too. */
+  private static List<Step> steps(String cluster, List<Work> works, int warmUp, int seconds, int neighbours) {
+    Stream<Step> first = works.stream().max(Comparator.comparingInt(Work::outstanding)).filter(work -> warmUp > 0)
+      .map(work -> new Step(cluster + work.name() + Names.WARMING, work, 0, warmUp, 0)).stream();
+    return Stream.concat(first, works.stream()
+      .map(work -> new Step(cluster + work.name(), work, Math.min(1, warmUp), seconds, neighbours))).toList();
+  }
+
+  private void measure(String contender, int nodes, String transport, String log, List<Step> steps)
+    throws IOException, InterruptedException {
     boolean network = transport.equals(HTTP);
     boolean durable = log.equals(FILE);
-    if (!Contender.has(contender, network, durable) || works.isEmpty()) {
+    if (!Contender.has(contender, network, durable) || steps.isEmpty()) {
       System.out.println(contender + " | skipped: it does not have transport " + transport + " with log " + log
         + ", or none of " + kinds);
       return;
     }
-    try (Scratch scratch = Scratch.create()) {
-      Setup setup = Setup.of(nodes, network, durable, scratch.path()).withLeases(leases);
-      results.load(nodes + " nodes, " + transport + ", " + log + (leases ? ", leases" : ""),
-        new LoadProcess.Task(contender, setup, works, 0, warmUp, millis));
-    }
+    LoadProcess.measure(results, contender, folder -> Setup.of(nodes, network, durable, folder).withLeases(leases),
+      steps);
   }
 
-  private List<Work> works(String contender, List<Integer> payloads, List<Integer> outstanding) {
+  private List<Work> works(String contender, List<Integer> payloads, List<Integer> outstanding, int rate) {
     List<Work> works = new ArrayList<>();
     for (Kind kind : kinds) {
       if (!Contender.does(contender, kind)) {
@@ -84,10 +93,7 @@ final class LoadRun {
       }
       for (int payload : payloads) {
         for (int each : outstanding) {
-          works.add(new Work(kind, payload, each, 0));
-          if (paced) {
-            works.add(new Work(kind, payload, each, HALF));
-          }
+          works.add(new Work(kind, payload, each, rate));
         }
       }
     }

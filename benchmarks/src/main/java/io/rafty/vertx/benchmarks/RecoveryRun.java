@@ -2,6 +2,9 @@ package io.rafty.vertx.benchmarks;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.benchmarks.contenders.RaftyContender;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Spread;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;

@@ -1,5 +1,12 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.Cluster;
+import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.load.Batch;
+import io.rafty.vertx.benchmarks.load.Request;
+import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Spread;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +26,7 @@ final class ScalingRun {
 
   static void run(Choices choices) throws Exception {
     int entries = choices.number("entries", ENTRIES, SHARE * BLOCK);
-    String contender = choices.texts("contenders", Row.OURS, Contender.NAMES).get(0);
+    String contender = choices.texts("contenders", Contender.OURS, Contender.NAMES).get(0);
     choices.check();
     if (!Contender.has(contender, true, true)) {
       throw new UsageException("contenders has '" + contender + "', which has no log in files");
@@ -32,7 +39,7 @@ final class ScalingRun {
     try (Scratch scratch = Scratch.create();
       Cluster cluster = Cluster.start(contender, Setup.of(3, true, true, scratch.path()).withoutCompaction())) {
       Contender.Server leader = cluster.server(false);
-      Contender.Request command = leader.writes(new byte[PAYLOAD]);
+      Request command = leader.writes(new byte[PAYLOAD]);
       List<Double> rates = new ArrayList<>();
       // the first block is not counted: its code is still being compiled
       for (int done = 0; done < entries + BLOCK; done += BLOCK) {

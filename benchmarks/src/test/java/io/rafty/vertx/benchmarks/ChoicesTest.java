@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.benchmarks.load.Work;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -53,13 +54,18 @@ class ChoicesTest {
 
   @Test
   void aSingleServerHasNoFollowerToMeasure() {
-    refused(() -> new LoadRun(List.of(Work.Kind.READ_AT_FOLLOWER), false, false)
+    refused(() -> new LoadRun(List.of(Work.Kind.READ_AT_FOLLOWER), false)
       .run(new Choices(List.of("nodes=1"))), "nodes", "follower");
   }
 
   @Test
-  void onlyRunsWithAllDefaultsUpdateTheDocumentation() {
-    refused(() -> Report.of(new Choices(List.of("out=src-docs", "rounds=1"))), "src-docs", "default");
+  void nothingIsPublishedWithoutResults() {
+    refused(() -> Compare.publish(new Choices(List.of("out=nowhere"))), "nowhere", "compare");
+  }
+
+  @Test
+  void aClusterCannotBeWarmWhileItIsCold() {
+    refused(() -> Timing.of(new Choices(List.of("warm-up=5"))), "warm-up", "11 or more");
   }
 
   @Test

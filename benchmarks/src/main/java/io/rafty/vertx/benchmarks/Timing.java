@@ -1,0 +1,42 @@
+package io.rafty.vertx.benchmarks;
+
+import io.rafty.vertx.benchmarks.load.Step;
+import io.rafty.vertx.benchmarks.load.Work;
+import io.rafty.vertx.benchmarks.report.Names;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How many seconds the steps of a comparison take.
+ *
+ * @param cold    the measurement from the first request on
+ * @param warmUp  from the first request until a cluster counts as warm
+ * @param seconds each measurement after that
+ */
+record Timing(int cold, int warmUp, int seconds) {
+
+  static Timing of(Choices choices) {
+    int cold = choices.number("cold", 10, 1);
+    return new Timing(cold, choices.number("warm-up", 2 * cold, cold + 1), choices.number("seconds", 3, 1));
+  }
+
+  Step cold(String name, Work work) {
+    return new Step(name + Names.COLD, work, 0, cold, 0);
+  }
+
+  /** The same load from the first request until it has been measured warm, with no second left out; then more. */
+  List<Step> coldToWarm(String name, Work work, Step... then) {
+    return Stream.concat(Stream.of(cold(name, work), new Step(name + Names.WARMING, work, 0, warmUp - cold, 0),
+      new Step(name, work, 0, seconds, 0)), Stream.of(then)).toList();
+  }
+
+  /** The first step of a cluster that is only measured warm. */
+  Step warmed(String name, Work work) {
+    return new Step(name, work, warmUp, seconds, 0);
+  }
+
+  /** Another load for a warm cluster. */
+  Step next(String name, Work work) {
+    return new Step(name, work, 1, seconds, 0);
+  }
+}

@@ -1,0 +1,102 @@
+package io.rafty.vertx.benchmarks.contenders;
+
+import io.rafty.vertx.benchmarks.load.Request;
+import io.rafty.vertx.benchmarks.load.Work;
+import java.util.List;
+
+/**
+ * A Raft library with its own network and log, behind the few calls that the benchmarks need. All state machines return
+ * an empty result to every command and query at once.
+ */
+public interface Contender extends AutoCloseable {
+
+  String OURS = "rafty-vertx";
+
+  /** Every name that {@link #named} knows, ours first. */
+  List<String> NAMES = List.of(OURS, "SOFAJRaft", "Ratis", "jgroups-raft", "MicroRaft");
+
+  List<String> PEERS = NAMES.subList(1, NAMES.size());
+
+  /** Whether a contender supports this: not all forward commands from a follower, or read there. */
+  static boolean does(String name, Work.Kind kind) {
+    return switch (kind) {
+      case WRITE, READ -> true;
+      case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", "jgroups-raft").contains(name);
+      case READ_AT_FOLLOWER -> !name.equals("MicroRaft");
+    };
+  }
+
+  /** Whether a contender supports this combination of network and durable log. */
+  static boolean has(String name, boolean network, boolean durable) {
+    return switch (name) {
+      case "rafty-vertx" -> true;
+      case "MicroRaft" -> !network && !durable;
+      default -> network;
+    };
+  }
+
+  /** One server, running. */
+  interface Server extends AutoCloseable {
+
+    /** True as long as it believes itself to be the leader. From any thread. */
+    boolean leads();
+
+    /** True if it campaigns, if the library shows that. From any thread. */
+    default boolean campaigns() {
+      return false;
+    }
+
+    /** Runs {@code changed} whenever one of these may have changed. False, and never, if the library must be polled. */
+    default boolean onChange(Runnable changed) {
+      return false;
+    }
+
+    /** False if it knows that a server is missing, which would have to join again first. */
+    default boolean complete() {
+      return true;
+    }
+
+    /** Its term, for the trace of an election; 0 if that is not known. */
+    default long term() {
+      return 0;
+    }
+
+    /** Requests to replicate these bytes, made at this server. */
+    Request writes(byte[] command);
+
+    /** Linearizable reads at this server. */
+    Request reads();
+
+    /** Runs work on the thread on which the server reports its changes. Not for load. */
+    default void run(Runnable work) {
+      work.run();
+    }
+
+    @Override
+    void close();
+  }
+
+  /** Starts one server of a cluster; the others may be started later, here or in other processes. */
+  Server start(int number, Setup setup) throws Exception;
+
+  /** Releases what the servers share, when they are closed. */
+  @Override
+  void close();
+
+  /**
+   * A contender.
+   *
+   * @throws IllegalArgumentException for another name than those of {@link #NAMES}
+   */
+  static Contender named(String name) {
+    return switch (name) {
+      case "rafty-vertx" -> new RaftyContender();
+      case "SOFAJRaft" -> new SofaContender();
+      case "Ratis" -> new RatisContender();
+      case "jgroups-raft" -> new JgroupsContender();
+      case "MicroRaft" -> new MicroraftContender();
+      default -> throw new IllegalArgumentException("contender is '" + name + "'; allowed: "
+        + String.join(", ", NAMES));
+    };
+  }
+}

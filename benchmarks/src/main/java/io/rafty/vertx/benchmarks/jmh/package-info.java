@@ -1,0 +1,2 @@
+/** The benchmarks that JMH runs. */
+package io.rafty.vertx.benchmarks.jmh;

@@ -1,0 +1,31 @@
+package io.rafty.vertx.benchmarks.load;
+
+/** The figures that a measurement can have. Shares of the processor are in percent of one core. */
+public enum Metric {
+
+  PER_SECOND("a second"),
+  P50("p50 ms"),
+  P99("p99 ms"),
+  P999("p99.9 ms"),
+  MAX("max ms"),
+  /** Of all servers and the load generator. */
+  CPU("us of CPU each"),
+  ALLOCATED("bytes allocated each"),
+  FAILURES("failures"),
+  MILLIS("ms"),
+  BUSY("% of a core"),
+  RESIDENT("MiB resident"),
+  PERCENT("%"),
+  GENERATOR("% load generator"),
+  OTHER_LOAD("% other load");
+
+  private final String unit;
+
+  Metric(String unit) {
+    this.unit = unit;
+  }
+
+  public String unit() {
+    return unit;
+  }
+}

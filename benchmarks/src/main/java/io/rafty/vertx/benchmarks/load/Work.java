@@ -1,0 +1,42 @@
+package io.rafty.vertx.benchmarks.load;
+
+/**
+ * The load of a cluster during one measurement.
+ *
+ * @param kind        the requests, and the server that gets them
+ * @param payload     bytes of a command
+ * @param outstanding the most requests under way at a time
+ * @param rate        requests that are due each second; 0 for a closed loop
+ */
+public record Work(Kind kind, int payload, int outstanding, int rate) {
+
+  /** Bytes of a command, unless a figure says otherwise. */
+  public static final int PAYLOAD = 100;
+
+  /** A kind of request, and the server that gets it. */
+  public enum Kind { WRITE, WRITE_AT_FOLLOWER, READ, READ_AT_FOLLOWER }
+
+  public static Work writes(int outstanding) {
+    return of(Kind.WRITE, outstanding);
+  }
+
+  public static Work of(Kind kind, int outstanding) {
+    return new Work(kind, PAYLOAD, outstanding, 0);
+  }
+
+  public Work at(int perSecond) {
+    return new Work(kind, payload, outstanding, perSecond);
+  }
+
+  public String name() {
+    return kind + " " + payload + " B x " + outstanding + (rate == 0 ? "" : " at " + rate + "/s");
+  }
+
+  public boolean atFollower() {
+    return kind == Kind.WRITE_AT_FOLLOWER || kind == Kind.READ_AT_FOLLOWER;
+  }
+
+  public boolean isRead() {
+    return kind == Kind.READ || kind == Kind.READ_AT_FOLLOWER;
+  }
+}

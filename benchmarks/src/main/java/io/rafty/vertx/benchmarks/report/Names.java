@@ -1,0 +1,54 @@
+package io.rafty.vertx.benchmarks.report;
+
+import java.util.List;
+
+/** The names under which a comparison keeps its results. They are also the labels in the tables. */
+public final class Names {
+
+  public static final String COLD = ", cold";
+  public static final String WARMING = ", warming up";
+  public static final String BUSY = ", beside two busy neighbours";
+  public static final String TUNED = ", timeouts of 150-300 ms";
+  public static final String DETECTED = ", after detection";
+
+  public static final String KIB = "durable, 1 KiB, 1024 outstanding";
+  public static final String LARGE = "durable, 64 KiB, 256 outstanding";
+  public static final String READS = "linearizable reads, 256 outstanding";
+  public static final String IN_PROCESS = "in process, memory, 1024 outstanding";
+  public static final String START = "start of three processes to the first write";
+  public static final String STEADY = "2,000 puts a second from the first write on";
+  public static final String STEADY_LATER = "2,000 puts a second from 5 s after the start";
+  public static final String CLIENT = "own client, 256 outstanding";
+  public static final String IDLE = "three idle servers";
+  public static final String AT_REST = "the largest idle server";
+  public static final String AFTER_LOAD = "the largest server after the load over HTTP";
+  public static final String GROUPS = "busy groups, durable, 1024 outstanding in all";
+  public static final String KILLED = "leader killed to next commit";
+  public static final String FROZEN = "leader frozen to next commit";
+  public static final String FOLLOWER = "commit seen by both quiet followers";
+
+  /** The subject of the results that have no peer and no goal. */
+  public static final String ALONE = "rafty-vertx alone";
+
+  /** The commands a second that all libraries are offered. */
+  public static final List<Integer> RATES = List.of(2_000, 20_000, 50_000, 100_000, 200_000, 400_000);
+
+  private Names() {
+  }
+
+  public static String durable(int outstanding) {
+    return "durable, " + outstanding + " outstanding";
+  }
+
+  public static String memory(int outstanding) {
+    return "memory, " + outstanding + " outstanding";
+  }
+
+  public static String offered(int rate) {
+    return "durable, open loop at " + rate / 1_000 + " k/s";
+  }
+
+  public static String http(int connections) {
+    return "puts over plain HTTP, " + connections + " connections";
+  }
+}

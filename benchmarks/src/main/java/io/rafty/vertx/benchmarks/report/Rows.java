@@ -1,0 +1,95 @@
+package io.rafty.vertx.benchmarks.report;
+
+import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.load.Metric;
+import io.rafty.vertx.benchmarks.servers.Etcd;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The rows of the tables, and the project's goals. */
+record Rows(Results results) {
+
+  List<Row> goals() {
+    return List.of(
+      peers(Names.durable(256), Metric.PER_SECOND).times(2),
+      peers(Names.durable(1_024), Metric.PER_SECOND).times(2),
+      peers(Names.durable(256) + Names.COLD, Metric.PER_SECOND).times(1.2),
+      peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND).times(1.2),
+      peers(Names.durable(256) + Names.BUSY, Metric.PER_SECOND).times(1.3),
+      peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND).times(1.3),
+      etcd(Names.START, Metric.MILLIS).times(1),
+      etcd(Names.STEADY, Metric.P99).times(1),
+      etcd(Names.STEADY, Metric.MAX),
+      etcd(Names.STEADY_LATER, Metric.P99).times(1),
+      etcd(Names.STEADY_LATER, Metric.MAX),
+      etcd(Names.http(64) + Names.COLD, Metric.PER_SECOND),
+      etcd(Names.http(256) + Names.COLD, Metric.PER_SECOND),
+      etcd(Names.http(64), Metric.PER_SECOND).times(4),
+      etcd(Names.http(256), Metric.PER_SECOND).times(4),
+      etcd(Names.CLIENT + Names.COLD, Metric.PER_SECOND).times(1),
+      etcd(Names.CLIENT, Metric.PER_SECOND).times(10),
+      groups(Metric.PER_SECOND).times(0.8),
+      groups(Metric.CPU),
+      etcd(Names.IDLE, Metric.BUSY).atMost(3),
+      etcd(Names.AT_REST, Metric.RESIDENT).atMost(64),
+      etcd(Names.AFTER_LOAD, Metric.RESIDENT),
+      alone(Names.KILLED, Metric.MILLIS).atMost(50),
+      alone(Names.KILLED, Metric.MILLIS).worstAtMost(150),
+      alone(Names.FOLLOWER, Metric.P50).atMost(1),
+      alone(Names.FOLLOWER, Metric.MAX));
+  }
+
+  /** For README: chosen by what readers ask, whoever wins. */
+  List<Row> headlines() {
+    return List.of(
+      peers(Names.durable(1), Metric.P50),
+      peers(Names.durable(256), Metric.PER_SECOND),
+      peers(Names.durable(1_024), Metric.PER_SECOND),
+      peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
+      peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND),
+      etcd(Names.START, Metric.MILLIS),
+      etcd(Names.STEADY, Metric.P99),
+      etcd(Names.http(256), Metric.PER_SECOND),
+      etcd(Names.CLIENT, Metric.PER_SECOND),
+      etcd(Names.AT_REST, Metric.RESIDENT));
+  }
+
+  List<Row> libraries() {
+    return Stream.concat(goals().stream().filter(row -> row.rivals().equals(Contender.PEERS)), Stream.of(
+      peers(Names.durable(1_024), Metric.P99),
+      peers(Names.durable(1_024), Metric.CPU),
+      peers(Names.durable(1_024), Metric.ALLOCATED),
+      peers(Names.durable(1), Metric.P50),
+      peers(Names.durable(1), Metric.P99),
+      peers(Names.offered(50_000), Metric.P50),
+      peers(Names.offered(50_000), Metric.P99),
+      peers(Names.KIB, Metric.PER_SECOND),
+      peers(Names.LARGE, Metric.PER_SECOND),
+      // jgroups-raft asks no majority
+      new Row(results, Names.READS, Metric.PER_SECOND, Contender.OURS, List.of("SOFAJRaft", "Ratis")),
+      peers(Names.memory(256), Metric.PER_SECOND),
+      peers(Names.memory(1_024), Metric.PER_SECOND),
+      peers(Names.IN_PROCESS, Metric.PER_SECOND),
+      peers(Names.KILLED, Metric.MILLIS),
+      peers(Names.KILLED + Names.TUNED, Metric.MILLIS),
+      peers(Names.FROZEN, Metric.MILLIS),
+      peers(Names.FROZEN + Names.DETECTED, Metric.MILLIS),
+      peers(Names.FROZEN + Names.TUNED, Metric.MILLIS))).toList();
+  }
+
+  private Row peers(String name, Metric metric) {
+    return new Row(results, name, metric, Contender.OURS, Contender.PEERS);
+  }
+
+  private Row etcd(String name, Metric metric) {
+    return new Row(results, name, metric, Contender.OURS, List.of(Etcd.NAME));
+  }
+
+  private Row groups(Metric metric) {
+    return new Row(results, Names.GROUPS, metric, "100 groups", List.of("1 group"));
+  }
+
+  private Row alone(String name, Metric metric) {
+    return new Row(results, name, metric, Contender.OURS, List.of());
+  }
+}
