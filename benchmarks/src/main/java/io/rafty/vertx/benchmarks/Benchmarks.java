@@ -4,6 +4,8 @@ import io.rafty.vertx.benchmarks.load.Work.Kind;
 import io.rafty.vertx.benchmarks.machine.Limits;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Runs all benchmarks: the first argument says which one. */
 public final class Benchmarks {
@@ -12,7 +14,7 @@ public final class Benchmarks {
     java -jar benchmarks.jar WHAT [name=value ...]
 
       compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
-                   parts=goals, which is durable,start,idle,http,client,groups,failover,follower (25 minutes)
+                   parts=goals, which is durable,http,start,idle,client,groups,failover,follower (25 minutes)
                    parts=more, which is loads,memory,elections,alone (15 minutes a round)
                    rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100,1 neighbours=0 example=launcher (or java)
                    contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,MicroRaft,etcd out=benchmarks/target/results
@@ -35,11 +37,15 @@ public final class Benchmarks {
 
   private static final int WRONG_ARGUMENTS = 64;
 
+  /** Servers in this process would bury the results in their logs. */
+  private static final Logger ROOT = Logger.getLogger("");
+
   private Benchmarks() {
   }
 
   /** Runs a benchmark, and ends the process. */
   public static void main(String[] args) throws Exception {
+    ROOT.setLevel(Level.SEVERE);
     String what = args.length == 0 ? "help" : args[0];
     List<String> rest = args.length == 0 ? List.of() : List.of(args).subList(1, args.length);
     try {

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
 final class Compare {
 
   private static final List<String> GOALS =
-    List.of("durable", "start", "idle", "http", "client", "groups", "failover", "follower");
+    List.of("durable", "http", "start", "idle", "client", "groups", "failover", "follower");
   private static final List<String> MORE = List.of("loads", "memory", "elections", "alone");
-  private static final List<String> WITH_ETCD = List.of("start", "idle", "http", "client");
+  private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client");
 
   private final List<String> parts;
   private final int rounds;
@@ -117,10 +117,10 @@ final class Compare {
       inTurn(contenders.stream().filter(Contender.NAMES::contains).toList(), round), results);
     switch (part) {
       case "durable" -> libraries.durable();
-      case "start" -> servers(round, false, results).start();
-      case "idle" -> servers(round, false, results).idle();
-      case "http" -> servers(round, false, results).http();
-      case "client" -> servers(round, true, results).client();
+      case "start" -> servers(round, ServerParts.Generator.HTTP, results).start();
+      case "idle" -> servers(round, ServerParts.Generator.NONE, results).idle();
+      case "http" -> servers(round, ServerParts.Generator.HTTP, results).http();
+      case "client" -> servers(round, ServerParts.Generator.GRPC, results).client();
       case "groups" -> libraries.groups(inTurn(groups, round));
       case "failover" -> libraries.failover(losses);
       case "follower" -> results.add(Contender.OURS, Names.FOLLOWER, FollowerLag.measure(timing.seconds()));
@@ -132,7 +132,8 @@ final class Compare {
     }
   }
 
-  private ServerParts servers(int round, boolean grpc, Results results) throws IOException, InterruptedException {
+  private ServerParts servers(int round, ServerParts.Generator generator, Results results)
+    throws IOException, InterruptedException {
     List<Product> products = new ArrayList<>(List.of(example, new Etcd()));
     products.removeIf(product -> !contenders.contains(product.name()));
     if (Etcd.version().isEmpty() && products.remove(new Etcd())) {
@@ -140,7 +141,7 @@ final class Compare {
     }
     ServerParts servers = new ServerParts(timing, inTurn(products, round), results);
     if (round == 0) {
-      servers.prepare(grpc);
+      servers.prepare(generator);
     }
     return servers;
   }

@@ -24,6 +24,9 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
   private static final Work STEADY = MANY.at(2_000);
   private static final int SETTLED_SECONDS = 5;
 
+  /** The load generator that a part runs in this process. */
+  enum Generator { NONE, HTTP, GRPC }
+
   private interface Use {
 
     void of(Product product, Servers servers) throws IOException, InterruptedException;
@@ -32,17 +35,17 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
   /**
    * Warms up the load generator on clusters that do not count, which also brings the programs into the cache of the
    * file system.
-   *
-   * @param grpc for {@link #client}; otherwise for plain HTTP
    */
-  void prepare(boolean grpc) throws IOException, InterruptedException {
+  void prepare(Generator generator) throws IOException, InterruptedException {
+    boolean grpc = generator == Generator.GRPC;
     for (Product product : products) {
       try (Servers servers = Servers.start(product)) {
         boolean etcd = product instanceof Etcd;
         results.note(etcd ? "etcd has the version " + Etcd.version().orElseThrow() + "."
           : "The example runs as `" + ("java " + String.join(" ", servers.jvmOptions())).strip() + "`.");
-        if (etcd || !grpc) {
+        if (grpc ? etcd : generator == Generator.HTTP) {
           try (Request puts = grpc ? new GrpcPuts(servers.leader()) : servers.puts()) {
+            new Step("", STEADY, 0, 2, 0).measure(puts, servers.pids());
             new Step("", MANY, 0, grpc ? timing.warmUp() : timing.seconds(), 0).measure(puts, servers.pids());
           }
         }

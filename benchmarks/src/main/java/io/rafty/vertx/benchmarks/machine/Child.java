@@ -21,6 +21,7 @@ public final class Child implements AutoCloseable {
 
   /** Marks the lines that are results, and not the output of a library. */
   private static final String MARK = "@result ";
+  private static final String FAILURE = "a process of the benchmark failed: ";
 
   private static final boolean VERBOSE = Boolean.getBoolean("rafty.benchmarks.verbose");
   private static final long PATIENCE_SECONDS = 20;
@@ -78,6 +79,7 @@ public final class Child implements AutoCloseable {
       task.run();
       System.exit(0);
     } catch (Exception e) {
+      System.out.println("\n" + FAILURE + e);
       e.printStackTrace();
       System.exit(1);
     }
@@ -104,7 +106,7 @@ public final class Child implements AutoCloseable {
       lines.lines().forEach(line -> {
         if (line.startsWith(MARK)) {
           results.accept(new JsonObject(line.substring(MARK.length())));
-        } else if (VERBOSE) {
+        } else if (VERBOSE || line.startsWith(FAILURE)) {
           System.err.println(line);
         }
       });
