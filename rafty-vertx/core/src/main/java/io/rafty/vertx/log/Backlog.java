@@ -39,7 +39,7 @@ record Backlog(String group, long ticket, List<JournalRecord> records) {
   /**
    * The entries that continue the files of a log. A log only grows while it has a ticket, so it has all earlier ones.
    *
-   * @throws CorruptLogException if entries are neither in the files nor here
+   * @throws io.rafty.vertx.CorruptLogException if entries are neither in the files nor here
    */
   List<LogEntry> after(long lastIndex, Disk folder) {
     List<LogEntry> entries = new ArrayList<>();
