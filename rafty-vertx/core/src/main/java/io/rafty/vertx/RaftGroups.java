@@ -19,6 +19,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A server with any number of groups. Each group is a Raft cluster of its own, with one node here. The nodes share one
@@ -55,6 +56,7 @@ public final class RaftGroups extends VerticleBase {
 
   private final RaftOptions options;
   private final Ports ports;
+  private final AtomicInteger busyLeaders = new AtomicInteger();
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
 
@@ -196,6 +198,7 @@ public final class RaftGroups extends VerticleBase {
 
     private void serve(Shared server, Routers routers, LocalNode node) {
       server.router.mount(name, node, routers.peers(), routers.clients());
+      node.countAmong(busyLeaders);
       ports.register(node);
       unmount = () -> {
         ports.unregister(node);

@@ -10,6 +10,7 @@ import io.rafty.vertx.session.Envelope;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Routes a request: to the protocol if this server is the leader, otherwise to the leader. */
 final class LeaderRouting implements RequestTable.Performer {
@@ -22,6 +23,7 @@ final class LeaderRouting implements RequestTable.Performer {
   private final Outbound outbound;
   private final Runnable input;
   private final Runnable rearm;
+  private final Gathering gathering;
   private final ClusterTime clusterTime = new ClusterTime();
 
   /**
@@ -31,7 +33,7 @@ final class LeaderRouting implements RequestTable.Performer {
    * @param rearm called when there is a new deadline
    */
   LeaderRouting(NodeContext context, RaftCore core, Proposals proposals, PendingReplies replies, Outbound outbound,
-                Runnable input, Runnable rearm) {
+                Runnable input, Runnable rearm, AtomicInteger busyLeaders) {
     this.context = context;
     this.options = context.options();
     this.core = core;
@@ -40,6 +42,17 @@ final class LeaderRouting implements RequestTable.Performer {
     this.outbound = outbound;
     this.input = input;
     this.rearm = rearm;
+    this.gathering = new Gathering(busyLeaders, options.getHeartbeatInterval(),
+      (held, now) -> route(now, CommandRequest.Kind.COMMAND, held.body(), held.hops(), held.handler()));
+  }
+
+  /** Gives the protocol the commands that have waited for this turn. */
+  void turn() {
+    gathering.turn(context.env(), () -> core.uncommittedBytes() > 0);
+  }
+
+  void abandon(String why) {
+    gathering.abandon(why);
   }
 
   /**
@@ -47,6 +60,18 @@ final class LeaderRouting implements RequestTable.Performer {
    * once, on the node's thread. To return a Future instead would cost several objects for each command.
    */
   void perform(long now, CommandRequest.Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
+    if (kind == CommandRequest.Kind.COMMAND && gathering.holds()) {
+      gathering.hold(now, new Gathering.Command(body, hops, handler));
+      return;
+    }
+    if (kind == CommandRequest.Kind.TRANSFER) {
+      // a leader that hands over accepts no more commands
+      gathering.release(now);
+    }
+    route(now, kind, body, hops, handler);
+  }
+
+  private void route(long now, CommandRequest.Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
     try {
       if (!core.isLeader()) {
         forward(kind, body, hops).onComplete(handler);

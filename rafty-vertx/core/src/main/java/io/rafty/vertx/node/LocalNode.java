@@ -29,6 +29,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -56,6 +57,7 @@ public final class LocalNode implements RaftNode {
   private final RaftEndpoint endpoint;
   private final ReplicatedMachine requests;
   private final Env.Timer home;
+  private AtomicInteger busyLeaders = new AtomicInteger();
   private Lifecycle lifecycle = Lifecycle.NEW;
   private Optional<NodeLoop> loop = Optional.empty();
   /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
@@ -99,6 +101,11 @@ public final class LocalNode implements RaftNode {
     this.home = env.whenOver(this::halt);
   }
 
+  /** Before the start: shares the count of leaders that wait for a commit with the other groups of a server. */
+  public void countAmong(AtomicInteger busyLeadersOfServer) {
+    busyLeaders = busyLeadersOfServer;
+  }
+
   @Override
   public Future<Void> start() {
     return enter(() -> {
@@ -108,7 +115,7 @@ public final class LocalNode implements RaftNode {
       }
       lifecycle = Lifecycle.STARTING;
       new Start(context, provider, peerCache).run(begin -> {
-        loop = Optional.of(new NodeLoop(context, provider, peerCache, announcer, instrumentation, begin));
+        loop = Optional.of(new NodeLoop(context, provider, peerCache, announcer, instrumentation, begin, busyLeaders));
         lifecycle = Lifecycle.RUNNING;
         loop.get().begin();
         started.tryComplete();

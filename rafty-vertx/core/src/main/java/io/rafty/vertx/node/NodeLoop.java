@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -68,7 +69,7 @@ final class NodeLoop {
   private Env.Timer timer = () -> { };
 
   NodeLoop(NodeContext context, PeersProvider provider, PeerCache peerCache, Announcer announcer,
-           Instrumentation instrumentation, Start.Beginning beginning) {
+           Instrumentation instrumentation, Start.Beginning beginning, AtomicInteger busyLeaders) {
     this.env = context.env();
     this.thread = context.thread();
     this.options = context.options();
@@ -83,7 +84,8 @@ final class NodeLoop {
       env.random(), env.now());
     this.replies = new PendingReplies(env);
     this.outbound = new Outbound(context, core, peerCache, instrumentation, this::input);
-    this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm);
+    this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm,
+      busyLeaders);
     this.operations = new RequestTable(StateMachines.UNNAMED, env, thread, options, limits, routing);
     this.reads = new Reads(env, thread, options, limits, beginning.lastApplied(), routing::readIndex);
     this.snapshots = new Snapshots(context, core, outbound, beginning.snapshot(), announcer.events(), this::input);
@@ -263,6 +265,7 @@ final class NodeLoop {
   }
 
   private void turn() {
+    routing.turn();
     turnPending = false;
     reads.confirm();
     Ready ready = core.drain();
@@ -385,6 +388,7 @@ final class NodeLoop {
   void abandon(String why) {
     timer.cancel();
     tables().forEach(table -> table.abandon(why));
+    routing.abandon(why);
     proposals.abandon(why);
     reads.abandon(why);
     snapshots.abandon(why);
