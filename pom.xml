@@ -111,6 +111,8 @@
               <!-- comments are not demanded where names say all: TidyTest demands them of public types -->
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-Werror</arg>
+              <!-- otherwise the JVM generates classes for each shape of concatenation while a server starts -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -145,4 +145,43 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- for the launcher in bin, which needs a shell too; -Dclass-data.skip saves the seconds that it takes -->
+      <id>class-data</id>
+      <activation>
+        <file>
+          <exists>/bin/sh</exists>
+        </file>
+        <property>
+          <name>!class-data.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-data</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <executable>/bin/sh</executable>
+                  <!-- not as <arguments>, which -Dexec.args would replace -->
+                  <commandlineArgs>../rafty-vertx/ops/src/build/class-data "${java.home}/bin/java"
+                    "${project.build.directory}/example.jar" io.rafty.vertx.examples.TrainingRun</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -3,6 +3,8 @@ package io.rafty.vertx.examples;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -43,7 +45,7 @@ public final class KeyValueExample {
    */
   public static void main(String[] args) {
     QUIET.forEach(logger -> logger.setLevel(Level.WARNING));
-    System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tF %1$tT.%1$tL %4$s %5$s%6$s%n");
+    LogFormat.install();
     // not System.out, from which Maven removes the codes that move the cursor
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, Charset.defaultCharset());
     int code = run(List.of(args), System.getenv(), out, System.err);
@@ -66,7 +68,9 @@ public final class KeyValueExample {
     }
     boolean service = options.servers().size() == 1 && System.console() == null;
     NODES.setLevel(service ? Level.INFO : Level.SEVERE);
-    Vertx vertx = Vertx.vertx();
+    // no file is served from the class path, so Vert.x need not prepare a cache for them
+    Vertx vertx = Vertx.vertx(new VertxOptions()
+      .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     try {
       ExampleServers servers = ExampleServers.start(vertx, options.servers(), options.metrics())
         .await(START_SECONDS, TimeUnit.SECONDS);

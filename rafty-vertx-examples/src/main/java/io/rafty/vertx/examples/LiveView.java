@@ -27,7 +27,8 @@ final class LiveView {
   private final boolean terminal;
   private final Map<String, String> addresses;
   private List<String> drawn = List.of();
-  private String shown = "";
+  private List<?> shown = List.of();
+  private List<NodeState> seen = List.of();
 
   /** Takes addresses by id, for servers that are not in any configuration yet. */
   LiveView(boolean terminal, Map<String, String> addresses) {
@@ -37,16 +38,17 @@ final class LiveView {
 
   /** What to print now; empty if nothing has changed. */
   String next(List<NodeState> states) {
-    List<String> table = table(states);
     if (terminal) {
+      List<String> table = states.equals(seen) ? drawn : table(states);
+      seen = states;
       return table.equals(drawn) ? "" : redraw(table);
     }
-    String gist = gist(states);
+    List<?> gist = gist(states);
     if (gist.equals(shown)) {
       return "";
     }
     shown = gist;
-    return String.join("\n", table) + "\n\n";
+    return String.join("\n", table(states)) + "\n\n";
   }
 
   private String redraw(List<String> table) {
@@ -89,10 +91,10 @@ final class LiveView {
     return members.isEmpty() ? "no cluster yet" : "leader: " + leader + ", members: " + members;
   }
 
-  private static String gist(List<NodeState> states) {
+  private static List<?> gist(List<NodeState> states) {
     return states.stream()
       .map(state -> List.of(state.id(), state.role(), state.term(), state.leaderId(), state.running(), state.note(),
-        state.configuration().members()).toString())
-      .collect(Collectors.joining("\n"));
+        state.configuration().members()))
+      .toList();
   }
 }

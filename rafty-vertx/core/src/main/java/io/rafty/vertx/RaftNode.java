@@ -48,8 +48,7 @@ public interface RaftNode extends ReplicatedMachine {
    */
   static RaftNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                          PeersProvider peers) {
-    WarmUp.once();
-    return LocalNode.create(vertx, options, log, snapshots, machines, peers);
+    return LocalNode.create(vertx, options, log, snapshots, machines, peers).startingAfter(WarmUp.once());
   }
 
   /**

@@ -194,11 +194,11 @@ public final class RaftVerticle extends VerticleBase {
     if (authentication.isPresent() && !bound.getSecurity().guardsPeers()) {
       return Future.failedFuture(SecurityJson.unguarded(bound));
     }
-    WarmUp.once();
+    Future<Void> warm = WarmUp.once();
     // first, so that an invalid address leaves no log to close
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
     LocalNode made = LocalNode.create(vertx, bound, ownLog.orElseGet(resources.log()), snapshots(resources), machines,
-      peers);
+      peers).startingAfter(warm);
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, ports().security());

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Rejects requests that a browser makes on behalf of other sites' pages. A visitor of such a page may be logged in
@@ -27,7 +28,8 @@ public final class BrowserGate implements Handler<RoutingContext> {
   /** Nobody can register a name that ends like this, or a name without a dot. */
   private static final List<String> PRIVATE = List.of(".localhost", ".local", ".internal", ".svc");
 
-  private static final String ADDRESS = "[0-9.]+|\\[.*]";
+  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[.*]");
+  private static final Set<String> IPV6_LOOPBACK = Set.of("0:0:0:0:0:0:0:1", "::1");
 
   private final Predicate<HttpServerRequest> passes;
   private final String why;
@@ -83,7 +85,7 @@ public final class BrowserGate implements Handler<RoutingContext> {
 
   private static boolean isLoopback(SocketAddress address) {
     return address != null && address.hostAddress() != null
-      && (address.hostAddress().startsWith("127.") || address.hostAddress().matches("(0:){7}1|::1"));
+      && (address.hostAddress().startsWith("127.") || IPV6_LOOPBACK.contains(address.hostAddress()));
   }
 
   private static boolean knows(Set<String> own, HostAndPort authority) {
@@ -91,8 +93,8 @@ public final class BrowserGate implements Handler<RoutingContext> {
       return true;
     }
     String name = authority.host().toLowerCase(Locale.ROOT);
-    return !name.contains(".") || name.matches(ADDRESS) || PRIVATE.stream().anyMatch(name::endsWith)
-      || own.stream().anyMatch(name::equalsIgnoreCase);
+    return !name.contains(".") || own.contains(name) || ADDRESS.matcher(name).matches()
+      || PRIVATE.stream().anyMatch(name::endsWith) || own.stream().anyMatch(name::equalsIgnoreCase);
   }
 
   private static String host(String address) {

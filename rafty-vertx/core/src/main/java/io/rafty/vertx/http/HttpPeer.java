@@ -95,6 +95,11 @@ public final class HttpPeer implements Peer {
     link.warmUp();
   }
 
+  @Override
+  public void heardFrom() {
+    link.endPause();
+  }
+
   /** Reports only failures of connections that are protected by TLS or a secret. */
   @Override
   public void onFailing(Handler<String> handler) {

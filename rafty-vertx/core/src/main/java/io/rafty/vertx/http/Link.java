@@ -47,6 +47,7 @@ final class Link {
   private String reported = "";
   private long pauseTimer = NO_TIMER;
   private long renewalTimer = NO_TIMER;
+  private boolean pauseCut;
   private boolean proven;
   private boolean closed;
 
@@ -90,6 +91,17 @@ final class Link {
     onContext(() -> {
       if (!closed && target.isPresent() && exchange == null && pauseTimer == NO_TIMER) {
         open(target.get()).connect(client);
+      }
+    });
+  }
+
+  /** Lets the next request connect at once. Never twice in a row: the network may work in one direction only. */
+  void endPause() {
+    onContext(() -> {
+      if (exchange == null && pauseTimer != NO_TIMER && !pauseCut) {
+        vertx.cancelTimer(pauseTimer);
+        pauseTimer = NO_TIMER;
+        pauseCut = true;
       }
     });
   }
@@ -177,7 +189,10 @@ final class Link {
 
   /** Opens an exchange, and begins the pause before the next attempt. Requests during the pause fail at once. */
   private ClientExchange open(PeerAddress to) {
-    pauseTimer = vertx.setTimer(limits.pause(), over -> pauseTimer = NO_TIMER);
+    pauseTimer = vertx.setTimer(limits.pause(), over -> {
+      pauseTimer = NO_TIMER;
+      pauseCut = false;
+    });
     proven = false;
     vertx.cancelTimer(renewalTimer);
     renewalTimer = vertx.setTimer(limits.connectTimeout(), over -> renewalTimer = NO_TIMER);

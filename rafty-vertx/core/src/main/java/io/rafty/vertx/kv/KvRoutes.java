@@ -36,10 +36,11 @@ public final class KvRoutes {
    */
   public static void mount(Router router, ReplicatedMachine machine, int maxValueBytes) {
     KvRoutes routes = new KvRoutes(machine);
-    router.route("/kv/:key").handler(BrowserGate.origins());
+    // the gate has no route of its own, for which the router would match the path and parse the query once more
     router.get("/kv/:key").handler(routes::get);
-    router.put("/kv/:key").handler(context -> Bodies.read(context, maxValueBytes, body -> routes.put(context, body)));
-    router.delete("/kv/:key").handler(routes::delete);
+    router.put("/kv/:key").handler(BrowserGate.origins())
+      .handler(context -> Bodies.read(context, maxValueBytes, body -> routes.put(context, body)));
+    router.delete("/kv/:key").handler(BrowserGate.origins()).handler(routes::delete);
   }
 
   private void get(RoutingContext context) {

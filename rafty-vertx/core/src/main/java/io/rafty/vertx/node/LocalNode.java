@@ -65,6 +65,7 @@ public final class LocalNode implements RaftNode {
   private Optional<Future<Void>> stopped = Optional.empty();
   /** Completes when another node may use the log. */
   private Future<Void> released = Future.succeededFuture();
+  private Future<Void> warm = Future.succeededFuture();
 
   /** Creates a node on the current Vert.x context, as {@link RaftNode#create} does. */
   public static LocalNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
@@ -99,6 +100,12 @@ public final class LocalNode implements RaftNode {
     this.home = env.whenOver(this::halt);
   }
 
+  /** Keeps the node out of its cluster, and so from being ready, until the warm-up is over. Call it before start. */
+  public LocalNode startingAfter(Future<Void> warmUp) {
+    warm = warmUp;
+    return this;
+  }
+
   @Override
   public Future<Void> start() {
     return enter(() -> {
@@ -107,7 +114,7 @@ public final class LocalNode implements RaftNode {
           + "' was started before: create a new one"));
       }
       lifecycle = Lifecycle.STARTING;
-      new Start(context, provider, peerCache).run(begin -> {
+      new Start(context, provider, peerCache).run(warm, begin -> {
         loop = Optional.of(new NodeLoop(context, provider, peerCache, announcer, instrumentation, begin));
         lifecycle = Lifecycle.RUNNING;
         loop.get().begin();

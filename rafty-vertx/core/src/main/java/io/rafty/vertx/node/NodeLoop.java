@@ -103,6 +103,7 @@ final class NodeLoop {
 
   void begin() {
     announcer.publish(core.state());
+    core.greet();
     tick();
   }
 
@@ -123,6 +124,7 @@ final class NodeLoop {
     if (request.fresh() && !machine.accepts(request)) {
       return Future.succeededFuture(JoinResponse.otherApplication(options.getNodeId()));
     }
+    peerCache.heardFrom(request.address());
     return input(replies.join(call -> core.receive(env.now(), call, request)));
   }
 

@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -55,6 +56,15 @@ final class PeerCache {
     });
     connection.lastUsed = now;
     return connection.peer;
+  }
+
+  /** Passes the hint on if there is a peer at this address. Its exceptions are ignored. */
+  void heardFrom(String address) {
+    try {
+      Optional.ofNullable(connections.get(address)).ifPresent(connection -> connection.peer.heardFrom());
+    } catch (RuntimeException | Error e) {
+      // the peer connects after its pause
+    }
   }
 
   /** Closes connections that were not used since {@code time}. */

@@ -37,7 +37,12 @@ final class Start {
     this.peerCache = peerCache;
   }
 
-  void run(Consumer<Beginning> success, Consumer<Throwable> failure) {
+  /** The steps do not wait for the warm-up; only their success does. */
+  void run(Future<Void> warmUp, Consumer<Beginning> success, Consumer<Throwable> failure) {
+    open(beginning -> thread.back(warmUp, warm -> success.accept(beginning), failure), failure);
+  }
+
+  private void open(Consumer<Beginning> success, Consumer<Throwable> failure) {
     thread.ask(() -> {
       provider.check(context.options().getAddress());
       return context.log().open();

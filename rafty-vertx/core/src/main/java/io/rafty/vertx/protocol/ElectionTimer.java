@@ -162,6 +162,11 @@ final class ElectionTimer {
     return stretched;
   }
 
+  /** No leader exists: waits only for the turns of so many other voters. */
+  void hurry(long turns) {
+    electionDeadline = Math.min(electionDeadline, replica.now() + turn() * turns);
+  }
+
   /** Ends the wait if this server is the only voter. */
   void hurryIfAlone() {
     if (Quorum.of(replica.configuration(), replica.selfId()::equals)) {

@@ -31,6 +31,7 @@ final class JoinClient {
   private long notedAt;
   private long advisedAt = Progress.NEVER;
   private final TreeSet<String> asked = new TreeSet<>();
+  private final TreeSet<String> askedBack = new TreeSet<>();
 
   JoinClient(Replica replica) {
     this.replica = replica;
@@ -41,6 +42,9 @@ final class JoinClient {
 
   /** Discovery has returned these addresses of servers. */
   void seeds(List<String> addresses) {
+    if (!seedsKnown && replica.fresh()) {
+      nextRound = replica.now();
+    }
     seedsKnown = true;
     seeds.clear();
     addresses.stream().filter(address -> !Addresses.same(address, self())).forEach(seeds::add);
@@ -120,6 +124,7 @@ final class JoinClient {
     }
     if (needed() && replica.now() >= nextRound) {
       nextRound = replica.now() + replica.options().getHeartbeatInterval();
+      askedBack.clear();
       if (!replica.copyCheck().possible()) {
         introduce();
       }
@@ -136,7 +141,8 @@ final class JoinClient {
     }
   }
 
-  private void ask() {
+  /** Introduces this server once to all whose address it knows. */
+  void ask() {
     asked.clear();
     asked.addAll(seeds);
     asked.add(leaderAddress);
@@ -144,6 +150,19 @@ final class JoinClient {
     asked.removeAll(List.of(self(), ""));
     JoinRequest request = replica.copyCheck().introduction(peers());
     asked.forEach(target -> replica.send(new Ready.SendJoin(target, request)));
+  }
+
+  /**
+   * Does not wait for the next round if an introduction is news for this fresh server: its sender is up now, or has
+   * founded the cluster. Once a round for each, or two servers could keep prompting each other.
+   */
+  void askBack(JoinRequest request) {
+    for (String seed : seeds) {
+      boolean news = Addresses.same(seed, request.address()) && !(request.fresh() && answers.containsKey(seed));
+      if (news && knowsItself() && askedBack.add((request.fresh() ? "up " : "founded ") + seed)) {
+        replica.send(new Ready.SendJoin(seed, replica.copyCheck().introduction(peers())));
+      }
+    }
   }
 
   /** A server has answered the introduction. */

@@ -191,6 +191,11 @@ final class Progress {
     awaitingProbe = true;
   }
 
+  /** The follower has just started, so a lost probe need not wait for the next heartbeat. */
+  void greeted() {
+    awaitingProbe = false;
+  }
+
   /**
    * True if the follower has caught up. This is measured in rounds (dissertation, section 4.2.1): in each, the follower
    * receives what the log held when the round began. One round shorter than an election timeout is enough.

@@ -39,6 +39,7 @@ public final class RaftCore {
   private final JoinClient joinClient;
   private final SnapshotProtocol snapshots;
   private final ElectionTimer electionTimer;
+  private final Greetings greetings;
   private final LeaderTasks leaderTasks;
   private Optional<Election> election = Optional.empty();
   private Optional<Leadership> leadership = Optional.empty();
@@ -60,6 +61,12 @@ public final class RaftCore {
     this.snapshots = new SnapshotProtocol(this, replica, screening, snapshot);
     this.leaderTasks = new LeaderTasks(replica, changes);
     this.electionTimer = new ElectionTimer(replica);
+    this.greetings = new Greetings(replica, joinClient, electionTimer);
+  }
+
+  /** The server can be reached from now on, and tells the others. */
+  public void greet() {
+    greetings.begin();
   }
 
   /** The latest time at which {@link #tick} must be called. */
@@ -187,6 +194,7 @@ public final class RaftCore {
   public void receive(long now, long call, JoinRequest request) {
     replica.now(now);
     changes.answer(call, request, joinClient.peers(), leadership);
+    greetings.received(request, leadership);
     replica.checkInvariants();
   }
 
@@ -221,6 +229,7 @@ public final class RaftCore {
       follow(Member.NO_ID);
     }
     joinClient.answered(sent.address(), response);
+    greetings.answered(response);
     replica.checkInvariants();
   }
 
@@ -237,11 +246,8 @@ public final class RaftCore {
   /** The write of the last {@link Ready} that had one is durable. */
   public void persisted(long now) {
     replica.now(now);
-    boolean founded = replica.log().durableIndex() == 0;
     replica.persisted();
-    if (founded) {
-      electionTimer.hurryIfAlone();
-    }
+    greetings.persisted();
     election.ifPresent(Election::persisted);
     checkElection();
     leadership.ifPresent(Leadership::advanceCommitIndex);

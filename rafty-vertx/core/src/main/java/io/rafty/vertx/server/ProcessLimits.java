@@ -3,11 +3,19 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.MemoryBudget;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -28,8 +36,25 @@ record ProcessLimits(long files, long heap) {
   static ProcessLimits now() {
     // loads the time zones: the first log line could not open their file when no files are left
     ZoneId.systemDefault();
-    return new ProcessLimits(Math.max(0, attribute("MaxFileDescriptorCount") - attribute("OpenFileDescriptorCount")),
+    return new ProcessLimits(Math.max(0, filesByLinux().orElseGet(ProcessLimits::filesByJmx)),
       Runtime.getRuntime().maxMemory());
+  }
+
+  /** The kernel answers from memory. JMX knows the same, but loads some 300 classes first. */
+  static OptionalLong filesByLinux() {
+    try (InputStream limits = new FileInputStream("/proc/self/limits")) {
+      Matcher most = Pattern.compile("Max open files +(\\d{1,18}) ")
+        .matcher(new String(limits.readAllBytes(), StandardCharsets.US_ASCII));
+      String[] open = new File("/proc/self/fd").list();
+      return most.find() && open != null ? OptionalLong.of(Long.parseLong(most.group(1)) - open.length)
+        : OptionalLong.empty();
+    } catch (IOException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  static long filesByJmx() {
+    return attribute("MaxFileDescriptorCount") - attribute("OpenFileDescriptorCount");
   }
 
   private static long attribute(String name) {

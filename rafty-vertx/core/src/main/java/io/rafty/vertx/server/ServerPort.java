@@ -92,7 +92,7 @@ final class ServerPort {
   /** False for a request that a router would log as an error of its own, with a stack trace. */
   private static boolean readable(HttpServerRequest request) {
     return (request.version() == HttpVersion.HTTP_1_0 || request.authority() != null)
-      && !BROKEN_ESCAPE.matcher(request.uri()).find();
+      && (request.uri().indexOf('%') < 0 || !BROKEN_ESCAPE.matcher(request.uri()).find());
   }
 
   /** Retries, because a port that this process has just closed is free only after another turn of its event loop. */

@@ -21,6 +21,13 @@ public interface Peer extends RaftRequests {
   }
 
   /**
+   * The server has introduced itself, so it is up. This is only a hint; a peer that pauses after a failed attempt to
+   * connect may end the pause.
+   */
+  default void heardFrom() {
+  }
+
+  /**
    * Calls a handler when no connection can be opened for a reason that an operator may have to fix, such as a wrong key
    * or secret. It is called once for each reason, and with an empty text when there is a connection again. By default
    * there are no such reasons.

@@ -2,6 +2,7 @@ package io.rafty.vertx.warmup;
 
 import io.rafty.vertx.InProcessPeers;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 public final class WarmUp {
 
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
+  private static final Promise<Void> OVER = Promise.promise();
   private static final Buffer LINE = Buffer.buffer("a line");
 
   private final VirtualClock clock = new VirtualClock();
@@ -28,16 +30,21 @@ public final class WarmUp {
 
   /**
    * Runs the warm-up on a thread of its own, unless it has run in this process before. It takes a fraction of a
-   * second. May be called from any thread; nothing waits for the result. If it fails, only the first change of leader
-   * takes longer.
+   * second. May be called from any thread.
+   *
+   * @return succeeds when the warm-up is over, even if it has failed: only the first election then takes longer
    */
-  public static void once() {
+  public static Future<Void> once() {
     if (BEGUN.compareAndSet(false, true)) {
-      Thread thread = new Thread(WarmUp::run, "rafty-warm-up");
+      Thread thread = new Thread(() -> {
+        run();
+        OVER.complete();
+      }, "rafty-warm-up");
       thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler((ended, failure) -> { });
+      thread.setUncaughtExceptionHandler((ended, failure) -> OVER.tryComplete());
       thread.start();
     }
+    return OVER.future();
   }
 
   /** Runs the warm-up. Returns how many commands and reads were answered; empty if a leader was missing. */

@@ -39,9 +39,13 @@ public final class Rafty {
 
   /** Runs the program, and ends the process with its exit code. */
   public static void main(String[] args) {
-    // Java 24 and later print warnings when Netty uses sun.misc.Unsafe
-    System.setProperty("io.netty.noUnsafe", "true");
+    avoidUnsafe();
     System.exit(run(ToolContext.real(), args));
+  }
+
+  /** Java 24 and later print warnings when Netty uses sun.misc.Unsafe. */
+  static void avoidUnsafe() {
+    System.setProperty("io.netty.noUnsafe", "true");
   }
 
   static int run(ToolContext real, String... args) {
