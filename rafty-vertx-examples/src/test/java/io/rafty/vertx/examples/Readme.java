@@ -58,7 +58,7 @@ final class Readme {
   }
 
   private void type(String command, String shown) {
-    if (command.contains("exec:java")) {
+    if (command.contains("exec:java") || command.startsWith(Launcher.SCRIPT)) {
       start(command);
     } else if (command.contains(" jmh ")) {
       String anyFigures = shown.replaceAll("(?<= )\\d+(\\.\\d+)?(?= )|±", "…");

@@ -38,6 +38,7 @@ class ReadmeTest {
     String others = FreePorts.prefix(6);
     Path maven = Files.writeString(folder.resolve("mvnw"), EXEC_JAVA.formatted(Pom.root().first("exec.mainClass")));
     assertTrue(maven.toFile().setExecutable(true));
+    Launcher.install(folder);
     // in two passes, since a free port may itself contain 808 or 900
     List<Step> steps = Readme.steps().stream().filter(step -> !step.build())
       .map(step -> step.with("exec:java >", "exec:java -Dexec.args=--base-port=8081 >")

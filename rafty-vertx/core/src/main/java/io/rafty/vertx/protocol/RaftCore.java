@@ -6,7 +6,6 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -201,7 +200,7 @@ public final class RaftCore {
   /** A follower has answered. */
   public void answered(long now, Ready.SendAppend sent, AppendEntriesResponse response) {
     replica.now(now);
-    if (believes(sent.message().to(), response.term())) {
+    if (screening.believes(sent.message().to(), response.term())) {
       leadership.ifPresent(leader -> leader.answered(sent, response));
     }
     replica.checkInvariants();
@@ -210,7 +209,7 @@ public final class RaftCore {
   /** A voter has answered. */
   public void answered(long now, Ready.SendVote sent, RequestVoteResponse response) {
     replica.now(now);
-    if (believes(sent.message().to(), response.term()) && response.voteGranted()) {
+    if (screening.believes(sent.message().to(), response.term()) && response.voteGranted()) {
       election.ifPresent(campaign -> campaign.granted(sent.message()));
       checkElection();
     }
@@ -359,15 +358,6 @@ public final class RaftCore {
   private Leadership leader() {
     return leadership.orElseThrow(() -> new RejectedException(RejectedException.Reason.NOT_LEADER,
       "server '" + replica.selfId() + "' is not the leader", replica.leaderId()));
-  }
-
-  /** Adopts a higher term from a response; false if the term is implausible. */
-  boolean believes(ServerId from, long term) {
-    boolean believed = screening.believes(from, term);
-    if (believed) {
-      observeTerm(term);
-    }
-    return believed;
   }
 
   /** Figure 2, all servers: a higher term in any message is adopted, and ends the current role. */

@@ -40,7 +40,7 @@ final class Screening {
   /**
    * Creates the check.
    *
-   * @param observe called with a term that has to be adopted although its message is refused
+   * @param observe adopts a higher term: that of an answer, or one on the way to that of a refused message
    */
   Screening(Replica replica, LongConsumer observe) {
     this.replica = replica;
@@ -79,9 +79,13 @@ final class Screening {
       ? "claims to be in term " + response.term() : NOTHING);
   }
 
-  /** True if the term in an answer is plausible; otherwise the answer is treated as lost. */
+  /** Adopts a higher term from an answer. False if the term is implausible: the answer is then treated as lost. */
   boolean believes(ServerId from, long term) {
-    return !noted(from, absurd(from, term, term));
+    boolean believed = !noted(from, absurd(from, term, term));
+    if (believed) {
+      observe.accept(term);
+    }
+    return believed;
   }
 
   /**

@@ -146,7 +146,7 @@ public final class SnapshotProtocol {
   /** A follower has answered a chunk. */
   public void answered(long now, Ready.Install install, InstallSnapshotResponse response) {
     replica.now(now);
-    if (core.believes(install.to(), response.term())) {
+    if (screening.believes(install.to(), response.term())) {
       core.leadership().flatMap(leader -> leader.installing(install))
         .ifPresent(follower -> follower.heard(replica.now()));
     }

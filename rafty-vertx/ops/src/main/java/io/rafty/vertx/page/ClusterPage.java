@@ -52,7 +52,6 @@ public final class ClusterPage {
   public static final int DEFAULT_MAX_VIEWERS = 32;
 
   private static final long INTERVAL_MILLIS = 1000;
-  private static final PageFile FILE = PageFile.load();
 
   private final Vertx vertx;
   private final RaftNode node;
@@ -61,6 +60,7 @@ public final class ClusterPage {
   private Optional<Function<Member, String>> pages = Optional.empty();
   private int maxViewers = DEFAULT_MAX_VIEWERS;
   private Optional<ClusterPoller> poller = Optional.empty();
+  private volatile Optional<PageFile> file = Optional.empty();
 
   private ClusterPage(Vertx vertx, RaftNode node, long interval) {
     this.vertx = Objects.requireNonNull(vertx, "vertx");
@@ -152,12 +152,20 @@ public final class ClusterPage {
     }
   }
 
+  /** Loads the file for its first viewer, not while the server starts. */
   private void page(RoutingContext context) {
+    file.map(Future::succeededFuture).orElseGet(() -> vertx.executeBlocking(PageFile::load)).onComplete(loaded -> {
+      file = Optional.of(loaded);
+      page(context, loaded);
+    }, context::fail);
+  }
+
+  private static void page(RoutingContext context, PageFile file) {
     guarded(context).putHeader(HttpHeaderNames.CONTENT_TYPE, "text/html; charset=utf-8")
-      .putHeader(HttpHeaderNames.CONTENT_SECURITY_POLICY, FILE.policy())
+      .putHeader(HttpHeaderNames.CONTENT_SECURITY_POLICY, file.policy())
       .putHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY")
       .putHeader("Referrer-Policy", "no-referrer")
-      .end(FILE.html());
+      .end(file.html());
   }
 
   private static HttpServerResponse guarded(RoutingContext context) {

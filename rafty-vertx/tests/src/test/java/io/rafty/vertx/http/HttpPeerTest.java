@@ -124,6 +124,22 @@ class HttpPeerTest {
   }
 
   @Test
+  void aServerThatIntroducesItselfEndsThePauseButNotTwiceInARow() {
+    Counted starting = new Counted(request -> {
+      request.response().setStatusCode(503).end();
+      return true;
+    });
+    world.options.setHeartbeatInterval(3_600_000);
+    Peer peer = world.peer(world.serve(starting).actualPort());
+    for (int attempts : List.of(1, 2, 2)) {
+      HttpWorld.awaitFailure(peer.requestVote(HttpWorld.vote(1)));
+      HttpWorld.awaitFailure(peer.requestVote(HttpWorld.vote(1)));
+      assertEquals(attempts, starting.exchanges.get());
+      peer.heardFrom();
+    }
+  }
+
+  @Test
   void oneExchangeCarriesAllRequests() {
     Counted server = new Counted(request -> false);
     Peer peer = world.peer(world.serve(server).actualPort());

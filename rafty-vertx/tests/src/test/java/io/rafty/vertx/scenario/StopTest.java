@@ -75,6 +75,7 @@ class StopTest {
     assertFalse(endOfOne.isComplete() || endOfTwo.isComplete(), "both run");
     one.node().stop();
     two.disk().failWrites(true);
+    cluster.server("3").node().request(COMMAND);
     cluster.runUntil("both have ended", 20_000, () -> endOfOne.isComplete() && endOfTwo.isComplete());
     assertTrue(endOfOne.succeeded(), "it was told to stop");
     assertTrue(endOfTwo.failed() && endOfTwo.cause().getMessage().startsWith("the log failed"),

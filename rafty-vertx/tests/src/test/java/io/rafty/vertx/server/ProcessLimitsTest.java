@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** At its start, a server reports the options that its process cannot support, and only those. */
 class ProcessLimitsTest {
@@ -35,6 +37,13 @@ class ProcessLimitsTest {
     String advice = small.advice(new RaftOptions()).orElseThrow();
     assertTrue(advice.contains("memoryBudget to 32MB"), advice);
     assertEquals("", small.advice(new RaftOptions().setMemoryBudget(32 << 20)).orElse(""));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void linuxAndJmxAgreeOnTheFilesThatAreLeft() {
+    assertEquals(ProcessLimits.filesByJmx(), ProcessLimits.filesByLinux().orElseThrow(), 500.0,
+      "but for files that other threads open or close meanwhile");
   }
 
   @Test

@@ -105,6 +105,12 @@ final class SimPeer implements Peer {
     throw new IllegalStateException("cannot connect to " + address + " in advance");
   }
 
+  /** Likewise. */
+  @Override
+  public void heardFrom() {
+    warmUp();
+  }
+
   @Override
   public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
     return call(MessageKind.APPEND_ENTRIES, MessageKind.APPEND_ENTRIES_RESPONSE, request, RaftEndpoint::appendEntries);
