@@ -112,7 +112,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- for bin/example -->
+            <!-- for bin/example, not for distribution -->
             <goals>
               <goal>shade</goal>
             </goals>

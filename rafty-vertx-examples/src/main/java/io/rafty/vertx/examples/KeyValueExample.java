@@ -29,6 +29,7 @@ public final class KeyValueExample {
   private static final long START_SECONDS = 60;
   private static final long STOP_SECONDS = 10;
   private static final long REDRAW_MILLIS = 200;
+  private static final long PRINT_MILLIS = 1000;
 
   /** A field, since an unreferenced logger loses its level. */
   private static final List<Logger> QUIET = List.of(Logger.getLogger("io.netty"), Logger.getLogger("io.vertx"));
@@ -93,9 +94,10 @@ public final class KeyValueExample {
 
   private static long show(Vertx vertx, ExampleServers servers, List<RaftOptions> options, PrintStream out) {
     out.println(welcome(options));
-    LiveView view = new LiveView(System.console() != null,
+    boolean terminal = System.console() != null;
+    LiveView view = new LiveView(terminal,
       options.stream().collect(Collectors.toMap(RaftOptions::getNodeId, RaftOptions::getAddress)));
-    return vertx.setPeriodic(0, REDRAW_MILLIS, timer -> {
+    return vertx.setPeriodic(0, terminal ? REDRAW_MILLIS : PRINT_MILLIS, timer -> {
       out.print(view.next(servers.states()));
       out.flush();
     });

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
 
 /**
  * The connection to another server's {@link RaftRouter}: one long-lived exchange. The first request opens it, and after
- * a loss the next request opens it again, at most once per heartbeat interval. A proxy in between must forward data
- * before the request has ended. If an exchange owes an answer and has been silent for {@link
- * RaftOptions#getMaxElectionTimeout()}, the peer tries a second one, and uses it for later requests.
+ * a loss the next request opens it again, at most once per heartbeat interval, or twice if the server introduces
+ * itself. A proxy in between must forward data before the request has ended. If an exchange owes an answer and has been
+ * silent for {@link RaftOptions#getMaxElectionTimeout()}, the peer tries a second one, and uses it for later requests.
  *
  * <p>Connection failures are reported as {@link UnknownOutcomeException}, rejections by the server as {@link
  * RejectedException}. A command that was certainly not sent is rejected too, so that it can be sent again. Open
