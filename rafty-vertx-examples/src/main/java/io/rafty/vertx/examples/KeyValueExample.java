@@ -3,6 +3,8 @@ package io.rafty.vertx.examples;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -27,6 +29,7 @@ public final class KeyValueExample {
   private static final long START_SECONDS = 60;
   private static final long STOP_SECONDS = 10;
   private static final long REDRAW_MILLIS = 200;
+  private static final long PRINT_MILLIS = 1000;
 
   /** A field, since an unreferenced logger loses its level. */
   private static final List<Logger> QUIET = List.of(Logger.getLogger("io.netty"), Logger.getLogger("io.vertx"));
@@ -43,7 +46,7 @@ public final class KeyValueExample {
    */
   public static void main(String[] args) {
     QUIET.forEach(logger -> logger.setLevel(Level.WARNING));
-    System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "%1$tF %1$tT.%1$tL %4$s %5$s%6$s%n");
+    LogFormat.install();
     // not System.out, from which Maven removes the codes that move the cursor
     PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, Charset.defaultCharset());
     int code = run(List.of(args), System.getenv(), out, System.err);
@@ -66,7 +69,9 @@ public final class KeyValueExample {
     }
     boolean service = options.servers().size() == 1 && System.console() == null;
     NODES.setLevel(service ? Level.INFO : Level.SEVERE);
-    Vertx vertx = Vertx.vertx();
+    // no file is served from the class path, so Vert.x need not prepare a cache for them
+    Vertx vertx = Vertx.vertx(new VertxOptions()
+      .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     try {
       ExampleServers servers = ExampleServers.start(vertx, options.servers(), options.metrics())
         .await(START_SECONDS, TimeUnit.SECONDS);
@@ -89,9 +94,10 @@ public final class KeyValueExample {
 
   private static long show(Vertx vertx, ExampleServers servers, List<RaftOptions> options, PrintStream out) {
     out.println(welcome(options));
-    LiveView view = new LiveView(System.console() != null,
+    boolean terminal = System.console() != null;
+    LiveView view = new LiveView(terminal,
       options.stream().collect(Collectors.toMap(RaftOptions::getNodeId, RaftOptions::getAddress)));
-    return vertx.setPeriodic(0, REDRAW_MILLIS, timer -> {
+    return vertx.setPeriodic(0, terminal ? REDRAW_MILLIS : PRINT_MILLIS, timer -> {
       out.print(view.next(servers.states()));
       out.flush();
     });

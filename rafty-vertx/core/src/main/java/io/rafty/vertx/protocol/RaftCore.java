@@ -6,7 +6,6 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -39,6 +38,7 @@ public final class RaftCore {
   private final JoinClient joinClient;
   private final SnapshotProtocol snapshots;
   private final ElectionTimer electionTimer;
+  private final Greetings greetings;
   private final LeaderTasks leaderTasks;
   private Optional<Election> election = Optional.empty();
   private Optional<Leadership> leadership = Optional.empty();
@@ -60,6 +60,12 @@ public final class RaftCore {
     this.snapshots = new SnapshotProtocol(this, replica, screening, snapshot);
     this.leaderTasks = new LeaderTasks(replica, changes);
     this.electionTimer = new ElectionTimer(replica);
+    this.greetings = new Greetings(replica, joinClient, electionTimer);
+  }
+
+  /** The server can be reached from now on, and tells the others. */
+  public void greet() {
+    greetings.begin();
   }
 
   /** The latest time at which {@link #tick} must be called. */
@@ -187,13 +193,14 @@ public final class RaftCore {
   public void receive(long now, long call, JoinRequest request) {
     replica.now(now);
     changes.answer(call, request, joinClient.peers(), leadership);
+    greetings.received(request, leadership);
     replica.checkInvariants();
   }
 
   /** A follower has answered. */
   public void answered(long now, Ready.SendAppend sent, AppendEntriesResponse response) {
     replica.now(now);
-    if (believes(sent.message().to(), response.term())) {
+    if (screening.believes(sent.message().to(), response.term())) {
       leadership.ifPresent(leader -> leader.answered(sent, response));
     }
     replica.checkInvariants();
@@ -202,7 +209,7 @@ public final class RaftCore {
   /** A voter has answered. */
   public void answered(long now, Ready.SendVote sent, RequestVoteResponse response) {
     replica.now(now);
-    if (believes(sent.message().to(), response.term()) && response.voteGranted()) {
+    if (screening.believes(sent.message().to(), response.term()) && response.voteGranted()) {
       election.ifPresent(campaign -> campaign.granted(sent.message()));
       checkElection();
     }
@@ -221,6 +228,7 @@ public final class RaftCore {
       follow(Member.NO_ID);
     }
     joinClient.answered(sent.address(), response);
+    greetings.answered(response);
     replica.checkInvariants();
   }
 
@@ -237,11 +245,8 @@ public final class RaftCore {
   /** The write of the last {@link Ready} that had one is durable. */
   public void persisted(long now) {
     replica.now(now);
-    boolean founded = replica.log().durableIndex() == 0;
     replica.persisted();
-    if (founded) {
-      electionTimer.hurryIfAlone();
-    }
+    greetings.persisted();
     election.ifPresent(Election::persisted);
     checkElection();
     leadership.ifPresent(Leadership::advanceCommitIndex);
@@ -353,15 +358,6 @@ public final class RaftCore {
   private Leadership leader() {
     return leadership.orElseThrow(() -> new RejectedException(RejectedException.Reason.NOT_LEADER,
       "server '" + replica.selfId() + "' is not the leader", replica.leaderId()));
-  }
-
-  /** Adopts a higher term from a response; false if the term is implausible. */
-  boolean believes(ServerId from, long term) {
-    boolean believed = screening.believes(from, term);
-    if (believed) {
-      observeTerm(term);
-    }
-    return believed;
   }
 
   /** Figure 2, all servers: a higher term in any message is adopted, and ends the current role. */
