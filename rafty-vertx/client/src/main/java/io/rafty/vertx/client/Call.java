@@ -32,16 +32,19 @@ final class Call {
   private final long timeout;
   private final long deadline;
   private final Consumer<Future<Buffer>> then;
-  private final Map<Server, String> errors = new LinkedHashMap<>();
-  private final Set<Server> tried = new HashSet<>();
+  private final Chain.Place<Call> place;
   private final Optional<ClientSessions.Number> number;
+  private Map<Server, String> errors = Map.of();
+  /** The servers at which attempts have failed, until all have had their turn. */
+  private Set<Server> tried = Set.of();
   private boolean askingStatus;
   private long since;
   private Optional<RejectedException> latest = Optional.empty();
   private Optional<Server> current = Optional.empty();
   private Optional<Transport.Attempt> attempt = Optional.empty();
   private Env.Timer timer = () -> { };
-  private Env.Timer limit = () -> { };
+  /** When the attempt times out. */
+  private long attemptDeadline = Long.MAX_VALUE;
   private int failures;
   private boolean sent;
   private boolean uncertain;
@@ -53,14 +56,15 @@ final class Call {
    * @param timeout how long the call may take, in milliseconds
    * @param then    called with the result, once
    */
-  Call(ClientCore core, ClientRequest message, long timeout, Consumer<Future<Buffer>> then) {
+  Call(ClientCore core, ClientRequest message, long now, long timeout, Consumer<Future<Buffer>> then) {
     this.core = core;
     this.message = message;
     this.timeout = timeout;
-    this.deadline = core.now() + timeout;
+    this.deadline = now + timeout;
     this.then = then;
     this.number = message.isCommand() && message.key().isEmpty() ? Optional.of(core.sessions().take())
       : Optional.empty();
+    this.place = core.enter(this);
   }
 
   /**
@@ -69,14 +73,33 @@ final class Call {
    * @param asking another request for {@code /status} is in progress, which tells this call the cluster's id; the call
    *               sends its own only if the answer takes long
    */
-  void begin(boolean asking) {
-    limit = core.schedule(timeout, this::timedOut);
+  void begin(boolean asking, long now) {
     if (asking) {
       askingStatus = true;
       timer = core.schedule(core.jitter(1) + 1, this::attempt);
     } else {
-      attempt();
+      attempt(now);
     }
+    watch();
+  }
+
+  private void watch() {
+    if (!over) {
+      core.wakeAt(Math.min(deadline, attemptDeadline));
+    }
+  }
+
+  /** Ends the call or its attempt, if the time for it is over. */
+  void wake(long now) {
+    if (over) {
+      return;
+    }
+    if (now >= deadline) {
+      timedOut();
+    } else if (now >= attemptDeadline) {
+      attemptTimedOut(current.orElseThrow(), now);
+    }
+    watch();
   }
 
   /** The timeout is over. This does not count as a failure of the server: the timeout may be very short. */
@@ -86,9 +109,12 @@ final class Call {
     giveUp();
   }
 
-  /** Tries the next server, or waits until one may be tried. */
   private void attempt() {
-    long now = core.now();
+    attempt(core.now());
+  }
+
+  /** Tries the next server, or waits until one may be tried. */
+  private void attempt(long now) {
     if (message.isStatus() && core.cluster().isFresh(true, now)) {
       end(Future.succeededFuture(Buffer.buffer().appendLong(core.cluster().applied())));
       return;
@@ -99,17 +125,17 @@ final class Call {
       return;
     }
     Server server = chosen.get();
-    if (!tried.add(server)) {
-      tried.clear();
-      tried.add(server);
+    if (tried.contains(server)) {
+      tried = Set.of();
     }
     askingStatus = message.isStatus() || server.foreign()
       || !core.cluster().isFresh(message.isCommand() && !uncertain, now);
     current = chosen;
     sent = false;
-    awaitConnection(server);
+    attemptDeadline = now + core.attemptTimeout();
+    watch();
     ClientRequest next = askingStatus ? ClientRequest.status() : addressed();
-    attempt = Optional.of(core.transport().send(server, next, () -> sending(server), reply -> {
+    attempt = Optional.of(core.transport().send(server, next, this::sending, reply -> {
       attemptOver();
       if (askingStatus) {
         askingStatus = false;
@@ -121,25 +147,19 @@ final class Call {
   }
 
   /** Without a connection, the attempt fails, unless the server works: then all connections to it are in use. */
-  private void awaitConnection(Server server) {
-    long begun = core.now();
-    timer = core.schedule(core.attemptTimeout(), () -> {
-      if (server.hasWorkedSince(begun)) {
-        awaitConnection(server);
-      } else {
-        giveUpAttempt();
-        failed(server, HttpResponses.refused("could not be reached within " + core.attemptTimeout() + " ms", 0));
-      }
-    });
+  private void attemptTimedOut(Server server, long now) {
+    if (!sent && server.hasWorkedSince(attemptDeadline - core.attemptTimeout())) {
+      attemptDeadline = now + core.attemptTimeout();
+      return;
+    }
+    giveUpAttempt();
+    failed(server, sent ? HttpResponses.unclear("has not answered within " + core.attemptTimeout() + " ms")
+      : HttpResponses.refused("could not be reached within " + core.attemptTimeout() + " ms", 0));
   }
 
-  private void sending(Server server) {
+  private void sending() {
     sent = true;
-    timer.cancel();
-    timer = core.schedule(core.attemptTimeout(), () -> {
-      giveUpAttempt();
-      failed(server, HttpResponses.unclear("has not answered within " + core.attemptTimeout() + " ms"));
-    });
+    attemptDeadline = core.now() + core.attemptTimeout();
   }
 
   /** The request with its headers. While no attempt can have had an effect, each names the newest applied index. */
@@ -148,8 +168,10 @@ final class Call {
       since = core.cluster().applied();
     }
     ClientRequest to = message.to(core.cluster().clusterId());
-    return number.map(own -> to.numbered(own, core.sessions().lowest(own), since))
-      .orElseGet(() -> message.isCommand() && !message.hasSince() ? to.since(since) : to);
+    if (number.isPresent()) {
+      return to.numbered(number.get(), core.sessions().lowest(number.get()), since);
+    }
+    return message.isCommand() && !message.hasSince() ? to.since(since) : to;
   }
 
   private boolean changing() {
@@ -159,6 +181,7 @@ final class Call {
   private void attemptOver() {
     timer.cancel();
     attempt = Optional.empty();
+    attemptDeadline = Long.MAX_VALUE;
     current = Optional.empty();
   }
 
@@ -166,12 +189,12 @@ final class Call {
     attempt.ifPresent(Transport.Attempt::cancel);
     uncertain |= attempt.isPresent() && sent && changing();
     attempt = Optional.empty();
+    attemptDeadline = Long.MAX_VALUE;
   }
 
   /** The cluster's id is now known: a call that waited for it sends its command. */
   void clusterKnown() {
-    if (askingStatus) {
-      current.ifPresent(tried::remove);
+    if (askingStatus && !over) {
       giveUpAttempt();
       attemptOver();
       attempt();
@@ -183,7 +206,6 @@ final class Call {
     if (reply instanceof Answered answered) {
       core.learn(server, answered.body()).ifPresentOrElse(refusal -> failed(server, refusal), () -> {
         server.worked(core.now());
-        tried.remove(server);
         attempt();
       });
     } else {
@@ -194,12 +216,13 @@ final class Call {
   }
 
   private void ended(Server server, AttemptResult reply) {
-    core.heard(reply);
+    long now = core.now();
+    core.cluster().heard(reply.applied(), now);
     if (reply instanceof Answered answered) {
-      server.worked(core.now());
+      server.worked(now);
       end(Future.succeededFuture(answered.body()));
     } else if (reply instanceof Refused refused) {
-      server.worked(core.now());
+      server.worked(now);
       end(Future.failedFuture(refused.failure()));
     } else if (reply instanceof Failed failed) {
       failed(server, failed);
@@ -221,11 +244,12 @@ final class Call {
     }
     if (expired && core.cluster().applied() > since) {
       server.worked(core.now());
-      tried.remove(server);
       attempt();
       return;
     }
     failures++;
+    tried = new HashSet<>(tried);
+    tried.add(server);
     server.foreign(server.foreign() || reason == Reason.FOREIGN_CLUSTER);
     boolean redirected = core.servers().failed(server, failed, core.now()) && !server.foreign();
     core.refresh();
@@ -237,6 +261,7 @@ final class Call {
   }
 
   private void note(Server server, String what) {
+    errors = new LinkedHashMap<>(errors);
     errors.remove(server);
     errors.put(server, server + " " + what);
     if (errors.size() > MAX_ERRORS) {
@@ -284,10 +309,10 @@ final class Call {
     if (!over) {
       over = true;
       timer.cancel();
-      limit.cancel();
       number.ifPresent(core.sessions()::over);
-      core.ended(this);
+      place.leave();
       then.accept(result);
+      core.ended();
     }
   }
 }

@@ -9,10 +9,7 @@ import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -26,7 +23,10 @@ final class ClientCore {
   private final ServerList servers;
   private final KnownCluster cluster;
   private final ClientSessions sessions;
-  private final Set<Call> open = new LinkedHashSet<>();
+  private final Chain<Call> open = new Chain<>();
+  /** The one timer for the timeouts of all calls. Most calls end in time, so it is not moved for each. */
+  private Env.Timer alarm = () -> { };
+  private long alarmAt = Long.MAX_VALUE;
   private Optional<Transport.Attempt> refreshing = Optional.empty();
   private Env.Timer refreshTimer = () -> { };
   private long refreshed = Long.MIN_VALUE / 2;
@@ -59,22 +59,38 @@ final class ClientCore {
       then.accept(Future.failedFuture(new RejectedException(Reason.STOPPED, "the client is closed")));
       return;
     }
-    boolean known = cluster.isFresh(message.isCommand(), now());
-    if (!known || due(servers.learned() ? options.getRefreshInterval() : options.getMaxBackoff())) {
+    long now = now();
+    boolean known = cluster.isFresh(message.isCommand(), now);
+    if (!known || due(servers.learned() ? options.getRefreshInterval() : options.getMaxBackoff(), now)) {
       ask();
     }
-    Call call = new Call(this, message, timeout, then);
-    open.add(call);
-    call.begin(!known && refreshing.isPresent());
+    new Call(this, message, now, timeout, then).begin(!known && refreshing.isPresent(), now);
   }
 
-  void ended(Call call) {
-    open.remove(call);
+  /** Adds a call to those in progress, until it leaves its place. */
+  Chain.Place<Call> enter(Call call) {
+    return open.add(call);
   }
 
-  /** An attempt has ended. Its result may name an index that the server has applied. */
-  void heard(AttemptResult reply) {
-    cluster.heard(reply.applied(), now());
+  /** A call has ended, and its caller had the chance to begin another. */
+  void ended() {
+    if (open.isEmpty()) {
+      alarm.cancel();
+      alarmAt = Long.MAX_VALUE;
+    }
+  }
+
+  /** Makes sure that the timeouts of all calls are checked at that time or earlier. */
+  void wakeAt(long time) {
+    if (time < alarmAt) {
+      alarm.cancel();
+      alarmAt = time;
+      alarm = schedule(Math.max(0, time - now()), () -> {
+        alarmAt = Long.MAX_VALUE;
+        long now = now();
+        open.toList().forEach(call -> call.wake(now));
+      });
+    }
   }
 
   KnownCluster cluster() {
@@ -85,13 +101,13 @@ final class ClientCore {
    * Asks a server for the members and the leader, which may have changed. Asks one server at a time, and not too often.
    */
   void refresh() {
-    if (!closed && due(options.getMaxBackoff())) {
+    if (!closed && due(options.getMaxBackoff(), now())) {
       ask();
     }
   }
 
-  private boolean due(long interval) {
-    return servers.discovers() && now() - refreshed >= interval;
+  private boolean due(long interval, long now) {
+    return servers.discovers() && now - refreshed >= interval;
   }
 
   private void ask() {
@@ -123,7 +139,7 @@ final class ClientCore {
     asked.foreign(refusal.isPresent());
     if (refusal.isEmpty()) {
       servers.learn(asked, KnownCluster.read(status));
-      new ArrayList<>(open).forEach(Call::clusterKnown);
+      open.toList().forEach(Call::clusterKnown);
     }
     return refusal;
   }
@@ -133,7 +149,7 @@ final class ClientCore {
     if (!closed) {
       closed = true;
       stopAsking();
-      new ArrayList<>(open).forEach(Call::close);
+      open.toList().forEach(Call::close);
     }
     return transport.close();
   }

@@ -5,30 +5,38 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.http.ClusterGate;
 import io.rafty.vertx.http.CommandNumber;
 import io.rafty.vertx.http.MachineName;
+import io.rafty.vertx.http.RouteRequest;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
- * An HTTP request to a server.
+ * A request to a server. Its path and headers are only written out if it is sent on its own.
  *
- * @param key        the idempotency key, if the request is a command that has one
- * @param isCommand  true for a command, false for a query
- * @param anyServer  true if any server may answer; otherwise the leader is asked first
- * @param answerType the content type of a result
+ * @param maxAge  of a stale read, in milliseconds
+ * @param machine the name of the state machine; empty for the one without a name
+ * @param cluster the id of the only cluster that may carry it out; empty for any
+ * @param session the session of a command without a key, once it is numbered; otherwise empty
+ * @param frame   the body and, of a command, its key or its numbers
  */
-record ClientRequest(HttpMethod method, String path, Map<CharSequence, String> headers, Buffer body,
-               Optional<String> key, boolean isCommand, boolean anyServer, String answerType) {
+record ClientRequest(Kind kind, long maxAge, String machine, String cluster, String session, RouteRequest frame) {
+
+  /** What is asked for. */
+  enum Kind { COMMAND, READ, STALE_READ, LOCAL_READ, STATUS }
 
   private static final String BYTES = HttpHeaderValues.APPLICATION_OCTET_STREAM.toString();
-  private static final int MAX_KEY_LENGTH = 255;
   private static final String JSON = HttpHeaderValues.APPLICATION_JSON.toString();
+  private static final int MAX_KEY_LENGTH = 255;
+  private static final long NO_INDEX = -1;
+
+  private ClientRequest(Kind kind, long maxAge, String key, Buffer body) {
+    this(kind, maxAge, "", "", "", new RouteRequest(key, 0, 0, kind == Kind.COMMAND ? NO_INDEX : 0, body));
+  }
 
   /** A command that the client will identify by a number. */
   static ClientRequest command(Buffer command) {
-    return command(Optional.empty(), command);
+    return new ClientRequest(Kind.COMMAND, 0, "", command);
   }
 
   /** A command that is applied once under this key, however often it is sent. */
@@ -37,69 +45,128 @@ record ClientRequest(HttpMethod method, String path, Map<CharSequence, String> h
       throw new IllegalArgumentException("an idempotency key must have 1 to " + MAX_KEY_LENGTH
         + " printable ASCII characters without spaces: '" + key + "'");
     }
-    return command(Optional.of(key), command);
-  }
-
-  private static ClientRequest command(Optional<String> key, Buffer command) {
-    return new ClientRequest(HttpMethod.POST, "/command", Map.of(HttpHeaderNames.CONTENT_TYPE, BYTES), command, key,
-      true, false, BYTES);
-  }
-
-  /** This command with its number, and an index that was applied before the number was first used. */
-  ClientRequest numbered(ClientSessions.Number number, long lowest, long since) {
-    return with(CommandNumber.HEADER, CommandNumber.header(number.session(), number.value(), lowest, since));
-  }
-
-  /** True for a command whose caller knows an index that was applied before the key was first used. */
-  boolean hasSince() {
-    return headers.containsKey(CommandNumber.HEADER);
-  }
-
-  /** This command with its key, and an index that was applied before the key was first used. */
-  ClientRequest since(long index) {
-    return with(CommandNumber.HEADER, CommandNumber.header(key.orElseThrow(), 0, 0, index));
-  }
-
-  /** This request, for that cluster only: servers of other clusters refuse it. */
-  ClientRequest to(String clusterId) {
-    return with(ClusterGate.HEADER, clusterId);
-  }
-
-  /** This request, for the state machine of that name. */
-  ClientRequest machine(String name) {
-    return with(MachineName.HEADER, name);
-  }
-
-  private ClientRequest with(String header, String value) {
-    Map<CharSequence, String> all = new HashMap<>(headers);
-    all.put(header, value);
-    return new ClientRequest(method, path, Map.copyOf(all), body, key, isCommand, anyServer, answerType);
+    return new ClientRequest(Kind.COMMAND, 0, key, command);
   }
 
   static ClientRequest read(Buffer query) {
-    return query(query, "linearizable&wait=false", false);
+    return new ClientRequest(Kind.READ, 0, "", query);
   }
 
   static ClientRequest readStale(Buffer query, long maxAgeMillis) {
-    return query(query, "stale&wait=false&maxAge=" + maxAgeMillis, true);
+    return new ClientRequest(Kind.STALE_READ, maxAgeMillis, "", query);
   }
 
   static ClientRequest readLocal(Buffer query) {
-    return query(query, "local", true);
-  }
-
-  private static ClientRequest query(Buffer query, String level, boolean anyServer) {
-    return new ClientRequest(HttpMethod.POST, "/query?consistency=" + level,
-      Map.of(HttpHeaderNames.CONTENT_TYPE, BYTES), query, Optional.empty(), false, anyServer, BYTES);
-  }
-
-  /** True for a request that asks a server for its status. */
-  boolean isStatus() {
-    return method.equals(HttpMethod.GET);
+    return new ClientRequest(Kind.LOCAL_READ, 0, "", query);
   }
 
   /** Asks a server for its status, the members and the leader. */
   static ClientRequest status() {
-    return new ClientRequest(HttpMethod.GET, "/status", Map.of(), Buffer.buffer(), Optional.empty(), false, true, JSON);
+    return new ClientRequest(Kind.STATUS, 0, "", Buffer.buffer());
+  }
+
+  /** This command with its number, and an index that was applied before the number was first used. */
+  ClientRequest numbered(ClientSessions.Number number, long lowest, long since) {
+    return new ClientRequest(kind, maxAge, machine, cluster, number.session(),
+      new RouteRequest("", number.value(), lowest, since, body()));
+  }
+
+  /** This command with its key, and an index that was applied before the key was first used. */
+  ClientRequest since(long index) {
+    if (index < 0) {
+      throw new IllegalArgumentException("an index must not be negative: " + index);
+    }
+    return new ClientRequest(kind, maxAge, machine, cluster, session, new RouteRequest(key(), 0, 0, index, body()));
+  }
+
+  /** This request, for that cluster only: servers of other clusters refuse it. */
+  ClientRequest to(String clusterId) {
+    return new ClientRequest(kind, maxAge, machine, clusterId, session, frame);
+  }
+
+  /** This request, for the state machine of that name. */
+  ClientRequest machine(String name) {
+    return new ClientRequest(kind, maxAge, name, cluster, session, frame);
+  }
+
+  /** True for a command whose caller knows an index that was applied before the key was first used. */
+  boolean hasSince() {
+    return isCommand() && frame.since() != NO_INDEX;
+  }
+
+  /** The idempotency key; empty if there is none. */
+  String key() {
+    return frame.key();
+  }
+
+  Buffer body() {
+    return frame.body();
+  }
+
+  boolean isCommand() {
+    return kind == Kind.COMMAND;
+  }
+
+  boolean isStatus() {
+    return kind == Kind.STATUS;
+  }
+
+  /** True if any server may answer; otherwise the leader is asked first. */
+  boolean anyServer() {
+    return kind != Kind.COMMAND && kind != Kind.READ;
+  }
+
+  /** True if the two differ in their frames only, so that they can share an exchange. */
+  boolean goesWith(ClientRequest other) {
+    return kind == other.kind && maxAge == other.maxAge && machine.equals(other.machine)
+      && cluster.equals(other.cluster) && session.equals(other.session);
+  }
+
+  HttpMethod method() {
+    return isStatus() ? HttpMethod.GET : HttpMethod.POST;
+  }
+
+  String path() {
+    return switch (kind) {
+      case COMMAND -> "/command";
+      case READ -> "/query?consistency=linearizable&wait=false";
+      case STALE_READ -> "/query?consistency=stale&wait=false&maxAge=" + maxAge;
+      case LOCAL_READ -> "/query?consistency=local";
+      case STATUS -> "/status";
+    };
+  }
+
+  /** The headers of this request on its own. */
+  Map<CharSequence, String> headers() {
+    Map<CharSequence, String> all = sharedHeaders();
+    if (!isStatus()) {
+      all.put(HttpHeaderNames.CONTENT_TYPE, BYTES);
+    }
+    if (hasSince()) {
+      all.put(CommandNumber.HEADER,
+        CommandNumber.header(key().isEmpty() ? session : key(), frame.number(), frame.lowest(), frame.since()));
+    }
+    return all;
+  }
+
+  /** The headers of an exchange for requests like this one. */
+  Map<CharSequence, String> sharedHeaders() {
+    Map<CharSequence, String> all = new HashMap<>();
+    if (!cluster.isEmpty()) {
+      all.put(ClusterGate.HEADER, cluster);
+    }
+    if (!machine.isEmpty()) {
+      all.put(MachineName.HEADER, machine);
+    }
+    if (isCommand()) {
+      // not valid for a single command, so an exchange whose content type is lost on the way is never taken for one
+      all.put(CommandNumber.HEADER, session.isEmpty() ? "keys" : session);
+    }
+    return all;
+  }
+
+  /** The content type of a result. */
+  String answerType() {
+    return isStatus() ? JSON : BYTES;
   }
 }

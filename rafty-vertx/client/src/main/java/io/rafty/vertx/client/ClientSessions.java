@@ -1,6 +1,5 @@
 package io.rafty.vertx.client;
 
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
@@ -10,7 +9,7 @@ import java.util.random.RandomGenerator;
 final class ClientSessions {
 
   /** The number of a command in progress. */
-  record Number(String session, long first, long value) {
+  record Number(String session, long first, long value, Chain.Place<Long> place) {
   }
 
   /** A cluster refuses numbers that are this far above the lowest open one. */
@@ -19,24 +18,26 @@ final class ClientSessions {
   private static final int LETTERS_AND_DIGITS = 36;
 
   private final String name;
-  private final TreeSet<Long> open = new TreeSet<>();
+  private final Chain<Long> open = new Chain<>();
   private int sessions = 1;
+  private String session;
   private long first = 1;
   private long next = 1;
 
   ClientSessions(RandomGenerator random) {
     this.name = Long.toUnsignedString(random.nextLong(), LETTERS_AND_DIGITS)
       + Long.toUnsignedString(random.nextLong(), LETTERS_AND_DIGITS) + "-";
+    this.session = name + sessions;
   }
 
   /** The next number. If one command stays open for too long, later ones get a new session. */
   Number take() {
     if (!open.isEmpty() && next - Math.max(first, open.first()) >= WINDOW) {
-      sessions++;
+      session = name + ++sessions;
       first = next;
     }
-    open.add(next);
-    return new Number(name + sessions, first, next++);
+    long value = next++;
+    return new Number(session, first, value, open.add(value));
   }
 
   /** The lowest number that may still be repeated, in the session of an open command. */
@@ -46,6 +47,6 @@ final class ClientSessions {
 
   /** The command has ended, and will not be sent again. */
   void over(Number number) {
-    open.remove(number.value());
+    number.place().leave();
   }
 }

@@ -7,6 +7,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.client.AttemptResult.Answered;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.AttemptResult.Refused;
+import io.rafty.vertx.http.RouteAnswer;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -72,6 +73,14 @@ final class HttpResponses {
     return head.type().startsWith(message.answerType()) ? new Answered(body, head.index())
       : unclear("answered 200 with content of type '" + head.type() + "', not " + message.answerType()
         + ": is it a rafty-vertx server?");
+  }
+
+  /** The result that an answer in an exchange means. */
+  static AttemptResult of(ClientRequest message, RouteAnswer answer) {
+    // a server that is far behind may still answer queries, and its index would not prove that a command is new
+    long applied = message.isCommand() ? answer.applied() : 0;
+    return answer.status() == 200 ? new Answered(answer.body(), applied) : of(message, new Head(answer.status(), "",
+      answer.status() == 503 ? Statuses.RETRY_AFTER : "", Long.toString(applied)), answer.body());
   }
 
   private static Failed failed(ClientRequest message, int status, long pause, Buffer body) {

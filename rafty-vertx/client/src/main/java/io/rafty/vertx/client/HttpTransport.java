@@ -7,6 +7,8 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.KeyCheck;
+import io.rafty.vertx.http.RouteAnswer;
+import io.rafty.vertx.http.RouteExchange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -21,12 +23,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Sends each attempt as an HTTP request. */
+/** Sends each attempt in a {@link Lane}, or as an HTTP request of its own. */
 final class HttpTransport implements Transport {
 
   private final Vertx vertx;
   private final HttpClientAgent client;
   private final RaftClientOptions options;
+  /** Empty until a server has offered exchanges. */
+  private Optional<Lanes> lanes = Optional.empty();
   private String bearerToken;
   private Optional<ClientSSLOptions> renewed = Optional.empty();
 
@@ -47,8 +51,8 @@ final class HttpTransport implements Transport {
 
   @Override
   public Attempt send(Server server, ClientRequest message, Runnable sending, Consumer<AttemptResult> then) {
-    OneAttempt attempt = new OneAttempt(message, sending, then);
-    connect(server, attempt);
+    OneAttempt attempt = new OneAttempt(server, message, sending, then);
+    attempt.dispatch();
     return attempt;
   }
 
@@ -114,16 +118,17 @@ final class HttpTransport implements Transport {
     return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
-  private final class OneAttempt implements Attempt {
+  private final class OneAttempt implements Attempt, Lane.Passenger {
 
+    private final Server server;
     private final ClientRequest message;
     private final Runnable sending;
     private final Consumer<AttemptResult> then;
-    private final Buffer body = Buffer.buffer();
-    private Optional<HttpClientRequest> request = Optional.empty();
+    private Attempt underWay = () -> { };
     private boolean over;
 
-    OneAttempt(ClientRequest message, Runnable sending, Consumer<AttemptResult> then) {
+    OneAttempt(Server server, ClientRequest message, Runnable sending, Consumer<AttemptResult> then) {
+      this.server = server;
       this.message = message;
       this.sending = sending;
       this.then = then;
@@ -132,7 +137,47 @@ final class HttpTransport implements Transport {
     @Override
     public void cancel() {
       over = true;
-      request.ifPresent(HttpClientRequest::reset);
+      underWay.cancel();
+    }
+
+    @Override
+    public ClientRequest message() {
+      return message;
+    }
+
+    @Override
+    public boolean isOver() {
+      return over;
+    }
+
+    @Override
+    public void dispatch() {
+      if (lanes.isPresent()) {
+        lanes.get().send(server, bearerToken, this);
+      } else {
+        sendAlone();
+      }
+    }
+
+    @Override
+    public void sendAlone() {
+      connect(server, this);
+    }
+
+    @Override
+    public void seated(Attempt seat) {
+      underWay = seat;
+      sending.run();
+    }
+
+    @Override
+    public void answered(RouteAnswer answer) {
+      end(answer.status() == RouteAnswer.TOO_LARGE ? tooLarge() : HttpResponses.of(message, answer));
+    }
+
+    @Override
+    public void lost(String why) {
+      end(HttpResponses.unclear("was lost: " + why));
     }
 
     private void end(AttemptResult reply) {
@@ -143,7 +188,7 @@ final class HttpTransport implements Transport {
     }
 
     private void lost(Throwable why) {
-      end(HttpResponses.unclear("was lost: " + text(why)));
+      lost(text(why));
     }
 
     private void send(HttpClientRequest connected) {
@@ -152,7 +197,7 @@ final class HttpTransport implements Transport {
         connected.reset();
         return;
       }
-      request = Optional.of(connected);
+      underWay = connected::reset;
       sending.run();
       message.headers().forEach(connected::putHeader);
       if (!bearerToken.isEmpty()) {
@@ -168,13 +213,19 @@ final class HttpTransport implements Transport {
     }
 
     private void receive(HttpClientResponse response) {
+      // a pipelined request would wait for the end of the exchange before it
+      if (lanes.isEmpty() && header(response, RouteExchange.OFFER_HEADER).equals(RouteExchange.CONTENT_TYPE)
+        && !options.getHttp().isPipelining()) {
+        lanes = Optional.of(new Lanes(vertx, client, options));
+      }
+      Buffer body = Buffer.buffer();
       response.exceptionHandler(this::lost);
       response.handler(piece -> {
         if (body.length() + piece.length() <= options.getMaxAnswerBytes()) {
           body.appendBuffer(piece);
         } else if (!over) {
           end(tooLarge());
-          request.ifPresent(HttpClientRequest::reset);
+          underWay.cancel();
         }
       });
       response.endHandler(end -> end(HttpResponses.of(message, new HttpResponses.Head(response.statusCode(),

@@ -17,11 +17,12 @@ import java.util.Optional;
 final class KnownCluster {
 
   private static final int LONGEST_ID = 255;
+  private static final long NEVER = Long.MIN_VALUE;
 
   private final long fresh;
   private String clusterId;
   private long applied;
-  private Optional<Long> heardAt = Optional.empty();
+  private long heardAt = NEVER;
 
   /**
    * Creates it with what the options say.
@@ -41,7 +42,7 @@ final class KnownCluster {
 
   /** True if enough is known to send a request. A new command also needs a fresh applied index. */
   boolean isFresh(boolean newCommand, long now) {
-    return heardAt.filter(then -> !newCommand || now - then < fresh).isPresent();
+    return heardAt != NEVER && (!newCommand || now - heardAt < fresh);
   }
 
   String clusterId() {
@@ -57,7 +58,7 @@ final class KnownCluster {
   void heard(long index, long now) {
     if (index > 0) {
       applied = Math.max(applied, index);
-      heardAt = Optional.of(now);
+      heardAt = now;
     }
   }
 
@@ -81,7 +82,7 @@ final class KnownCluster {
     if (index == 0 && json.containsKey("commitIndex")) {
       return Optional.of(HttpResponses.refused("was just started, and does not know yet what is committed", 0));
     }
-    heardAt = Optional.of(now);
+    heardAt = now;
     heard(index, now);
     return Optional.empty();
   }

@@ -50,9 +50,9 @@ final class ServerList {
     return discovery;
   }
 
-  /** True if a server has named the members. */
+  /** True if a server has named the members and the leader. */
   boolean learned() {
-    return !members.isEmpty();
+    return !members.isEmpty() && leader.isPresent();
   }
 
   /**
@@ -62,6 +62,9 @@ final class ServerList {
    * @param tried servers that this request has tried already; they come after the others
    */
   Optional<Server> choose(boolean anyServer, long now, Set<Server> tried) {
+    if (!anyServer && tried.isEmpty() && leader.isPresent() && leader.get().free(now) && !leader.get().foreign()) {
+      return leader;
+    }
     return choose(anyServer, server -> server.free(now) && !server.foreign() && !tried.contains(server))
       .or(() -> choose(anyServer, server -> server.free(now) && !tried.contains(server)))
       .or(() -> choose(anyServer, server -> server.free(now) && !server.foreign()))
@@ -77,23 +80,22 @@ final class ServerList {
     if (!anyServer && leader.filter(allowed).isPresent()) {
       return leader;
     }
-    return tiers(anyServer).map(tier -> tier.stream().filter(allowed).toList())
-      .filter(left -> !left.isEmpty()).findFirst()
-      .map(left -> left.get(Math.floorMod(turn++, left.size())));
+    List<Server> named = members.isEmpty() ? seeds : members;
+    Predicate<Server> stateful = allowed.and(server -> !server.witness());
+    return inTurn(named, anyServer ? stateful.and(server -> leader.filter(server::equals).isEmpty()) : allowed)
+      .or(() -> inTurn(named, stateful)).or(() -> inTurn(seeds, allowed));
   }
 
-  /** The servers that can be tried, in groups; the best group comes first. */
-  private Stream<List<Server>> tiers(boolean anyServer) {
-    List<Server> named = members.isEmpty() ? seeds : members;
-    List<Server> stateful = named.stream().filter(server -> !server.witness()).toList();
-    List<Server> followers = stateful.stream().filter(server -> leader.filter(server::equals).isEmpty()).toList();
-    return Stream.of(anyServer ? followers : named, stateful, seeds);
+  private Optional<Server> inTurn(List<Server> servers, Predicate<Server> allowed) {
+    List<Server> left = new ArrayList<>(servers);
+    left.removeIf(allowed.negate());
+    return left.isEmpty() ? Optional.empty() : Optional.of(left.get(Math.floorMod(turn++, left.size())));
   }
 
   /** How many milliseconds it takes until a server may be tried. */
   long nextFree(boolean anyServer, long now) {
-    return tiers(anyServer).flatMap(List::stream).mapToLong(server -> Math.max(now, server.backoffUntil())).min()
-      .orElseThrow() - now;
+    return Stream.concat(members.stream().filter(server -> !anyServer || !server.witness()), seeds.stream())
+      .mapToLong(server -> Math.max(now, server.backoffUntil())).min().orElseThrow() - now;
   }
 
   private Stream<Server> all() {

@@ -8,7 +8,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,21 +17,61 @@ import javax.net.ssl.SSLException;
  * The client's end of one exchange, from the attempt to connect to its end; it is never opened again. It sends nothing
  * before the server has agreed with a 200, so it always knows which requests were certainly not sent.
  *
- * <p>All frames of one turn of the event loop are written at once. All state belongs to the peer's context.
+ * <p>All frames of one turn of the event loop are written at once. All state belongs to one context.
  */
 final class ClientExchange {
+
+  /** A request without an answer yet. */
+  interface Request {
+
+    /** At least the size of the message. */
+    int weight();
+
+    /** Appends the request as a frame, and returns the size of the message. */
+    int appendTo(Buffer out, int version, long id);
+
+    /**
+     * Completes the request with the server's answer.
+     *
+     * @throws MalformedMessageException if the message is not an answer to this request
+     */
+    void answered(Buffer message);
+
+    /** Fails a request that was sent, or may have been. */
+    void lost(String why);
+
+    /** Fails a request that was certainly not sent. */
+    void notSent(Reason reason, String why);
+
+    /** Fails a request that cannot be encoded. */
+    default void unwritable(RuntimeException why) {
+      notSent(Reason.MALFORMED, why.toString());
+    }
+  }
+
+  /** Learns what becomes of an exchange. */
+  interface Owner {
+
+    /** The server has agreed to the exchange. */
+    default void agreed(ClientExchange agreed) {
+    }
+
+    /** The exchange has ended, or was never opened; its open requests fail next. Not called once it is retired. */
+    default void ended(ClientExchange ended, String why) {
+    }
+  }
 
   private static final int SILENT_TICKS = 2;
   private static final int LARGE = 256 << 10;
 
   private final Vertx vertx;
   private final Context context;
-  private final PeerAddress address;
-  private final PeerLimits limits;
-  private final Security security;
-  private final Link link;
+  private final RequestOptions post;
+  private final int maxRequest;
+  private final long idleTimeout;
+  private final Owner owner;
   private final FrameReader frames;
-  private final Map<Long, PendingCall<?, ?>> outstanding = new LinkedHashMap<>();
+  private final Map<Long, Request> outstanding = new LinkedHashMap<>();
   private int version = WireCodec.OLDEST;
   private Buffer out = Buffer.buffer();
   private long lastId = Frames.FAREWELL;
@@ -45,20 +84,29 @@ final class ClientExchange {
   private boolean open;
   private boolean flushScheduled;
   private boolean retired;
+  private boolean finished;
   private boolean over;
 
-  ClientExchange(Vertx vertx, Context context, PeerAddress address, PeerLimits limits, Security security, Link link) {
+  /**
+   * Creates the exchange, but does not connect yet.
+   *
+   * @param post        the route, the headers, and the milliseconds to connect and to agree
+   * @param maxRequest  the size of the largest message that is sent
+   * @param maxAnswer   the size of the largest message that is accepted
+   * @param idleTimeout the milliseconds without incoming data after which the exchange ends
+   */
+  ClientExchange(Vertx vertx, Context context, RequestOptions post, int maxRequest, int maxAnswer, long idleTimeout,
+                 Owner owner) {
     this.vertx = vertx;
     this.context = context;
-    this.address = address;
-    this.limits = limits;
-    this.security = security;
-    this.link = link;
-    this.frames = new FrameReader(limits.wire().accepted());
+    this.post = post;
+    this.maxRequest = maxRequest;
+    this.idleTimeout = idleTimeout;
+    this.owner = owner;
+    this.frames = new FrameReader(maxAnswer);
   }
 
   void connect(HttpClient client) {
-    RequestOptions post = address.request(HttpMethod.POST, "/exchange", limits.connectTimeout());
     // a closed client throws an exception
     Dispatcher.guarded(() -> client.request(post)).onComplete((connected, failure) -> {
       if (failure != null) {
@@ -76,8 +124,8 @@ final class ClientExchange {
   private void begin(HttpClientRequest connected) {
     request = connected;
     // a proxy may wait for the end of a request before it forwards it, but this request does not end
-    timer = vertx.setTimer(limits.connectTimeout(),
-      late -> end("the server did not answer the exchange within " + limits.connectTimeout() + " ms"));
+    timer = vertx.setTimer(post.getConnectTimeout(),
+      late -> end("the server did not answer the exchange within " + post.getConnectTimeout() + " ms"));
     request.exceptionHandler(lost -> end(lost.getMessage()));
     request.drainHandler(drained -> flush());
     request.response().onComplete((response, failure) -> {
@@ -88,10 +136,7 @@ final class ClientExchange {
         agreed(response);
       }
     });
-    security.secrets().first().ifPresent(secret ->
-      request.putHeader(HttpHeaderNames.AUTHORIZATION, Secrets.header(secret)));
-    request.setChunked(true).putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE)
-      .putHeader(WireVersion.HEADER, Integer.toString(WireCodec.NEWEST)).writeHead();
+    request.setChunked(true).putHeader(WireVersion.HEADER, Integer.toString(WireCodec.NEWEST)).writeHead();
   }
 
   private void agreed(HttpClientResponse response) {
@@ -99,7 +144,7 @@ final class ClientExchange {
       return;
     }
     if (response.statusCode() != 200
-      || !WireCodec.CONTENT_TYPE.equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
+      || !post.getHeaders().get(HttpHeaderNames.CONTENT_TYPE).equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
       end("the exchange was answered " + response.statusCode() + (response.statusCode() == 401
         ? ": client and server do not share a cluster secret" : ""));
       return;
@@ -112,10 +157,16 @@ final class ClientExchange {
     }
     vertx.cancelTimer(timer);
     open = true;
-    timer = vertx.setPeriodic(Math.max(1, limits.idleTimeout() / SILENT_TICKS), tick -> listen());
-    response.endHandler(end -> end("ended by the server"));
+    timer = vertx.setPeriodic(Math.max(1, idleTimeout / SILENT_TICKS), tick -> listen());
+    response.endHandler(end -> {
+      if (finished) {
+        // both bodies are complete: the connection is back in its pool, and must not be reset
+        request = null;
+      }
+      end("ended by the server");
+    });
     response.handler(this::received);
-    link.agreed(this);
+    owner.agreed(this);
     flush();
   }
 
@@ -123,11 +174,11 @@ final class ClientExchange {
   private void listen() {
     silentTicks++;
     if (silentTicks > SILENT_TICKS) {
-      end("silent for more than " + limits.idleTimeout() + " ms");
+      end("silent for more than " + idleTimeout + " ms");
     }
   }
 
-  void send(PendingCall<?, ?> call) {
+  void send(Request call) {
     makeRoom(call.weight());
     int start = out.length();
     long id = lastId + 1;
@@ -136,13 +187,13 @@ final class ClientExchange {
       size = call.appendTo(out, version, id);
     } catch (RuntimeException e) {
       out = out.getBuffer(0, start);
-      call.promise().fail(e);
+      call.unwritable(e);
       return;
     }
-    if (size > limits.wire().message()) {
+    if (size > maxRequest) {
       out = out.getBuffer(0, start);
       call.notSent(Reason.TOO_LARGE,
-        "the message has " + size + " bytes, but servers accept only " + limits.wire().message());
+        "the message has " + size + " bytes, but servers accept only " + maxRequest);
       return;
     }
     lastId = id;
@@ -194,7 +245,7 @@ final class ClientExchange {
       end("ended by the server: " + WireCodec.decode(MessageKind.FAILURE, message).text());
       return;
     }
-    PendingCall<?, ?> call = outstanding.get(id);
+    Request call = outstanding.get(id);
     if (call == null || id > lastWritten) {
       throw new MalformedMessageException("an answer to request " + id + ", which is not open");
     }
@@ -222,7 +273,7 @@ final class ClientExchange {
     return over;
   }
 
-  /** Retires the exchange: it gets no more requests, ends after the last answer, and reports nothing to the link. */
+  /** Retires the exchange: it gets no more requests, ends after the last answer, and reports nothing to its owner. */
   void retire() {
     retired = true;
     endIfRetired();
@@ -231,6 +282,16 @@ final class ClientExchange {
   private void endIfRetired() {
     if (retired && outstanding.isEmpty()) {
       end("retired");
+    }
+  }
+
+  /** Ends the exchange like any HTTP request if all requests are answered, and otherwise at once. */
+  void finish() {
+    if (!open || !outstanding.isEmpty()) {
+      end("closed");
+    } else if (!over && !finished) {
+      finished = true;
+      request.end();
     }
   }
 
@@ -245,7 +306,7 @@ final class ClientExchange {
       request.reset();
     }
     if (!retired) {
-      link.ended(this, why);
+      owner.ended(this, why);
     }
     outstanding.forEach((id, call) -> {
       if (id <= lastWritten) {

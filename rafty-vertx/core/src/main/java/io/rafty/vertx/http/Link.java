@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -11,6 +12,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +23,7 @@ import java.util.stream.Stream;
  * The connection to another server, for one peer or for those of all groups: one exchange, which is opened again when
  * it is lost. {@link HttpPeer} describes its behavior. All state belongs to its context.
  */
-final class Link {
+final class Link implements ClientExchange.Owner {
 
   private static final long NO_TIMER = -1;
 
@@ -181,8 +184,17 @@ final class Link {
     proven = false;
     vertx.cancelTimer(renewalTimer);
     renewalTimer = vertx.setTimer(limits.connectTimeout(), over -> renewalTimer = NO_TIMER);
-    exchange = new ClientExchange(vertx, context, to, limits, security, this);
+    exchange = create(to);
     return exchange;
+  }
+
+  private ClientExchange create(PeerAddress to) {
+    RequestOptions post = to.request(HttpMethod.POST, "/exchange", limits.connectTimeout())
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE);
+    security.secrets().first().ifPresent(secret ->
+      post.putHeader(HttpHeaderNames.AUTHORIZATION, Secrets.header(secret)));
+    return new ClientExchange(vertx, context, post, limits.wire().message(), limits.wire().accepted(),
+      limits.idleTimeout(), this);
   }
 
   /**
@@ -214,7 +226,7 @@ final class Link {
   private void compete(PeerAddress to) {
     if (retired.stream().filter(each -> !each.isOver()).count() < MOST_RETIRED) {
       endRival();
-      rival = new ClientExchange(vertx, context, to, limits, security, this);
+      rival = create(to);
       rival.connect(client);
     }
   }
@@ -232,8 +244,8 @@ final class Link {
     replaced.retire();
   }
 
-  /** Called when the server has agreed to an exchange. */
-  void agreed(ClientExchange agreed) {
+  @Override
+  public void agreed(ClientExchange agreed) {
     failing("");
     if (agreed == rival) {
       rival = null;
@@ -243,11 +255,8 @@ final class Link {
     }
   }
 
-  /**
-   * Called when an exchange has ended, or was never opened: once, before its open requests fail. Not called for an
-   * exchange that was retired.
-   */
-  void ended(ClientExchange ended, String why) {
+  @Override
+  public void ended(ClientExchange ended, String why) {
     if (ended == rival) {
       // the first exchange stays in use
       rival = null;

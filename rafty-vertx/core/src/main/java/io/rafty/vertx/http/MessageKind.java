@@ -69,9 +69,21 @@ public final class MessageKind<T> {
   static final MessageKind<Addressed> ADDRESSED =
     new MessageKind<>(12, "Addressed", Addressed::write, Addressed::read);
 
+  /** Begins a {@link RouteExchange}: the client names its largest answer, the server the exchange's lifetime. */
+  static final MessageKind<Long> GREETING =
+    new MessageKind<>(13, "greeting", WireWriter::number, in -> in.number("limit"));
+
+  /** A client's command or query. */
+  static final MessageKind<RouteRequest> ROUTE_REQUEST =
+    new MessageKind<>(14, "RouteRequest", RouteRequest::write, RouteRequest::read);
+
+  /** The answer to it. */
+  static final MessageKind<RouteAnswer> ROUTE_ANSWER =
+    new MessageKind<>(15, "RouteAnswer", RouteAnswer::write, RouteAnswer::read);
+
   private static final List<MessageKind<?>> ALL = List.of(APPEND_ENTRIES, APPEND_ENTRIES_RESPONSE, REQUEST_VOTE,
     REQUEST_VOTE_RESPONSE, COMMAND_REQUEST, COMMAND_RESPONSE, JOIN_REQUEST, JOIN_RESPONSE, FAILURE,
-    INSTALL_SNAPSHOT, INSTALL_SNAPSHOT_RESPONSE, ADDRESSED);
+    INSTALL_SNAPSHOT, INSTALL_SNAPSHOT_RESPONSE, ADDRESSED, GREETING, ROUTE_REQUEST, ROUTE_ANSWER);
 
   private final int code;
   private final String name;

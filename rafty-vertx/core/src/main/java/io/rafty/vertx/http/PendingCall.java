@@ -11,7 +11,8 @@ import io.vertx.core.buffer.Buffer;
  * @param group  the group that the request is for, or {@link #NO_GROUP} if the server has a single node
  * @param weight the bytes that count for the limits: at least the size of the request
  */
-record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weight, Promise<A> promise) {
+record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weight, Promise<A> promise)
+  implements ClientExchange.Request {
 
   static final String NO_GROUP = "";
 
@@ -19,22 +20,23 @@ record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weigh
     this(group, call, request, call.weight().applyAsInt(request), Promise.promise());
   }
 
-  /** Appends the request as a frame, and returns the size of the message. */
-  int appendTo(Buffer out, int version, long id) {
+  @Override
+  public int appendTo(Buffer out, int version, long id) {
     return Frames.append(out, version, id, group, call.request(), request);
   }
 
-  /**
-   * Completes the request with the server's answer.
-   *
-   * @throws MalformedMessageException if the message is not an answer to this request
-   */
-  void answered(Buffer message) {
+  @Override
+  public void answered(Buffer message) {
     WireCodec.decodeAnswer(call.answer(), message).onComplete(promise);
   }
 
-  /** Fails a request that was sent, or may have been. */
-  void lost(String why) {
+  @Override
+  public void unwritable(RuntimeException why) {
+    promise.fail(why);
+  }
+
+  @Override
+  public void lost(String why) {
     promise.tryFail(new UnknownOutcomeException(why));
   }
 
@@ -42,7 +44,8 @@ record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weigh
    * Fails a request that was certainly not sent. A command is rejected, so that it can be sent again. For all other
    * requests the protocol treats connection failures as unknown outcomes, and would mistake a rejection for an answer.
    */
-  void notSent(RejectedException.Reason reason, String why) {
+  @Override
+  public void notSent(RejectedException.Reason reason, String why) {
     if (call == RaftCall.COMMAND) {
       promise.tryFail(new RejectedException(reason, why));
     } else {

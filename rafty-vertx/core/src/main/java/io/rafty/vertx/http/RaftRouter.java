@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The routes of a node:
@@ -35,6 +36,8 @@ import java.util.function.Consumer;
  * with the parameter {@code maxAge} in milliseconds, or {@code local}; see {@link RaftNode#read}, {@link
  * RaftNode#readStale} and {@link RaftNode#readLocal}. With {@code wait=false}, a query fails at once if no leader is
  * known
+ * <li>POST {@code /command} and {@code /query} with the content type {@value RouteExchange#CONTENT_TYPE}: many commands
+ * or queries of one {@code RaftClient}, as a stream of frames in each direction
  * <li>GET {@code /status}: the node's state as JSON
  * <li>GET {@code /status/cluster}: the {@link ClusterStatus} as JSON, with the reports of all members
  * <li>GET {@code /backup}: a {@link RaftNode#backup()}, to be stored as a file
@@ -129,9 +132,12 @@ public final class RaftRouter {
     CHANGING.forEach(path -> router.route(path.replace(":id", "*")).handler(this::readable));
     CHANGING.forEach(path -> router.route(path).handler(BrowserGate.origins()).handler(new ClusterGate(node)));
     router.post("/command").handler(this::command);
-    router.post("/query").handler(context -> Bodies.read(context, limits.command(), body -> query(context, body)));
+    router.post("/query").handler(this::query);
     new OperatorRoutes(node, limits, (context, answer) -> answer(context, JSON, answer)).mount(router, security);
-    router.get("/status").handler(context -> context.json(node.state().toJson()));
+    router.get("/status").handler(context -> {
+      context.response().putHeader(RouteExchange.OFFER_HEADER, RouteExchange.CONTENT_TYPE);
+      context.json(node.state().toJson());
+    });
     router.get("/status/cluster").handler(context -> answer(context, JSON, clusterStatus()));
   }
 
@@ -171,6 +177,8 @@ public final class RaftRouter {
   private void command(RoutingContext context) {
     if (isOfServer(context.request())) {
       context.next();
+    } else if (isExchange(context.request())) {
+      exchange(context, () -> RouteService.commands(context, node, security));
     } else {
       String contentType = isJson(context) ? JSON : BYTES;
       Bodies.read(context, limits.command(),
@@ -187,9 +195,25 @@ public final class RaftRouter {
     }).orElseGet(() -> IdempotencyKey.request(context, machine, command));
   }
 
+  private void exchange(RoutingContext context, Supplier<RouteService> service) {
+    try {
+      service.get().begin(context, limits);
+    } catch (RuntimeException e) {
+      Statuses.fail(context, e);
+    }
+  }
+
+  private void query(RoutingContext context) {
+    if (isExchange(context.request())) {
+      exchange(context, () -> RouteService.queries(context, node, security));
+    } else {
+      Bodies.read(context, limits.command(), body -> query(context, body));
+    }
+  }
+
   private void query(RoutingContext context, Buffer query) {
     Future<Buffer> answer = Dispatcher.guarded(
-      () -> ReadLevel.read(context.request(), MachineName.of(context, node), query));
+      () -> ReadLevel.of(context.request(), MachineName.of(context, node)).apply(query));
     answer(context, isJson(context) ? JSON : BYTES, answer, body -> Bodies.answer(context, body));
   }
 
@@ -225,6 +249,14 @@ public final class RaftRouter {
   /** True if the content type shows that another server sent the request. */
   public static boolean isOfServer(HttpServerRequest request) {
     return WireCodec.CONTENT_TYPE.equals(contentType(request));
+  }
+
+  /**
+   * True if a client asks to send many commands or queries in this one request. A handler that must see each of them
+   * fails the request, with status 415 for example: the client then sends them one by one.
+   */
+  public static boolean isExchange(HttpServerRequest request) {
+    return RouteExchange.CONTENT_TYPE.equals(contentType(request));
   }
 
   static boolean isJson(RoutingContext context) {

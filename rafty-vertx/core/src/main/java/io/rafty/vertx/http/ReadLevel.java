@@ -4,6 +4,7 @@ import io.rafty.vertx.ReplicatedMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.function.Function;
 
 /** Reads with the consistency that the parameters of a request demand. */
 final class ReadLevel {
@@ -12,19 +13,19 @@ final class ReadLevel {
   }
 
   /**
-   * Sends the query to the state machine.
+   * The function that sends a query to the state machine.
    *
    * @throws MalformedMessageException if the consistency is unknown, or {@code maxAge} is missing or not valid
    */
-  static Future<Buffer> read(HttpServerRequest request, ReplicatedMachine machine, Buffer query) {
+  static Function<Buffer, Future<Buffer>> of(HttpServerRequest request, ReplicatedMachine machine) {
     String consistency = request.getParam("consistency", "linearizable");
     boolean waits = !request.getParam("wait", "").equals("false");
     return switch (consistency) {
-      case "linearizable" -> waits ? machine.read(query) : atOnce(machine, query, 0);
-      case "local" -> machine.readLocal(query);
+      case "linearizable" -> query -> waits ? machine.read(query) : atOnce(machine, query, 0);
+      case "local" -> machine::readLocal;
       case "stale" -> {
         long maxAge = age(request.getParam("maxAge", ""));
-        yield waits ? machine.readStale(query, maxAge) : atOnce(machine, query, maxAge);
+        yield query -> waits ? machine.readStale(query, maxAge) : atOnce(machine, query, maxAge);
       }
       default -> throw new MalformedMessageException("parameter 'consistency' is '" + consistency
         + "'; allowed: linearizable, stale, local");

@@ -120,6 +120,11 @@ public final class Security {
     }
   }
 
+  /** An object that is replaced whenever the keys or secrets change. */
+  Object edition() {
+    return material;
+  }
+
   private Future<?> update() {
     return Future.join(users.stream().<Future<?>>map(Supplier::get).toList());
   }

@@ -21,18 +21,33 @@ import java.util.function.Function;
  */
 final class ServerExchange {
 
+  /** Carries out the requests of an exchange. */
+  interface Service {
+
+    /**
+     * Begins a request, and calls {@link ServerExchange#answer} once, now or later.
+     *
+     * @throws MalformedMessageException if the message is not a request of this service
+     */
+    void take(ServerExchange exchange, long id, Buffer message);
+  }
+
   private static final int LARGE = 256 << 10;
+
+  /** No more requests of a client are read while so many bytes of answers wait to be written. */
+  private static final int UNWRITTEN = 64 << 10;
 
   private final Context context;
   private final HttpServerRequest request;
   private final HttpServerResponse response;
-  private final Function<Buffer, RoutedMessage> routing;
-  private final Consumer<ServerExchange> broken;
+  private final Service service;
+  private final boolean client;
   private final WireLimits limits;
   private final int version;
   private final FrameReader frames;
   private final MemoryLimit.Share share;
   private final MemoryLimit.Share unread;
+  private Consumer<ServerExchange> broken = exchange -> { };
   private Buffer out = Buffer.buffer();
   /** The size of the last turn's answers, until there is an answer of the next one. */
   private int lastTurn;
@@ -45,6 +60,7 @@ final class ServerExchange {
   private boolean paused;
   /** True once the other server sends nothing more. Read by any thread. */
   private volatile boolean requestEnded;
+  private boolean ending;
   private boolean over;
 
   /**
@@ -61,26 +77,36 @@ final class ServerExchange {
       Statuses.fail(context, RaftRouter.wrongContentType(context));
     } else if (gate.allows(context)) {
       try {
-        int version = WireVersion.agree(context.request().getHeader(WireVersion.HEADER));
-        new ServerExchange(context, routing, broken, limits, version).begin();
+        new ServerExchange(context, (exchange, id, message) -> {
+          RoutedMessage routed = routing.apply(message);
+          exchange.take(RaftCall.of(routed.message()), id, message.length(), routed);
+        }, false, limits).begin(broken);
       } catch (MalformedMessageException e) {
         Statuses.fail(context, e);
       }
     }
   }
 
-  private ServerExchange(RoutingContext asked, Function<Buffer, RoutedMessage> routing, Consumer<ServerExchange> broken,
-                         WireLimits limits, int version) {
+  /**
+   * Creates the exchange that a client requests.
+   *
+   * @throws MalformedMessageException if client and server know no common version
+   */
+  static ServerExchange ofClient(RoutingContext asked, Service service, WireLimits limits) {
+    return new ServerExchange(asked, service, true, limits);
+  }
+
+  private ServerExchange(RoutingContext asked, Service service, boolean client, WireLimits limits) {
     this.context = asked.vertx().getOrCreateContext();
     this.request = asked.request();
     this.response = request.response();
-    this.routing = routing;
-    this.broken = broken;
+    this.service = service;
+    this.client = client;
     this.limits = limits;
-    this.version = version;
+    this.version = WireVersion.agree(request.getHeader(WireVersion.HEADER));
     this.frames = new FrameReader(limits.accepted());
-    this.share = MemoryLimit.SHARED.open(context, true, this::stalled);
-    this.unread = MemoryLimit.UNREAD.open(context, true, () -> { });
+    this.share = MemoryLimit.SHARED.open(context, !client, this::stalled);
+    this.unread = MemoryLimit.UNREAD.open(context, !client, () -> { });
     unread.whole();
   }
 
@@ -95,7 +121,13 @@ final class ServerExchange {
     return new RejectedException(RejectedException.Reason.OVERLOADED, why + ", and other requests need the memory");
   }
 
-  private void begin() {
+  Context context() {
+    return context;
+  }
+
+  /** Agrees to the exchange. Calls {@code whenBroken} when the sender has ended it, or the connection is broken. */
+  void begin(Consumer<ServerExchange> whenBroken) {
+    broken = whenBroken;
     response.exceptionHandler(lost -> lost());
     response.closeHandler(closed -> lost());
     response.drainHandler(drained -> flush());
@@ -105,19 +137,16 @@ final class ServerExchange {
       requestEnded();
       endIfDone();
     });
-    response.setChunked(true).putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE)
+    response.setChunked(true)
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, client ? RouteExchange.CONTENT_TYPE : WireCodec.CONTENT_TYPE)
       .putHeader(WireVersion.HEADER, Integer.toString(version)).writeHead();
     request.resume();
   }
 
-  private void release() {
-    share.close();
-    unread.close();
-  }
-
   private void lost() {
     over = true;
-    release();
+    share.close();
+    unread.close();
     requestEnded();
   }
 
@@ -132,7 +161,8 @@ final class ServerExchange {
   }
 
   private boolean full() {
-    return unanswered >= limits.calls() || unansweredBytes >= limits.bytes() || out.length() >= limits.bytes();
+    return unanswered >= limits.calls() || unansweredBytes >= limits.bytes()
+      || out.length() >= (client ? UNWRITTEN : limits.bytes());
   }
 
   private void received(Buffer piece) {
@@ -152,8 +182,9 @@ final class ServerExchange {
         if (frames.id() == Frames.FAREWELL) {
           throw new MalformedMessageException("a request must not have the correlation id " + Frames.FAREWELL);
         }
-        RoutedMessage routed = routing.apply(frames.message());
-        take(RaftCall.of(routed.message()), frames.id(), routed);
+        unanswered++;
+        unansweredBytes += frames.message().length();
+        service.take(this, frames.id(), frames.message());
       }
     } catch (MalformedMessageException e) {
       refuse(e);
@@ -164,21 +195,22 @@ final class ServerExchange {
     }
   }
 
-  private <Q, A> void take(RaftCall<Q, A> call, long id, RoutedMessage routed) {
-    int size = routed.message().length();
-    unanswered++;
-    unansweredBytes += size;
-    Dispatcher.on(context, routed.receiver().perform(call, routed.message(), this), (answer, failure) -> {
-      if (!over) {
-        answer(call, id, answer, failure);
-        answeredUnwritten++;
-        answeredBytesUnwritten += size;
-        scheduleFlush();
-      }
-    });
+  private <Q, A> void take(RaftCall<Q, A> call, long id, int size, RoutedMessage routed) {
+    Dispatcher.on(context, routed.receiver().perform(call, routed.message(), this),
+      (answer, failure) -> answer(id, size, call.answer(), answer, failure));
   }
 
-  private <A> void answer(RaftCall<?, A> call, long id, A answer, Throwable failure) {
+  /** Answers the request of {@code size} bytes, with the failure if that is not null. */
+  <A> void answer(long id, int size, MessageKind<A> kind, A answer, Throwable failure) {
+    if (!over) {
+      append(kind, id, answer, failure);
+      answeredUnwritten++;
+      answeredBytesUnwritten += size;
+      scheduleFlush();
+    }
+  }
+
+  private <A> void append(MessageKind<A> kind, long id, A answer, Throwable failure) {
     if (lastTurn > 0) {
       // not before there is an answer: thousands of idle connections may have had a large one
       out = Frames.next(lastTurn);
@@ -191,17 +223,23 @@ final class ServerExchange {
     int start = out.length();
     // with many bytes waiting, an answer is written apart: removing it again would copy them all
     Buffer written = start > LARGE ? Buffer.buffer() : out;
-    int size = Frames.append(written, version, id, call.answer(), answer);
+    int size = Frames.append(written, version, id, kind, answer);
+    // there are few servers, but any number of clients
+    int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > Bodies.SMALL ? size : 0;
     String why = size > limits.message() ? "but servers accept only " + limits.message()
-      : size > Bodies.SMALL && !unread.add(size) ? "and unread answers have reached their memory limit" : "";
+      : counted > 0 && !unread.add(counted) ? "and unread answers have reached their memory limit" : "";
     if (!why.isEmpty()) {
       // the receiver does not know whether its request was carried out
       out = written == out ? out.getBuffer(0, start) : out;
-      Frames.append(out, version, id, MessageKind.FAILURE, WireFailure.of(new IllegalStateException("the answer has "
-        + size + " bytes, " + why)));
+      RuntimeException dropped = new IllegalStateException("the answer has " + size + " bytes, " + why);
+      if (client) {
+        refuse(dropped);
+      } else {
+        Frames.append(out, version, id, MessageKind.FAILURE, WireFailure.of(dropped));
+      }
       return;
     }
-    unreadBytes += size > Bodies.SMALL ? size : 0;
+    unreadBytes += counted;
     if (written != out) {
       out.appendBuffer(written);
     }
@@ -247,22 +285,33 @@ final class ServerExchange {
     endIfDone();
   }
 
+  /** Ends the exchange as soon as no request is open. */
+  void endWhenAnswered() {
+    ending = true;
+    endIfDone();
+  }
+
   private void endIfDone() {
-    if (requestEnded && unanswered == 0 && !over) {
-      over = true;
-      release();
-      response.end();
+    if ((requestEnded || ending) && unanswered == 0 && !over) {
+      end(!requestEnded);
     }
   }
 
   /** Ends the exchange with a reason. After a malformed frame, the beginning of the next one is unknown. */
   private void refuse(RuntimeException why) {
-    over = true;
-    release();
     Frames.append(out, version, Frames.FAREWELL, MessageKind.FAILURE, WireFailure.of(why));
-    response.end(out).onComplete(written -> {
+    end(true);
+  }
+
+  private void end(boolean early) {
+    over = true;
+    share.close();
+    Buffer last = out;
+    out = Buffer.buffer();
+    response.end(last).onComplete(written -> {
+      unread.close();
       // with HTTP/1.1 the exchange uses the whole connection, and the rest of the request need not be read
-      if (request.version() != HttpVersion.HTTP_2) {
+      if (early && request.version() != HttpVersion.HTTP_2) {
         request.connection().close();
       }
     });

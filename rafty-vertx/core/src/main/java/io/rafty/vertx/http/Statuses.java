@@ -10,6 +10,7 @@ import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -47,6 +48,9 @@ public final class Statuses {
 
   /** The value of {@code error} if the state machine has refused the command. */
   public static final String COMMAND_FAILED = "COMMAND_FAILED";
+
+  /** The seconds for which a server that answers 503 asks not to be contacted. */
+  public static final String RETRY_AFTER = "1";
 
   /** A failure of a library that is built on this one, with its own HTTP status. */
   public interface HttpFailure {
@@ -146,21 +150,23 @@ public final class Statuses {
       return;
     }
     Answer answer = Answer.to(failure);
-    JsonObject body = new JsonObject().put("error", answer.error).put("reason", reason(failure));
     if (answer.status == 503) {
-      response.putHeader(HttpHeaderNames.RETRY_AFTER, "1");
+      response.putHeader(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER);
     }
+    leader(failure, state).filter(Statuses::isHeaderValue).ifPresent(id -> response.putHeader(LEADER_HEADER, id));
+    response.setStatusCode(answer.status)
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
+      .end(body(failure, state));
+  }
+
+  static Buffer body(Throwable failure, Optional<NodeState> state) {
+    JsonObject body = new JsonObject().put("error", Answer.to(failure).error).put("reason", reason(failure));
     leader(failure, state).ifPresent(leader -> {
       body.put("leader", leader);
       state.flatMap(now -> now.configuration().member(leader)).map(Member::address)
         .ifPresent(address -> body.put("leaderAddress", address));
-      if (isHeaderValue(leader)) {
-        response.putHeader(LEADER_HEADER, leader);
-      }
     });
-    response.setStatusCode(answer.status)
-      .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
-      .end(body.toBuffer());
+    return body.toBuffer();
   }
 
   private static Optional<String> leader(Throwable failure, Optional<NodeState> state) {

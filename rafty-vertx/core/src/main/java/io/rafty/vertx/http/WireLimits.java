@@ -47,6 +47,12 @@ record WireLimits(int message, int accepted, int command, int commands, long com
       RESERVED_FOR_GROUPS);
   }
 
+  /** The limits of a client's exchange. The client itself limits the size of answers. */
+  WireLimits ofClient() {
+    return new WireLimits(Integer.MAX_VALUE, RouteExchange.MAX_BODY + RouteRequest.OVERHEAD, command, commands,
+      commandBytes, reserved);
+  }
+
   /** The most requests of any type without an answer. */
   int calls() {
     return commands + reserved;

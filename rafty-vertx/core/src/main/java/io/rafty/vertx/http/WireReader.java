@@ -108,6 +108,14 @@ final class WireReader {
     return length == 0 ? Buffer.buffer() : in.slice(at - length, at);
   }
 
+  /** As {@link #bytes}, for a value that may be kept for long. */
+  Buffer copy(String field) {
+    int length = count(field);
+    need(field, length);
+    at += length;
+    return Buffer.buffer(length).appendBuffer(in, at - length, length);
+  }
+
   /** The remaining bytes, as a slice. */
   Buffer rest() {
     Buffer rest = in.slice(at, in.length());

@@ -26,7 +26,7 @@ public record ClientCommand(String session, long number, long lowest, long since
    */
   public ClientCommand {
     Objects.requireNonNull(command, "command");
-    if (session.isEmpty() || session.length() > LONGEST_NAME || session.chars().anyMatch(c -> c <= ' ' || c >= 0x7f)) {
+    if (session.isEmpty() || session.length() > LONGEST_NAME || !isPrintable(session)) {
       throw new IllegalArgumentException("a session or key must have 1 to " + LONGEST_NAME
         + " printable ASCII characters without spaces, not '" + session + "'");
     }
@@ -34,6 +34,15 @@ public record ClientCommand(String session, long number, long lowest, long since
       throw new IllegalArgumentException("the numbers of a client's command are not valid: number " + number
         + ", lowest " + lowest + ", since " + since);
     }
+  }
+
+  private static boolean isPrintable(String session) {
+    for (int i = 0; i < session.length(); i++) {
+      if (session.charAt(i) <= ' ' || session.charAt(i) >= 0x7f) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** True if the session is an idempotency key. */

@@ -15,8 +15,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.stream.LongStream;
 
 /**
@@ -55,6 +57,8 @@ final class RequestTable {
   private long lowest = 1;
   private long next = 1;
   private final Envelope.Writer writer;
+  /** Saves a digest for each command. An entry lasts as long as the client's exchange, which holds the name. */
+  private final Map<String, SessionId> clients = new WeakHashMap<>();
   private boolean armed;
 
   /**
@@ -103,7 +107,8 @@ final class RequestTable {
   /** A command of a client that finds the leader itself. */
   Future<Buffer> request(ClientCommand command) {
     Identity identity = command.hasKey() ? new Identity(SessionId.ofKey(command.session()), 1, 1, true, false)
-      : new Identity(SessionId.ofClient(command.session()), command.number(), command.lowest(), false, false);
+      : new Identity(clients.computeIfAbsent(command.session(), SessionId::ofClient), command.number(),
+        command.lowest(), false, false);
     return make(command.command(), identity, false, command.since());
   }
 

@@ -1,0 +1,120 @@
+package io.rafty.vertx.http;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.spi.RaftEndpoint;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.RoutingContext;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Answers the requests of one {@link RouteExchange}. A frame cannot name a route, a group or a state machine: it gets
+ * what the handlers in front of the route have allowed to the POST. They see only that POST, so the exchange expires
+ * after some seconds, and as soon as the secrets change. All state belongs to the context of the POST.
+ */
+final class RouteService implements ServerExchange.Service {
+
+  private static final long LIFETIME = 10_000;
+
+  private final RaftNode node;
+  private final Security security;
+  private final Object secrets;
+  private final long lifetime;
+  private final Function<RouteRequest, Future<Buffer>> route;
+  private final MemoryLimit.Share bodies;
+  private long maxAnswer;
+  private boolean expired;
+
+  private RouteService(RoutingContext post, RaftNode node, Security security,
+                       Function<RouteRequest, Future<Buffer>> route) {
+    this.node = node;
+    this.security = security;
+    this.secrets = security.edition();
+    long idleTimeout = security.options().getIdleTimeout();
+    this.lifetime = idleTimeout == 0 ? LIFETIME : Math.min(LIFETIME, idleTimeout);
+    this.route = route;
+    this.bodies = MemoryLimit.SHARED.open(post.vertx().getOrCreateContext(), false, () -> { });
+    bodies.whole();
+  }
+
+  /** The service for commands. Their session is all that the header {@value CommandNumber#HEADER} contains. */
+  static RouteService commands(RoutingContext post, RaftNode node, Security security) {
+    String machine = MachineName.of(post, node).name();
+    String session = Objects.requireNonNullElse(post.request().getHeader(CommandNumber.HEADER), "");
+    RaftEndpoint endpoint = node.endpoint();
+    return new RouteService(post, node, security, asked -> endpoint.request(machine, command(session, asked)));
+  }
+
+  private static ClientCommand command(String session, RouteRequest asked) {
+    try {
+      return new ClientCommand(asked.number() == 0 ? asked.key() : session, asked.number(), asked.lowest(),
+        asked.since(), asked.body());
+    } catch (IllegalArgumentException e) {
+      throw new MalformedMessageException(e.getMessage());
+    }
+  }
+
+  /** The service for queries, with the consistency in the parameters of the POST. */
+  static RouteService queries(RoutingContext post, RaftNode node, Security security) {
+    Function<Buffer, Future<Buffer>> read = ReadLevel.of(post.request(), MachineName.of(post, node));
+    return new RouteService(post, node, security, asked -> read.apply(asked.body()));
+  }
+
+  /**
+   * Agrees to the exchange.
+   *
+   * @throws MalformedMessageException if the POST cannot be one
+   */
+  void begin(RoutingContext post, WireLimits limits) {
+    if (post.request().isEnded()) {
+      throw new MalformedMessageException("the body of an exchange was read by another handler: mount the routes"
+        + " before any BodyHandler");
+    }
+    ServerExchange exchange = ServerExchange.ofClient(post, this, limits.ofClient());
+    long timer = post.vertx().setTimer(lifetime, over -> {
+      expired = true;
+      exchange.endWhenAnswered();
+    });
+    exchange.begin(gone -> post.vertx().cancelTimer(timer));
+  }
+
+  @Override
+  public void take(ServerExchange exchange, long id, Buffer message) {
+    int size = message.length();
+    if (maxAnswer == 0) {
+      maxAnswer = Math.max(1, WireCodec.decode(MessageKind.GREETING, message));
+      exchange.answer(id, size, MessageKind.GREETING, lifetime, null);
+      return;
+    }
+    RouteRequest request = WireCodec.decode(MessageKind.ROUTE_REQUEST, message);
+    if (expired || secrets != security.edition()) {
+      exchange.answer(id, size, MessageKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
+    } else if (bodies.add(size)) {
+      Dispatcher.on(exchange.context(), Dispatcher.guarded(() -> route.apply(request)), (result, failure) -> {
+        bodies.remove(size);
+        exchange.answer(id, size, MessageKind.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),
+          null);
+      });
+    } else {
+      exchange.answer(id, size, MessageKind.ROUTE_ANSWER, failed(new RejectedException(Reason.OVERLOADED,
+        "incoming requests have reached their memory limit")), null);
+    }
+  }
+
+  private RouteAnswer failed(Throwable failure) {
+    // the path may lead to a new node of the group by now
+    expired |= failure instanceof RejectedException rejected && rejected.reason() == Reason.STOPPED;
+    return answer(Statuses.of(failure), Statuses.body(failure, Optional.of(node.state())));
+  }
+
+  private RouteAnswer answer(int status, Buffer body) {
+    long applied = node.state().lastApplied();
+    return body.length() > maxAnswer ? new RouteAnswer(RouteAnswer.TOO_LARGE, applied, Buffer.buffer())
+      : new RouteAnswer(status, applied, body);
+  }
+}
