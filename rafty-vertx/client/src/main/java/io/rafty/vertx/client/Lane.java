@@ -47,6 +47,9 @@ final class Lane {
   /** How many cancelled requests may stay in an exchange, which keeps each until it is answered. */
   private static final int MOST_CANCELLED = 1024;
 
+  /** The most bytes of requests in an exchange. A burst of more waits for connections, and not in the server. */
+  private static final int MOST_BYTES = 2 << 20;
+
   private static final Backoff PAUSE = new Backoff(1000, 10_000);
 
   private final Env env;
@@ -146,6 +149,7 @@ final class Lane {
     private final Env.Timer expiry;
     private int awaited;
     private int cancelled;
+    private int bytes;
     private boolean retired;
 
     Open(RouteExchange exchange, long lifetime) {
@@ -155,7 +159,12 @@ final class Lane {
     }
 
     void send(Passenger passenger) {
+      if (bytes >= MOST_BYTES) {
+        passenger.sendAlone();
+        return;
+      }
       Seat seat = new Seat(passenger);
+      bytes += passenger.message().body().length();
       awaited++;
       passenger.seated(seat);
       exchange.send(passenger.message().frame(), seat);
@@ -210,6 +219,7 @@ final class Lane {
 
       @Override
       public void answered(RouteAnswer answer) {
+        bytes -= passenger.message().body().length();
         if (answer.body().length() > RouteExchange.MAX_BODY) {
           // on connections of their own, large answers delay no others, and the server has few of them in memory
           pause();

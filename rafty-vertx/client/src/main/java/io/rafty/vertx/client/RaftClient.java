@@ -17,7 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Sends commands and queries to a cluster from outside, over HTTP: to the routes {@code /command}, {@code /query} and
  * {@code /status} of {@link io.rafty.vertx.http.RaftRouter}. The client finds the leader. When a server fails, the
- * client tries another one, after a random delay whose upper bound doubles with each failure.
+ * client tries another one, after a random delay whose upper bound doubles with each failure. Requests that
+ * follow each other closely share one HTTP request, and those of one turn of the event loop share one write.
  *
  * <p><b>A command is applied at most once</b>, even if the leader changes: all attempts carry the same number, so the
  * cluster recognizes a repeated command. <b>A command ends in exactly one of four ways</b>: with its result; with

@@ -262,7 +262,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The most HTTP/1.1 connections to each server; each carries one request at a time. */
+  /** The most HTTP/1.1 connections to each server; exchanges use at most half of them, so none if this is 1. */
   public int getConnectionsPerServer() {
     return connectionsPerServer;
   }

@@ -143,8 +143,8 @@ final class ClientExchange {
     if (over) {
       return;
     }
-    if (response.statusCode() != 200
-      || !post.getHeaders().get(HttpHeaderNames.CONTENT_TYPE).equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
+    String type = post.getHeaders().get(HttpHeaderNames.CONTENT_TYPE);
+    if (response.statusCode() != 200 || !type.equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
       end("the exchange was answered " + response.statusCode() + (response.statusCode() == 401
         ? ": client and server do not share a cluster secret" : ""));
       return;

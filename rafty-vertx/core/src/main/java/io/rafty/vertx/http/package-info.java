@@ -9,6 +9,7 @@
  *
  * <p>Between two servers there is one long-lived exchange in each direction: a POST whose request and response bodies
  * are both streams of frames. A frame is a length of 4 bytes, a correlation id of 8 bytes, and one message. A server
- * also accepts each request as a separate POST, but the servers of this library do not send any.
+ * also accepts each request as a separate POST, but the servers of this library do not send any. Clients use the
+ * same frames with messages of their own: see {@link io.rafty.vertx.http.RouteExchange}.
  */
 package io.rafty.vertx.http;

@@ -225,7 +225,8 @@ class RaftClientTest {
     await(vertx.deployVerticle(groups.verticle("orders",
       TypedStateMachine.create(Codec.text(), Codec.text(), command -> "got " + command))));
     RaftClientOptions of = new RaftClientOptions().setServers(addresses()).setRequestTimeout(Waiting.HANGS);
-    assertEquals("got x", text(client(of.setGroup("orders")).request(Buffer.buffer("x"))));
+    RaftClient orders = client(of.setGroup("orders"));
+    IntStream.range(0, 20).forEach(i -> assertEquals("got " + i, text(orders.request(Buffer.buffer("" + i)))));
     RaftClient lost = client(of.setGroup("others").setRequestTimeout(300));
     until("the server reports in time that there is no such group", () -> await(lost.request(Buffer.buffer("x"))
       .transform(end -> Future.succeededFuture(end.cause()))) instanceof RejectedException none

@@ -77,6 +77,11 @@ class WireFormatTest {
     for (Reason reason : Reason.values()) {
       all.put("failure " + reason, new Sample<>(MessageKind.FAILURE, new WireFailure(reason, "leader", "text")));
     }
+    all.put("greeting", new Sample<>(MessageKind.GREETING, 10_000L));
+    Buffer body = Buffer.buffer("body");
+    all.put("RouteRequest", new Sample<>(MessageKind.ROUTE_REQUEST, new RouteRequest("", 9, 7, 3, body)));
+    all.put("RouteRequest, with a key", new Sample<>(MessageKind.ROUTE_REQUEST, new RouteRequest("k", 0, 0, 3, body)));
+    all.put("RouteAnswer", new Sample<>(MessageKind.ROUTE_ANSWER, new RouteAnswer(200, 4, body)));
     return all;
   }
 

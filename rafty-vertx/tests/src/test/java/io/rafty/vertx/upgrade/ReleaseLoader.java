@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Loads the library again, from changed sources: two releases in one process, connected by real sockets. */
-final class ReleaseLoader extends ClassLoader {
+public final class ReleaseLoader extends ClassLoader {
 
   private final Map<String, byte[]> changed;
 
@@ -19,8 +19,12 @@ final class ReleaseLoader extends ClassLoader {
 
   /** A release with these changes to the sources. */
   static Release of(List<MutatedSources.Edit> edits) throws ReflectiveOperationException {
-    Class<?> loaded = new ReleaseLoader(MutatedSources.compile(edits)).loadClass(ThisRelease.class.getName());
-    return (Release) loaded.getDeclaredConstructor().newInstance();
+    return (Release) load(ThisRelease.class, edits).getDeclaredConstructor().newInstance();
+  }
+
+  /** Loads a class again, with a library that has these changes. */
+  public static Class<?> load(Class<?> type, List<MutatedSources.Edit> edits) throws ClassNotFoundException {
+    return new ReleaseLoader(MutatedSources.compile(edits)).loadClass(type.getName());
   }
 
   @Override

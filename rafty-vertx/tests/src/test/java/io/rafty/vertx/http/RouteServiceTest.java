@@ -1,0 +1,209 @@
+package io.rafty.vertx.http;
+
+import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.message.CommandRequest;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that have valid credentials, and write what they like into their exchanges. */
+class RouteServiceTest {
+
+  private static final String LOCAL = "/query?consistency=local";
+
+  private RouteWorld world;
+  private Path folder;
+
+  @BeforeEach
+  void start(@TempDir Path empty) {
+    folder = empty;
+    world = new RouteWorld(folder, new SecurityOptions());
+  }
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  /** An exchange that has been greeted. */
+  private final class Hostile {
+
+    private final HttpClient http = world.vertx.createHttpClient();
+    private final Map<Long, Buffer> answers = new ConcurrentHashMap<>();
+    private final Promise<Void> ended = Promise.promise();
+    private final HttpClientResponse response;
+    private long id;
+
+    Hostile(String path) {
+      HttpClientRequest request = await(http.request(HttpMethod.POST, world.port, RouteWorld.HOST, path));
+      FrameReader frames = new FrameReader(1 << 30);
+      Future<HttpClientResponse> agreed = request.response().map(head -> head.handler(piece -> {
+        frames.add(piece);
+        while (frames.next()) {
+          answers.put(frames.id(), frames.message());
+        }
+      }).exceptionHandler(lost -> ended.tryComplete()).endHandler(ended::tryComplete));
+      request.exceptionHandler(lost -> { }).setChunked(true).putHeader("content-type", RouteExchange.CONTENT_TYPE)
+        .putHeader("authorization", "Bearer " + RouteWorld.SECRET).putHeader(CommandNumber.HEADER, "mine").writeHead();
+      response = await(agreed);
+      send(1, MessageKind.GREETING, Long.MAX_VALUE);
+    }
+
+    <T> void send(int times, MessageKind<T> kind, T message) {
+      Buffer out = Buffer.buffer();
+      for (int i = 0; i < times; i++) {
+        Frames.append(out, WireCodec.OLDEST, ++id, kind, message);
+      }
+      response.request().write(out);
+    }
+
+    int status(RouteRequest request) {
+      send(1, MessageKind.ROUTE_REQUEST, request);
+      until("an answer", () -> answers.containsKey(id));
+      return WireCodec.decode(MessageKind.ROUTE_ANSWER, answers.get(id)).status();
+    }
+
+    String farewell() {
+      await(ended.future());
+      return WireCodec.decode(MessageKind.FAILURE, answers.get(Frames.FAREWELL)).text();
+    }
+  }
+
+  private static RouteRequest first(String body) {
+    return new RouteRequest("", 1, 1, 0, Buffer.buffer(body));
+  }
+
+  private <T> void assertEndsTheExchange(MessageKind<T> kind, T message, String why) {
+    Hostile hostile = new Hostile("/command");
+    hostile.send(1, kind, message);
+    assertTrue(hostile.farewell().contains(why), hostile::farewell);
+  }
+
+  @Test
+  void messagesOfServersAndOperatorsReachNoNode() {
+    String why = "expected RouteRequest";
+    assertEndsTheExchange(MessageKind.REQUEST_VOTE, HttpWorld.vote(9), why);
+    for (CommandRequest.Kind kind : CommandRequest.Kind.values()) {
+      assertEndsTheExchange(MessageKind.COMMAND_REQUEST, new CommandRequest("", kind, Buffer.buffer("x"), 0), why);
+    }
+    assertEndsTheExchange(MessageKind.ADDRESSED,
+      new Addressed("other", WireCodec.encode(MessageKind.ROUTE_REQUEST, first("x"))), why);
+    assertEquals(List.of(), world.applied);
+  }
+
+  @Test
+  void aFrameThatIsTooLargeIsNotAwaited() {
+    Hostile hostile = new Hostile("/command");
+    hostile.response.request().write(Buffer.buffer().appendInt(100_000));
+    assertTrue(hostile.farewell().contains("a frame of 100000 bytes"), hostile::farewell);
+  }
+
+  @Test
+  void aCommandInAnExchangeForQueriesIsAQuery() {
+    assertEquals(200, new Hostile(LOCAL).status(first("x")));
+    assertEquals(List.of(), world.applied);
+  }
+
+  @Test
+  void impossibleNumbersAndKeysAreRejectedOneByOne() {
+    Hostile hostile = new Hostile("/command");
+    Buffer body = Buffer.buffer("bad");
+    for (RouteRequest bad : List.of(new RouteRequest("", 0, 0, 0, body), new RouteRequest("", 1, 2, 0, body),
+      new RouteRequest("client mine", 0, 0, 0, body), new RouteRequest("", 100_000, 1, 0, body),
+      new RouteRequest("", Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, body))) {
+      assertEquals(400, hostile.status(bad), bad::toString);
+    }
+    assertEquals(200, hostile.status(first("good")));
+    assertEquals(200, hostile.status(first("good")));
+    assertEquals(List.of("good"), world.applied);
+  }
+
+  @Test
+  void aLongPollDoesNotProlongWhatTheHandlersHaveAllowed() {
+    close();
+    world = new RouteWorld(folder, new SecurityOptions().setIdleTimeout(300));
+    Hostile hostile = polling();
+    // one that is opened later expires later
+    await(new Hostile(LOCAL).ended.future());
+    assertEquals(RouteAnswer.NOT_TAKEN.status(), hostile.status(first("x")));
+    world.polls.get(0).complete(Buffer.buffer("news"));
+    await(hostile.ended.future());
+    assertEquals("news", WireCodec.decode(MessageKind.ROUTE_ANSWER, hostile.answers.get(2L)).body().toString());
+  }
+
+  /** On a slow machine, an exchange may expire before its first query. */
+  private Hostile polling() {
+    Hostile hostile = new Hostile(LOCAL);
+    hostile.send(1, MessageKind.ROUTE_REQUEST, first("poll"));
+    until("it polls or has expired", () -> !world.polls.isEmpty() || hostile.ended.future().isComplete());
+    return world.polls.isEmpty() ? polling() : hostile;
+  }
+
+  @Test
+  void anExchangeDoesNotOutliveItsNode() {
+    Hostile hostile = new Hostile("/command");
+    await(world.node.stop());
+    assertEquals(503, hostile.status(first("x")));
+    assertEquals(RouteAnswer.NOT_TAKEN.status(), hostile.status(first("x")));
+  }
+
+  @Test
+  void aClientThatDoesNotReadIsNotReadAndItsMemoryIsReleasedWithIt() {
+    long before = MemoryLimit.UNREAD.held();
+    Hostile deaf = new Hostile(LOCAL);
+    deaf.response.pause();
+    deaf.send(60_000, MessageKind.ROUTE_REQUEST, first("1000"));
+    until("its connection is full", () -> world.exchanges.get(0).response().writeQueueFull());
+    Hostile other = new Hostile(LOCAL);
+    int seen;
+    do {
+      seen = world.queries.get();
+      assertEquals(200, other.status(first("x")));
+    } while (world.queries.get() > seen + 1);
+    assertTrue(seen < 60_000, "all queries were read");
+    await(deaf.http.close());
+    until("the memory is released", () -> MemoryLimit.UNREAD.held() <= before);
+  }
+
+  private void whileFull(MemoryLimit limit, Runnable story) {
+    MemoryLimit.Share others = limit.open(world.vertx.getOrCreateContext(), false, () -> { });
+    others.hold(0, Runtime.getRuntime().maxMemory() / 8);
+    try {
+      story.run();
+    } finally {
+      others.close();
+    }
+  }
+
+  @Test
+  void evenSmallRequestsAndAnswersCountForTheMemoryOfClients() {
+    Hostile hostile = new Hostile(LOCAL);
+    assertEquals(200, hostile.status(first("x")));
+    whileFull(MemoryLimit.SHARED, () -> assertEquals(503, hostile.status(first("x"))));
+    whileFull(MemoryLimit.UNREAD, () -> {
+      hostile.answers.clear();
+      hostile.send(1, MessageKind.ROUTE_REQUEST, first("x"));
+      until("a frame", () -> !hostile.answers.isEmpty());
+      assertEquals(Set.of(Frames.FAREWELL), hostile.answers.keySet());
+      assertTrue(hostile.farewell().contains("memory limit"), hostile::farewell);
+    });
+  }
+}
