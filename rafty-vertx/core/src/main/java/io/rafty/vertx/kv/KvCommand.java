@@ -36,6 +36,7 @@ public record KvCommand(Operation operation, String key, Buffer value, long vers
 
   private static final byte FORMAT = 1;
   private static final int HEADER = 14;
+  private static final Operation[] OPERATIONS = Operation.values();
 
   /**
    * No value may be null.
@@ -79,12 +80,12 @@ public record KvCommand(Operation operation, String key, Buffer value, long vers
     }
     int operation = bytes.getByte(1);
     int keyLength = bytes.getInt(10);
-    boolean known = operation >= 0 && operation < Operation.values().length;
+    boolean known = operation >= 0 && operation < OPERATIONS.length;
     if (!known || keyLength < 1 || keyLength > bytes.length() - HEADER) {
       throw new IllegalArgumentException("operation " + operation + " or key length " + keyLength + " is not valid");
     }
     int end = HEADER + keyLength;
-    return new KvCommand(Operation.values()[operation], bytes.getString(HEADER, end, "UTF-8"),
+    return new KvCommand(OPERATIONS[operation], bytes.getString(HEADER, end, "UTF-8"),
       bytes.slice(end, bytes.length()), bytes.getLong(2));
   }
 }

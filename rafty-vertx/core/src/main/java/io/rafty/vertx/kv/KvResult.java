@@ -32,6 +32,7 @@ public record KvResult(Status status, long version, Buffer value) {
 
   private static final byte FORMAT = 1;
   private static final int HEADER = 10;
+  private static final Status[] STATUSES = Status.values();
 
   /** No value may be null. */
   public KvResult {
@@ -53,9 +54,9 @@ public record KvResult(Status status, long version, Buffer value) {
       throw new IllegalArgumentException("not a result of format " + FORMAT + ": " + bytes.length() + " bytes");
     }
     int status = bytes.getByte(1);
-    if (status < 0 || status >= Status.values().length) {
+    if (status < 0 || status >= STATUSES.length) {
       throw new IllegalArgumentException("unknown status number " + status);
     }
-    return new KvResult(Status.values()[status], bytes.getLong(2), bytes.slice(HEADER, bytes.length()));
+    return new KvResult(STATUSES[status], bytes.getLong(2), bytes.slice(HEADER, bytes.length()));
   }
 }
