@@ -100,6 +100,11 @@ public interface Env {
   /** The source of all randomness of the node. */
   RandomGenerator random();
 
+  /** Whether a starting node greets the others, to elect early. Not where a script picks leaders by their timeouts. */
+  default boolean greets() {
+    return true;
+  }
+
   /** Called once, when the node has stopped itself because of a failure. */
   void fatal(Throwable cause);
 

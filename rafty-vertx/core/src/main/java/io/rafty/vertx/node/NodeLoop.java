@@ -103,7 +103,9 @@ final class NodeLoop {
 
   void begin() {
     announcer.publish(core.state());
-    core.greet();
+    if (env.greets()) {
+      core.greet();
+    }
     tick();
   }
 

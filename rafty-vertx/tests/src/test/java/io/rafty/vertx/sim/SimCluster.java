@@ -39,6 +39,7 @@ public final class SimCluster {
   private Plant plant = Plant.NONE;
   private double late;
   private Optional<SimCluster> neighbour = Optional.empty();
+  private boolean greets = true;
 
   private SimCluster(World world, RandomGenerator links) {
     this.world = world;
@@ -50,6 +51,17 @@ public final class SimCluster {
   public static SimCluster of(long seed) {
     World world = new World(seed);
     return new SimCluster(world, world.split());
+  }
+
+  /** The same for a script that relies on who campaigns when: servers that start wait for their election timeouts. */
+  public static SimCluster scripted(long seed) {
+    SimCluster cluster = of(seed);
+    cluster.greets = false;
+    return cluster;
+  }
+
+  boolean greets() {
+    return greets;
   }
 
   /** Creates a second cluster in the same world, with the same plant. Both use the same address space. */

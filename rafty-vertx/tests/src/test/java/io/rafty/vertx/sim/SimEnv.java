@@ -16,18 +16,25 @@ final class SimEnv implements Env {
   private final RandomGenerator random;
   private final SimClock clock;
   private final Consumer<Throwable> fatal;
+  private final boolean greets;
   private final Runnable afterTask;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private boolean running;
   private boolean paused;
   private boolean dead;
 
-  SimEnv(World world, RandomGenerator random, SimClock clock, Runnable afterTask, Consumer<Throwable> fatal) {
-    this.world = world;
+  SimEnv(SimCluster cluster, RandomGenerator random, SimClock clock, Runnable afterTask, Consumer<Throwable> fatal) {
+    this.world = cluster.world();
+    this.greets = cluster.greets();
     this.random = random;
     this.clock = clock;
     this.afterTask = afterTask;
     this.fatal = fatal;
+  }
+
+  @Override
+  public boolean greets() {
+    return greets;
   }
 
   @Override

@@ -60,7 +60,7 @@ final class HalfSnapshots {
 
   static void ofTwoLeaders(long seed, Plant plant) {
     AtomicInteger made = new AtomicInteger();
-    SimCluster cluster = SimCluster.of(seed).plant(plant)
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant)
       .machines(() -> new Words(made.getAndIncrement() % 2 == 0))
       .limits(options -> options
         .setSnapshots(new SnapshotOptions().setLogBytes(300).setChunkBytes(50).setMaxBytesPerSecond(100)));

@@ -23,7 +23,7 @@ final class LateSnapshots {
   private final SimServer follower;
 
   private LateSnapshots(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant).limits(options -> options
+    cluster = SimCluster.scripted(seed).plant(plant).limits(options -> options
       .setSnapshots(new SnapshotOptions().setLogBytes(0)));
     cluster.start("1", "2", "3");
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());

@@ -41,7 +41,7 @@ final class OperatorScripts {
 
   /** During joint consensus, the new servers and the leader are cut off from all others. */
   static void joint(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant);
     OperatorScripts script = new OperatorScripts(cluster, "1", "2", "3", "4", "5");
     MembershipChange change = MembershipChange.NONE;
     for (int i = 0; i < NEW.size(); i++) {
@@ -61,7 +61,7 @@ final class OperatorScripts {
 
   /** A leader is left alone with more learners than there are voters. */
   static void learners(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant);
     OperatorScripts script = new OperatorScripts(cluster, "1", "2", "3");
     // while the leader waits for a server that never comes, it promotes no learner
     script.leader.node().changeMembers(MembershipChange.NONE.adding("9", "9"));
@@ -78,7 +78,7 @@ final class OperatorScripts {
 
   /** Leadership is transferred to a server that is behind, under a load that never lets it catch up. */
   static void transfer(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant)
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant)
       .limits(options -> options.setMaxEntriesPerAppend(1).setMaxAppendsInFlight(1));
     OperatorScripts script = new OperatorScripts(cluster, "1", "2", "3");
     String target = script.followers.get(0);
@@ -91,7 +91,7 @@ final class OperatorScripts {
 
   /** Leadership is to be transferred to a server that cannot be reached. */
   static void lostTransfer(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant);
     OperatorScripts script = new OperatorScripts(cluster, "1", "2", "3");
     cluster.network().cut(script.leader.id(), script.followers.get(0));
     script.leader.node().transferLeadership(script.followers.get(0));
@@ -102,7 +102,7 @@ final class OperatorScripts {
 
   /** A command reaches all servers, but the leader gets no acknowledgement until the command has timed out. */
   static void timedOut(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant);
     OperatorScripts script = new OperatorScripts(cluster, "1", "2", "3");
     script.followers.forEach(id -> cluster.network().cut(id, script.leader.id()));
     Future<Buffer> request = cluster.request(script.leader.id(), "late");
@@ -121,7 +121,7 @@ final class OperatorScripts {
 
   /** A server does not hear its leader, but all others hear the server. */
   static void deaf(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant);
     OperatorScripts script = new OperatorScripts(cluster, "1", "2", "3");
     long term = script.leader.state().term();
     cluster.network().cut(script.leader.id(), script.followers.get(0));

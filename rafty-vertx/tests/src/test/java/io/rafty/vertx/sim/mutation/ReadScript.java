@@ -51,7 +51,7 @@ final class ReadScript {
   private Predicate<SimServer> readers = server -> true;
 
   private ReadScript(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant).machines(Highest::new)
+    cluster = SimCluster.scripted(seed).plant(plant).machines(Highest::new)
       .limits(options -> options.setLeaseReads(seed % 3 < 2)).diskLatency(() -> 5_000);
     random = cluster.world().split();
     cluster.start("1", "2", "3");

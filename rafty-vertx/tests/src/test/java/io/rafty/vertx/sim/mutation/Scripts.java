@@ -53,7 +53,7 @@ final class Scripts {
   }
 
   private static SimCluster crowded(long seed, Plant plant, long requestTimeout) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant).limits(options -> options.setMaxPendingBytes(BYTES)
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant).limits(options -> options.setMaxPendingBytes(BYTES)
       .setMaxCommandBytes(256).setRequestTimeout(requestTimeout));
     cluster.start(FIVE);
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
@@ -63,7 +63,7 @@ final class Scripts {
 
   /** Only elections, over slow links and slow disks, with servers that crash while they vote. */
   static void elections(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant)
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant)
       .limits(options -> options.setMinElectionTimeout(100).setMaxElectionTimeout(150).setHeartbeatInterval(20));
     RandomGenerator random = cluster.world().split();
     cluster.diskLatency(() -> 100 + random.nextLong(10_000));

@@ -22,7 +22,7 @@ final class SnapshotScript {
   private final SimServer old;
 
   private SnapshotScript(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant).limits(options -> options
+    cluster = SimCluster.scripted(seed).plant(plant).limits(options -> options
       .setSnapshots(new SnapshotOptions().setLogBytes(100).setChunkBytes(20)));
     cluster.start("1", "2", "3");
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());

@@ -26,7 +26,7 @@ final class Troubles {
   }
 
   private static void founding(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant);
     RandomGenerator random = cluster.world().split();
     long slowest = random.nextBoolean() ? 2_000 : 200_000;
     cluster.diskLatency(() -> 50 + random.nextLong(slowest));
@@ -48,7 +48,7 @@ final class Troubles {
 
   /** A leader under constant load must still notice which servers have caught up, and which are gone. */
   static void crowds(long seed, Plant plant) {
-    SimCluster cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create);
+    SimCluster cluster = SimCluster.scripted(seed).plant(plant).machines(KeyValueStateMachine::create);
     cluster.start("1", "2", "3");
     cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
     SimServer leader = cluster.leader().orElseThrow();

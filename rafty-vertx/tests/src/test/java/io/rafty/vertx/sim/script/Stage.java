@@ -36,7 +36,7 @@ final class Stage {
   private final Map<String, Future<String>> requests = new TreeMap<>();
 
   Stage(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant);
+    cluster = SimCluster.scripted(seed).plant(plant);
     cluster.network().weather(EVEN);
     random = cluster.world().split();
     transcript = new Transcript(cluster.world());
