@@ -35,6 +35,7 @@ final class Gathering {
   private long bytes;
   private long since;
   private boolean busy;
+  private int releases;
 
   /**
    * Creates the gathering of one node.
@@ -58,7 +59,8 @@ final class Gathering {
     since = held.isEmpty() ? now : since;
     held.add(command);
     bytes += command.body.length();
-    if (held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES) {
+    // a caller that retries during a release must see its rejection at once, or the release would never end
+    if (releases > 0 || held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES) {
       release(now);
     }
   }
@@ -80,11 +82,13 @@ final class Gathering {
   }
 
   void release(long now) {
+    releases++;
     while (!held.isEmpty()) {
       Command next = held.remove();
       bytes -= next.body.length();
       perform.accept(next, now);
     }
+    releases--;
   }
 
   /** The node is about to stop. Held commands are in no log. */
