@@ -26,6 +26,8 @@ final class TrainingRun {
       int online = run("status", "--wait", servers) | run("members", Format.OPTION, servers);
       vertx.undeploy(deployment).await();
       code = online | run("verify", "a") | run("--help");
+    } catch (Exception e) {
+      e.printStackTrace();
     } finally {
       System.exit(code);
     }
