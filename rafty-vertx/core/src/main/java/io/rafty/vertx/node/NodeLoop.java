@@ -284,7 +284,12 @@ final class NodeLoop {
     if (snapshots.wishes().any()) {
       applier.pause();
     }
-    noteLeader();
+    if (core.term() > termOfLeader && !core.leaderAddress().isEmpty()) {
+      termOfLeader = core.term();
+      tables().forEach(RequestTable::leaderFound);
+      reads.leaderFound();
+      input();
+    }
     publish();
     instrumentation.turned(this::vitals);
     rearm();
@@ -292,15 +297,6 @@ final class NodeLoop {
 
   private void publish() {
     announcer.publish(core.state(), snapshots.trouble());
-  }
-
-  private void noteLeader() {
-    if (core.term() > termOfLeader && !core.leaderAddress().isEmpty()) {
-      termOfLeader = core.term();
-      tables().forEach(RequestTable::leaderFound);
-      reads.leaderFound();
-      input();
-    }
   }
 
   private void write(Ready.Write write) {

@@ -18,7 +18,8 @@ import java.util.TreeSet;
  * the cluster. Once it has met a majority that knows no leader, it campaigns in its turn.
  *
  * <p>Only the time of a pre-vote changes, on which safety does not depend. If a greeting is lost, the timeout ends the
- * wait. With leases it always does: a server may have made a promise just before it stopped.
+ * wait. With leases it always does: a server may have made a promise just before it stopped. A witness waits too:
+ * it should lead only if no other server can, and the first entry does not say that it is one.
  */
 final class Greetings {
 
@@ -83,11 +84,21 @@ final class Greetings {
     }
   }
 
+  /** Another server campaigns. A slow disk or network may take longer than a turn, and a rival would split the vote. */
+  void giveWay() {
+    advance();
+    if (stage == Stage.UNSENT || stage == Stage.SENT) {
+      stage = Stage.OVER;
+      timer.renew();
+    }
+  }
+
   /** Each member counts once, so that repeated introductions cannot keep a campaign from ending. */
   private void meet(ServerId server) {
     advance();
     if (stage == Stage.SENT && replica.member(server).isPresent() && met.add(server.name())
-      && Quorum.of(replica.configuration(), met::contains) && !replica.options().isLeaseReads()) {
+      && Quorum.of(replica.configuration(), met::contains) && !replica.options().isLeaseReads()
+      && !replica.options().isWitness()) {
       timer.hurry(place());
     }
   }

@@ -162,9 +162,13 @@ public final class RaftCore {
       replica.reply(new Ready.VoteReply(call, new RequestVoteResponse(replica.term(), false)));
     } else if (request.preVote()) {
       boolean asking = election.filter(Election::isPreVote).isPresent();
-      if (voting.answerPreVote(call, request) && electionTimer.letPass(request.candidateId().name()) && asking) {
+      boolean granted = voting.answerPreVote(call, request);
+      if (granted && electionTimer.letPass(request.candidateId().name()) && asking) {
         election = Optional.empty();
         electionTimer.askAgainSoon();
+      }
+      if (granted && election.isEmpty()) {
+        greetings.giveWay();
       }
     } else {
       observeTerm(request.term());

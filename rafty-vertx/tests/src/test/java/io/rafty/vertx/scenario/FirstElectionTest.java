@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Role;
+import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,38 @@ class FirstElectionTest {
       leaders.add(founded(seed).leader().orElseThrow().id());
     }
     assertEquals(IDS, List.copyOf(leaders));
+  }
+
+  @Test
+  void aNetworkThatIsSlowerThanATurnDoesNotSplitTheVote() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      SimCluster cluster = SimCluster.of(seed);
+      cluster.network().weather(new Network.Weather(0, 0, 80_000, 120_000, 0));
+      electsInOneTerm(cluster);
+    }
+  }
+
+  @Test
+  void disksThatAreSlowerThanATurnDoNotSplitTheVote() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed);
+      electsInOneTerm(SimCluster.of(seed).diskLatency(() -> random.nextLong(50_000, 150_000)));
+    }
+  }
+
+  private static void electsInOneTerm(SimCluster cluster) {
+    commitsWithin(TIMEOUT, cluster.start("1", "2", "3", "4", "5"));
+    assertEquals(2, cluster.leader().orElseThrow().state().term(), cluster::describe);
+  }
+
+  /** The first entry lists every founder as an ordinary voter. */
+  @Test
+  void aWitnessIsNotTheFirstLeader() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      SimCluster cluster = SimCluster.of(seed).limits(options -> options.setWitness(options.getNodeId().equals("3")));
+      cluster.start("1", "2", "3").runUntil("a leader", TIMEOUT, () -> cluster.leader().isPresent());
+      assertFalse(cluster.leader().orElseThrow().options().isWitness(), "seed " + seed);
+    }
   }
 
   @Test
