@@ -36,7 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class RaftGroups extends VerticleBase {
 
-  /** Groups sync their logs in parallel; more threads than this would not make a disk faster. */
+  /** One writes the journal, the others the files of groups; more than this would not make a disk faster. */
   private static final int DISK_THREADS = 8;
 
   private static final int LONGEST_WORK_MINUTES = 10;
@@ -135,7 +135,7 @@ public final class RaftGroups extends VerticleBase {
         JOURNAL_BYTES, Env.of(vertx).random());
       vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
       shared = Optional.of(new Shared(bound, router, HttpPeers.create(vertx, bound, ports.security()),
-        threads("disk", DISK_THREADS), journal));
+        threads("disk", DISK_THREADS - 1), journal));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));

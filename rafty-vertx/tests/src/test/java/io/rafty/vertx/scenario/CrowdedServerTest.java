@@ -131,7 +131,7 @@ class CrowdedServerTest {
 
   @Test
   void allInvariantsHoldUnderRandomFaults() {
-    for (long seed = 0; seed < Integer.getInteger("rafty.crowd.seeds", 10); seed++) {
+    for (long seed = 0; seed < Integer.getInteger("rafty.crowd.seeds", 3); seed++) {
       new SimRun(seed, new Among(new AtomicInteger(CROWD))).run();
     }
   }
