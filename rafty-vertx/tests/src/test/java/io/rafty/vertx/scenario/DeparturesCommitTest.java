@@ -130,7 +130,7 @@ class DeparturesCommitTest {
     for (int i = 1; i <= 50; i++) {
       leader.propose(Buffer.buffer("x"));
       leader.sync();
-      leader.stored(leader.appendsTo("b").get(0));
+      leader.appendsTo("b").forEach(leader::stored);
       assertEquals(2 + i, commitIndex(leader), "c has not answered once");
     }
   }
@@ -176,6 +176,7 @@ class DeparturesCommitTest {
     assertEquals(2, commitIndex(leader), "the answer of a removed member does not count");
     leader.stored(change.get(0));
     assertEquals(index, commitIndex(leader));
+    assertEquals(List.of("b"), all(leader).stream().map(Ready.SendAppend::to).toList(), "the notice of the commit");
     leader.pass(100);
     assertEquals(List.of("b"), all(leader).stream().map(Ready.SendAppend::to).toList());
     assertTrue(leader.core().deadline() > leader.now(), "no heartbeat is due for the removed member");
