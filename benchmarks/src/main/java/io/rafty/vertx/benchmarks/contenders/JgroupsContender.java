@@ -14,12 +14,9 @@ import java.util.stream.IntStream;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK2;
-import org.jgroups.protocols.FRAG2;
 import org.jgroups.protocols.MERGE3;
-import org.jgroups.protocols.MFC;
 import org.jgroups.protocols.TCP;
 import org.jgroups.protocols.TCPPING;
-import org.jgroups.protocols.UFC;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.VERIFY_SUSPECT2;
 import org.jgroups.protocols.pbcast.GMS;
@@ -37,10 +34,9 @@ import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
 /**
- * jgroups-raft over the TCP stack of {@code tcp.xml}, with the protocols of {@code raft.xml} on top. Nagle's algorithm,
- * which JGroups leaves on, is off: its wiki ("Performance", {@code TCP.tcp_nodelay}) advises that where small messages
- * wait for answers, and it makes six times the throughput here with 1024 outstanding. The log is {@link FileBasedLog}
- * with synced writes, or its log in memory, both with a snapshot as often as ours by default.
+ * jgroups-raft over the TCP stack of {@code tcp.xml}, with the protocols of {@code raft.xml} on top, at the fastest
+ * settings that trials have found; the manual has their effects. Flow control and fragmentation are left to TCP. The
+ * log is {@link FileBasedLog} with synced writes, or its log in memory, with a snapshot as often as ours by default.
  *
  * <p>A frozen server is found by FD_ALL3 alone, after 40 s in {@code tcp.xml}. With a shorter election timeout
  * everything that waits is shortened: FD_ALL3 with heartbeats four times as often, the check of a suspicion, the
@@ -55,8 +51,10 @@ final class JgroupsContender implements Contender {
   private static final int DEFAULT_TIMEOUT = 40_000;
   private static final int DEFAULT_INTERVAL = 5_000;
   private static final int INTERVALS = 4;
-  private static final int CREDITS = 10_000_000;
-  private static final int FRAGMENT = 60_000;
+  private static final int STREAM_BUFFER = 1 << 17;
+
+  /** Entries. With the default of 1,024, outstanding commands are read back from the file to be applied. */
+  private static final int LOG_CACHE = 16_384;
 
   @Override
   public Server start(int number, Setup setup) throws Exception {
@@ -64,6 +62,9 @@ final class JgroupsContender implements Contender {
     List<InetSocketAddress> hosts = setup.ports().stream().map(port -> new InetSocketAddress(loopback, port)).toList();
     TCP tcp = new TCP();
     tcp.tcpNodelay(true);
+    // RAFT has its own queue and its own batches, so further threads on the way only add wake-ups
+    tcp.setBundlerType("no-bundler").setMessageProcessingPolicy("direct");
+    tcp.setBufferedInputStreamSize(STREAM_BUFFER).setBufferedOutputStreamSize(STREAM_BUFFER);
     tcp.setBindAddress(loopback).setBindPort(setup.ports().get(number)).setPortRange(0);
     TCPPING ping = new TCPPING();
     ping.setInitialHosts(hosts);
@@ -83,19 +84,14 @@ final class JgroupsContender implements Contender {
     }
     NAKACK2 multicast = new NAKACK2();
     multicast.useMcastXmit(false);
-    UFC unicastCredits = new UFC();
-    unicastCredits.setMaxCredits(CREDITS);
-    MFC multicastCredits = new MFC();
-    multicastCredits.setMaxCredits(CREDITS);
     RAFT raft = new RAFT().members(IntStream.range(0, setup.nodes()).mapToObj(Setup::id).toList())
       .raftId(Setup.id(number)).maxLogSize(setup.compacted() ? SnapshotOptions.DEFAULT_LOG_BYTES : UNBOUNDED)
       .logClass((setup.durable() ? FileBasedLog.class : InMemoryLog.class).getName())
       .logDir(Files.createDirectories(setup.folderOf(number)).toString())
       .logPrefix(setup.folderOf(number).toString().replace('/', '_'))
-      .logUseFsync(setup.durable());
+      .logUseFsync(setup.durable()).maxLogCacheSize(LOG_CACHE);
     JChannel channel = new JChannel(tcp, ping, merge, new FD_SOCK2().setBindAddress(loopback), heartbeats, verify,
-      multicast, new UNICAST3(), new STABLE(), new NO_DUPES(), members, unicastCredits, multicastCredits,
-      new FRAG2().setFragSize(FRAGMENT), election, raft, new REDIRECT());
+      multicast, new UNICAST3(), new STABLE(), new NO_DUPES(), members, election, raft, new REDIRECT());
     channel.name(Setup.id(number));
     RaftHandle handle = new RaftHandle(channel, new Nothing());
     handle.raftId(Setup.id(number));

@@ -50,6 +50,7 @@ final class SofaContender implements Contender {
     raft.setDisruptorBufferSize(QUEUE);
     raft.setMaxEntriesSize(ENTRIES_AT_ONCE);
     raft.setMaxAppendBufferSize(BUFFER);
+    raft.setOpenStatistics(false);
     raft.setSync(setup.durable());
     raft.setReadOnlyOptions(setup.leases() ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe);
     NodeOptions options = new NodeOptions();
