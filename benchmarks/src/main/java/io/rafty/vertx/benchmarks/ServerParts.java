@@ -37,16 +37,20 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
    * file system.
    */
   void prepare(Generator generator) throws IOException, InterruptedException {
-    boolean grpc = generator == Generator.GRPC;
     for (Product product : products) {
       try (Servers servers = Servers.start(product)) {
         boolean etcd = product instanceof Etcd;
         results.note(etcd ? "etcd has the version " + Etcd.version().orElseThrow() + "."
           : "The example runs as `" + ("java " + String.join(" ", servers.jvmOptions())).strip() + "`.");
-        if (grpc ? etcd : generator == Generator.HTTP) {
-          try (Request puts = grpc ? new GrpcPuts(servers.leader()) : servers.puts()) {
-            new Step("", STEADY, 0, 2, 0).measure(puts, servers.pids());
-            new Step("", MANY, 0, grpc ? timing.warmUp() : timing.seconds(), 0).measure(puts, servers.pids());
+        int seconds = switch (generator) {
+          case NONE -> 0;
+          case HTTP -> 2 * timing.seconds();
+          case GRPC -> etcd ? 3 * timing.warmUp() / 2 : 0;
+        };
+        // with new connections each time, or the first ones of a measurement would discard the compiled code
+        for (int second = 0; second < seconds; second += 2) {
+          try (Request puts = generator == Generator.GRPC ? new GrpcPuts(servers.leader()) : servers.puts()) {
+            new Step("", second == 0 ? STEADY : MANY, 0, 2, 0).measure(puts, servers.pids());
           }
         }
       }

@@ -18,8 +18,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 
 /**
- * Puts to etcd over gRPC, at the least cost that a client in Java can have: grpc-java (the copy in Ratis) with prepared
- * messages, answers that are not decoded, and one connection. jetcd makes the same call, but needs Vert.x 4.
+ * Puts to etcd over gRPC, as cheaply as its Java stack allows: grpc-java (the copy in Ratis) with prepared
+ * messages, answers that are not decoded, and one connection. jetcd makes the same call, and adds work to it.
  */
 public final class GrpcPuts implements Request {
 
