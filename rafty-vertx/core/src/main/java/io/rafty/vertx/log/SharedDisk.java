@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -62,9 +63,13 @@ final class SharedDisk extends FolderDisk {
     return new SharedDisk(workers, folder, false);
   }
 
+  private <T> Piece<T> piece(Callable<T> work) {
+    return new Piece<>(work, returnsToCaller ? Vertx.currentContext() : null, Promise.promise());
+  }
+
   @Override
   public <T> Future<T> submit(Callable<T> work) {
-    Piece<T> piece = new Piece<>(work, returnsToCaller ? Vertx.currentContext() : null, Promise.promise());
+    Piece<T> piece = piece(work);
     waiting.add(piece);
     if (open.getAndIncrement() == 0) {
       next();
@@ -74,7 +79,9 @@ final class SharedDisk extends FolderDisk {
 
   @Override
   public <T> Future<T> submitAside(Callable<T> work) {
-    return workers.executeBlocking(work, false);
+    Piece<T> piece = piece(work);
+    workers.executeBlocking(Executors.callable(piece::run), false).onFailure(piece.promise()::tryFail);
+    return piece.promise().future();
   }
 
   private void next() {

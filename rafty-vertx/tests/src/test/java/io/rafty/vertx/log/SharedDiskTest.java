@@ -2,6 +2,7 @@ package io.rafty.vertx.log;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +12,9 @@ import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
@@ -96,6 +99,19 @@ class SharedDiskTest {
     assertEquals(List.of(1, 2), order.subList(0, 2).stream().sorted().toList(), "the only free thread takes turns");
     release.countDown();
     assertTrue(await(stalled));
+  }
+
+  /** Work that follows a write of the journal inherits the context of whichever group began that write. */
+  @Test
+  void aRemovalDoesNotWaitForTheEventLoopOfAnotherGroup() {
+    SharedDisk disk = SharedDisk.completingOnWorker(workers, folder.toString());
+    CountDownLatch listening = new CountDownLatch(1);
+    Promise<Boolean> onEventLoop = Promise.promise();
+    vertx.runOnContext(neighbour -> {
+      disk.submitAside(() -> waitFor(listening)).map(removed -> Context.isOnEventLoopThread()).onComplete(onEventLoop);
+      listening.countDown();
+    });
+    assertFalse(await(onEventLoop.future()));
   }
 
   @Test
