@@ -39,6 +39,7 @@ public final class Verifier {
   private List<TermRun> runs = List.of();
   private Optional<SnapshotMeta> newest = Optional.empty();
   private boolean newestDamaged;
+  private boolean endKnown = true;
 
   private Verifier(Disk disk, Optional<Disk> snapshots, String prefix, Optional<Disk> journal, boolean running) {
     this.disk = disk;
@@ -140,6 +141,7 @@ public final class Verifier {
   private void backlog(long ticket) throws IOException {
     String later = "any entries after " + lastIndex;
     if (running) {
+      endKnown = false;
       findings.add(new Finding(Severity.NOTE, Journal.FOLDER, 0, later + " are in the journal of the running server,"
         + " and were not checked", Finding.NOTHING, "nothing, but do not copy this folder while the group runs"));
       return;
@@ -267,7 +269,7 @@ public final class Verifier {
         configurationIndex = meta.configurationIndex();
       }
       if (covered > lastIndex || covered >= base.index() && termAt(covered) != meta.lastIncludedTerm()) {
-        if (lastIndex > 0 && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
+        if (endKnown && lastIndex > 0 && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex
             + " and lacks what the newest snapshot ends with, entry " + covered + " of term " + meta.lastIncludedTerm()
             + ": a crash came while the snapshot replaced the log", Finding.NOTHING, Finding.NEXT_START));

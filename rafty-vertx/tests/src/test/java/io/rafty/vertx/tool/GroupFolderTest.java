@@ -1,13 +1,16 @@
 package io.rafty.vertx.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FolderDisk;
@@ -16,6 +19,7 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -24,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -42,6 +47,20 @@ class GroupFolderTest {
   @TempDir
   private Path temp;
   private Path killed;
+  private RaftGroups busy;
+
+  private record Counter(AtomicInteger count) implements StateMachine {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.succeededFuture(Buffer.buffer().appendInt(count.incrementAndGet()));
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer().appendInt(count.get()))));
+    }
+  }
 
   private RaftGroups serve(String folder) {
     // a copy does not lead while its original runs
@@ -50,9 +69,7 @@ class GroupFolderTest {
       .setRequestTimeout(Waiting.HANGS).setDataFolder(temp.resolve(folder).toString()));
     Waiting.await(vertx.deployVerticle(server));
     for (String group : List.of("a", "b")) {
-      AtomicInteger count = new AtomicInteger();
-      Waiting.await(vertx.deployVerticle(server.verticle(group,
-        (index, command) -> Future.succeededFuture(Buffer.buffer().appendInt(count.incrementAndGet())))));
+      Waiting.await(vertx.deployVerticle(server.verticle(group, new Counter(new AtomicInteger()))));
     }
     return server;
   }
@@ -63,10 +80,10 @@ class GroupFolderTest {
 
   @BeforeEach
   void copyTheFolderOfABusyServer() throws IOException {
-    RaftGroups server = serve("running");
+    busy = serve("running");
     for (int i = 0; i < COMMANDS; i++) {
-      count(server, "a");
-      count(server, "b");
+      count(busy, "a");
+      count(busy, "b");
     }
     copy(temp.resolve("running"), temp.resolve("killed"));
   }
@@ -122,6 +139,13 @@ class GroupFolderTest {
     Files.move(temp.resolve("killed/journal"), temp.resolve("elsewhere"));
     Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*that journal is not here.*");
     Program.run("recover", killed, "--dry-run", "--offline").ends(ExitCode.DAMAGED);
+  }
+
+  @Test
+  void aSnapshotOfEntriesInTheJournalIsNotTakenForACrash() {
+    Waiting.await(busy.nodes().get("a").snapshot().compose(SnapshotStore.Reader::close));
+    String report = Program.run("verify", temp.resolve("running/groups/a")).ends(ExitCode.OK).out();
+    assertFalse(report.contains("crash"), report);
   }
 
   @Test
