@@ -13,12 +13,13 @@ import java.util.stream.Stream;
  * The entries of a group that are durable in the {@link Journal} under one ticket, and that the group's own files may
  * lack.
  *
+ * @param owner   the name of the group, and the incarnation of its folder
  * @param records in the order of their indexes; not immutable
  */
-record Backlog(String group, long ticket, List<JournalRecord> records) {
+record Backlog(String owner, long ticket, List<JournalRecord> records) {
 
-  Backlog(String group, long ticket) {
-    this(group, ticket, new ArrayList<>());
+  Backlog(String owner, long ticket) {
+    this(owner, ticket, new ArrayList<>());
   }
 
   /** Adds the entries from an index on, as far as the limit allows. */

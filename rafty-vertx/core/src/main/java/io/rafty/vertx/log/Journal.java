@@ -59,17 +59,18 @@ public final class Journal {
 
   private final Disk disk;
   private final JournalFolder folder;
-  private final FileLog files;
   private final int limit;
   private final AtomicLong lastTicket;
-  private final AtomicBoolean opening = new AtomicBoolean();
-  private final Promise<Void> opened = Promise.promise();
   private final Queue<Request> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean writing = new AtomicBoolean();
   /** Positions are sums of weights. This one includes the records that wait. */
   private final AtomicLong accepted = new AtomicLong();
   private final AtomicReference<String> lastWriter = new AtomicReference<>("");
   private volatile long oldestNeeded;
+  private volatile FileLog files;
+  /** The last attempt to open. This and {@link #closed} are only used in synchronized methods. */
+  private Future<Void> opened = Future.failedFuture(new IllegalStateException("the journal is closed"));
+  private boolean closed;
 
   /** Oldest first. This and the fields below are only used within work on the files. */
   private final Map<Long, Beginning> tickets = new LinkedHashMap<>();
@@ -79,12 +80,16 @@ public final class Journal {
   private long dueBefore;
 
   Journal(Disk disk, int limit, long random) {
-    int segmentBytes = Math.max(FileLog.MIN_SEGMENT_BYTES, limit / SEGMENTS);
     this.disk = disk;
     this.folder = new JournalFolder(disk);
-    this.files = new FileLog(disk, segmentBytes, Math.min(FIRST_SEGMENT_BYTES, segmentBytes));
     this.limit = limit;
     this.lastTicket = new AtomicLong(random >>> 1);
+    this.files = unopenedFiles();
+  }
+
+  private FileLog unopenedFiles() {
+    int segmentBytes = Math.max(FileLog.MIN_SEGMENT_BYTES, limit / SEGMENTS);
+    return new FileLog(disk, segmentBytes, Math.min(FIRST_SEGMENT_BYTES, segmentBytes));
   }
 
   /**
@@ -117,18 +122,22 @@ public final class Journal {
         .replay(storage, log))).eventually(own::close).await();
   }
 
-  /** Opens the journal, once. What a crash has left is parked, since any of its groups may never be deployed again. */
-  Future<Void> open() {
-    if (opening.compareAndSet(false, true)) {
-      files.open().compose(found -> files.change(storage -> {
+  /**
+   * Opens the journal, unless it is open: after a failure, the next group tries again. What a crash has left is parked,
+   * since any of its groups may never be deployed again.
+   */
+  synchronized Future<Void> open() {
+    if (opened.failed() && !closed) {
+      files = unopenedFiles();
+      opened = files.open().compose(found -> files.change(storage -> {
         for (Backlog backlog : folder.scan()) {
           folder.park(backlog);
         }
         compact(storage);
         return true;
-      })).<Void>mapEmpty().onComplete(opened);
+      })).<Void>mapEmpty().recover(cause -> files.close().transform(unlocked -> Future.failedFuture(cause)));
     }
-    return opened.future();
+    return opened;
   }
 
   /** The backlog of a group that is starting. Only a journal that has failed can have one that is not parked. */
@@ -137,9 +146,9 @@ public final class Journal {
   }
 
   /** As {@link JournalFolder#discard}. */
-  Future<?> discard(String group) {
+  Future<?> discard(String owner) {
     return disk.submit(() -> {
-      folder.discard(group);
+      folder.discard(owner);
       return true;
     });
   }
@@ -162,9 +171,9 @@ public final class Journal {
    *
    * @param checkpoint called at most once, when the ticket should be ended
    */
-  Future<Backlog> begin(String group, Consumer<Backlog> checkpoint) {
-    Backlog backlog = new Backlog(group, lastTicket.incrementAndGet());
-    return add(JournalRecord.begin(backlog.ticket(), group), Optional.of(() -> checkpoint.accept(backlog)))
+  Future<Backlog> begin(String owner, Consumer<Backlog> checkpoint) {
+    Backlog backlog = new Backlog(owner, lastTicket.incrementAndGet());
+    return add(JournalRecord.begin(backlog.ticket(), owner), Optional.of(() -> checkpoint.accept(backlog)))
       .map(backlog);
   }
 
@@ -276,9 +285,10 @@ public final class Journal {
   }
 
   /** Closes the journal. If its logs were closed before, it is empty. Never fails. */
-  public Future<Void> close() {
+  public synchronized Future<Void> close() {
+    closed = true;
     // before it has opened, no ticket protects what a crash has left
-    Future<?> emptied = !opened.future().succeeded() ? Future.succeededFuture() : files.change(storage -> {
+    Future<?> emptied = !opened.succeeded() ? Future.succeededFuture() : files.change(storage -> {
       compact(storage);
       return true;
     });

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * The backlogs in the folder of a {@link Journal}. The backlog of a group that does not run is <i>parked</i> in a file
- * of its own, {@code <group>.<ticket>.parked}, so that the journal can go on without that group. The file has the
+ * of its own, {@code <owner>.<ticket>.parked}, so that the journal can go on without that group. The file has the
  * records, each after its length, and a CRC. It gets its name only when it is durable. All methods block.
  */
 record JournalFolder(Disk disk) {
@@ -50,7 +50,7 @@ record JournalFolder(Disk disk) {
 
   private static void collect(JournalRecord record, Map<Long, Backlog> open) {
     switch (record.kind()) {
-      case BEGIN -> open.put(record.ticket(), new Backlog(record.group(), record.ticket()));
+      case BEGIN -> open.put(record.ticket(), new Backlog(record.owner(), record.ticket()));
       case ENTRIES -> Optional.ofNullable(open.get(record.ticket())).ifPresent(known -> known.records().add(record));
       case END -> open.remove(record.ticket());
     }
@@ -58,7 +58,7 @@ record JournalFolder(Disk disk) {
 
   void park(Backlog backlog) throws IOException {
     List<JournalRecord> records = new ArrayList<>(backlog.records());
-    records.add(0, JournalRecord.begin(backlog.ticket(), backlog.group()));
+    records.add(0, JournalRecord.begin(backlog.ticket(), backlog.owner()));
     int size = records.stream().mapToInt(record -> Integer.BYTES + record.bytes().length()).sum();
     ByteBuffer content = ByteBuffer.allocate(size + Integer.BYTES);
     records.forEach(record -> content.putInt(record.bytes().length()).put(record.bytes().getBytes()));
@@ -70,7 +70,7 @@ record JournalFolder(Disk disk) {
       file.write(0, content.flip());
       file.force();
     }
-    disk.rename(UNFINISHED, backlog.group() + suffix(backlog.ticket()));
+    disk.rename(UNFINISHED, backlog.owner() + suffix(backlog.ticket()));
     disk.syncFolder();
   }
 
@@ -102,9 +102,9 @@ record JournalFolder(Disk disk) {
     }
   }
 
-  /** Deletes what is parked for a group whose folder needs none of it. A file that comes back does no harm. */
-  void discard(String group) throws IOException {
-    Pattern own = Pattern.compile(Pattern.quote(group) + "\\.\\p{XDigit}{16}\\.parked");
+  /** Deletes what is parked for a folder that needs none of it. A file that comes back does no harm. */
+  void discard(String owner) throws IOException {
+    Pattern own = Pattern.compile(Pattern.quote(owner) + "\\.\\p{XDigit}{16}\\.parked");
     for (String name : disk.list()) {
       if (own.matcher(name).matches()) {
         disk.delete(name);

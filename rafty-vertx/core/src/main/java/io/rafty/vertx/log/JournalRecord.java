@@ -15,7 +15,7 @@ import java.util.List;
 record JournalRecord(Buffer bytes) {
 
   enum Kind {
-    /** The first record of a ticket. The name of the group follows. */
+    /** The first record of a ticket. Its {@link Backlog#owner} follows. */
     BEGIN,
     /** The first index (8) follows, and for each entry its term (8), type (1), length (4) and data. */
     ENTRIES,
@@ -33,8 +33,8 @@ record JournalRecord(Buffer bytes) {
   private static final int OVERHEAD = 128;
   private static final List<EntryType> TYPES = List.of(EntryType.values());
 
-  static JournalRecord begin(long ticket, String group) {
-    return new JournalRecord(Buffer.buffer(header(Kind.BEGIN, ticket, 0).array()).appendString(group));
+  static JournalRecord begin(long ticket, String owner) {
+    return new JournalRecord(Buffer.buffer(header(Kind.BEGIN, ticket, 0).array()).appendString(owner));
   }
 
   static JournalRecord end(long ticket) {
@@ -82,7 +82,7 @@ record JournalRecord(Buffer bytes) {
     return OVERHEAD + bytes.length();
   }
 
-  String group() {
+  String owner() {
     return bytes.getString(HEADER, bytes.length());
   }
 

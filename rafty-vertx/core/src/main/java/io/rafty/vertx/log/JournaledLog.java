@@ -63,9 +63,14 @@ final class JournaledLog implements Log {
     return change(() -> journal.open().compose(open -> files.openWithTicket()).compose(this::replay).compose(found -> {
       hardState = found.hardState();
       lastIndex = found.lastIndex();
-      return journal.discard(group).map(found);
+      return journal.discard(owner()).map(found);
     })).recover(cause -> close().transform(closed ->
       Future.failedFuture(cause instanceof IOException e ? files.unavailable(e) : cause)));
+  }
+
+  /** Names this folder. Another one of the same group may only be unmounted or renamed, and needs its entries. */
+  private String owner() {
+    return group + "." + Long.toHexString(hardState.server().incarnation());
   }
 
   private Future<RecoveredLog> replay(RecoveredLog found) {
@@ -145,7 +150,7 @@ final class JournaledLog implements Log {
 
   /** After a failure, the folder may have either ticket. */
   private Future<Void> takeTicket() {
-    return journal.begin(group, this::checkpoint).compose(next -> switchTo(Optional.of(next))
+    return journal.begin(owner(), this::checkpoint).compose(next -> switchTo(Optional.of(next))
       .recover(cause -> journal.park(next).transform(parked -> Future.failedFuture(cause))));
   }
 

@@ -49,6 +49,8 @@ public final class JournalHistory implements Runnable {
   private final SplittableRandom random;
   private final VirtualTime time = new VirtualTime();
   private final List<Group> groups = new ArrayList<>();
+  /** How the parked files of deleted folders begin. */
+  private final List<String> deleted = new ArrayList<>();
   private SimDisk shared;
   private Journal journal;
 
@@ -122,6 +124,7 @@ public final class JournalHistory implements Runnable {
       group.await(Future.succeededFuture(), nothing -> { });
       if (oneIn(30)) {
         events.add("a group was made anew");
+        deleted.add(group.name + "." + group.incarnation++ + ".");
         group.disk = emptyDisk();
         group.possible = List.of(Content.EMPTY);
       }
@@ -143,7 +146,8 @@ public final class JournalHistory implements Runnable {
       finish(group.log.orElseThrow().close());
     }
     finish(journal.close());
-    assertEquals(HardStateFile.NAMES, shared.list().stream().filter(name -> !name.endsWith(".part")).toList(),
+    assertEquals(HardStateFile.NAMES, shared.list().stream().filter(name -> !name.endsWith(".part"))
+      .filter(name -> deleted.stream().noneMatch(name::startsWith)).toList(),
       "seed " + seed + ": the journal is empty after a clean stop");
   }
 
@@ -156,6 +160,7 @@ public final class JournalHistory implements Runnable {
   private final class Group {
 
     private final String name;
+    private int incarnation = 1;
     private SimDisk disk = emptyDisk();
     private Optional<Log> log = Optional.empty();
     /** What the log may contain: one content, except during an operation and after its failure. */
@@ -234,8 +239,9 @@ public final class JournalHistory implements Runnable {
     }
 
     private void append(Content now) {
-      HardState state = !oneIn(25) ? now.state
-        : new HardState(new ServerId(name, 1), "c", now.state.term() + 1, new ServerId("v", 1 + random.nextInt(9)));
+      HardState state = !now.state.fresh() && !oneIn(25) ? now.state
+        : new HardState(new ServerId(name, incarnation), "c", now.state.term() + 1,
+          new ServerId("v", 1 + random.nextInt(9)));
       int count = random.nextInt(5);
       long kept = count > 0 && oneIn(40) ? Math.max(now.base, now.last() - random.nextInt(20)) : now.last();
       List<LogEntry> entries = new ArrayList<>(now.between(now.base, kept));

@@ -209,6 +209,30 @@ class JournalTest {
   }
 
   @Test
+  void parkedEntriesOutliveAnotherFolderOfTheSameName() {
+    write(BUSY, "a", "b");
+    cutPower();
+    SimDisk unmounted = disks.remove("a");
+    assertEquals(0, open("a"));
+    ended(logs.get("a").append(new HardState(new ServerId("s", 2), "other", 1, ServerId.NONE), List.of())).await();
+    ended(logs.get("a").close());
+    assertEquals(0, open("a"));
+    ended(logs.get("a").close());
+    disks.put("a", unmounted);
+    assertEquals(BUSY, open("a"));
+  }
+
+  @Test
+  void aGroupThatFoundTheDiskFullStartsOnceThereIsSpace() {
+    write(BUSY, "a", "b");
+    cutPower();
+    disk(Journal.FOLDER).failWrites(true);
+    assertThrows(LogUnavailableException.class, () -> open("a"));
+    disk(Journal.FOLDER).failWrites(false);
+    assertEquals(BUSY, open("a"));
+  }
+
+  @Test
   void damageToTheJournalIsNotTakenForATornWrite() {
     write(BUSY, "a", "b");
     disk(Journal.FOLDER).destroy(journalFiles(".log").get(0), 300, 40);
