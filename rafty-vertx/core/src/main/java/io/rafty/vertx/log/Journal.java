@@ -61,6 +61,8 @@ public final class Journal {
   private final JournalFolder folder;
   private final int limit;
   private final AtomicLong lastTicket;
+  /** The last attempt to open. */
+  private final AtomicReference<Future<Void>> opened = new AtomicReference<>(Future.failedFuture("not tried yet"));
   private final Queue<Request> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean writing = new AtomicBoolean();
   /** Positions are sums of weights. This one includes the records that wait. */
@@ -68,9 +70,7 @@ public final class Journal {
   private final AtomicReference<String> lastWriter = new AtomicReference<>("");
   private volatile long oldestNeeded;
   private volatile FileLog files;
-  /** The last attempt to open. This and {@link #closed} are only used in synchronized methods. */
-  private Future<Void> opened = Future.failedFuture(new IllegalStateException("the journal is closed"));
-  private boolean closed;
+  private volatile boolean closed;
 
   /** Oldest first. This and the fields below are only used within work on the files. */
   private final Map<Long, Beginning> tickets = new LinkedHashMap<>();
@@ -126,18 +126,25 @@ public final class Journal {
    * Opens the journal, unless it is open: after a failure, the next group tries again. What a crash has left is parked,
    * since any of its groups may never be deployed again.
    */
-  synchronized Future<Void> open() {
-    if (opened.failed() && !closed) {
+  Future<Void> open() {
+    Future<Void> last = opened.get();
+    Promise<Void> attempt = Promise.promise();
+    if (last.failed() && opened.compareAndSet(last, attempt.future())) {
       files = unopenedFiles();
-      opened = files.open().compose(found -> files.change(storage -> {
+      // only now, since close() may just have seen the previous files
+      if (closed) {
+        files.close();
+      }
+      files.open().compose(found -> files.change(storage -> {
         for (Backlog backlog : folder.scan()) {
           folder.park(backlog);
         }
         compact(storage);
         return true;
-      })).<Void>mapEmpty().recover(cause -> files.close().transform(unlocked -> Future.failedFuture(cause)));
+      })).<Void>mapEmpty().recover(cause -> files.close().transform(unlocked -> Future.failedFuture(cause)))
+        .onComplete(attempt);
     }
-    return opened;
+    return opened.get();
   }
 
   /** The backlog of a group that is starting. Only a journal that has failed can have one that is not parked. */
@@ -285,10 +292,10 @@ public final class Journal {
   }
 
   /** Closes the journal. If its logs were closed before, it is empty. Never fails. */
-  public synchronized Future<Void> close() {
+  public Future<Void> close() {
     closed = true;
     // before it has opened, no ticket protects what a crash has left
-    Future<?> emptied = !opened.succeeded() ? Future.succeededFuture() : files.change(storage -> {
+    Future<?> emptied = !opened.get().succeeded() ? Future.succeededFuture() : files.change(storage -> {
       compact(storage);
       return true;
     });

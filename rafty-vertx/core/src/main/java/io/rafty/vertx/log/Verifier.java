@@ -269,7 +269,8 @@ public final class Verifier {
         configurationIndex = meta.configurationIndex();
       }
       if (covered > lastIndex || covered >= base.index() && termAt(covered) != meta.lastIncludedTerm()) {
-        if (endKnown && lastIndex > 0 && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
+        if (endKnown && lastIndex > 0
+          && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex
             + " and lacks what the newest snapshot ends with, entry " + covered + " of term " + meta.lastIncludedTerm()
             + ": a crash came while the snapshot replaced the log", Finding.NOTHING, Finding.NEXT_START));
