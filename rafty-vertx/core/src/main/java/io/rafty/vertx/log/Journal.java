@@ -59,17 +59,18 @@ public final class Journal {
 
   private final Disk disk;
   private final JournalFolder folder;
-  private final FileLog files;
   private final int limit;
   private final AtomicLong lastTicket;
-  private final AtomicBoolean opening = new AtomicBoolean();
-  private final Promise<Void> opened = Promise.promise();
+  /** The last attempt to open. */
+  private final AtomicReference<Future<Void>> opened = new AtomicReference<>(Future.failedFuture("not tried yet"));
   private final Queue<Request> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean writing = new AtomicBoolean();
   /** Positions are sums of weights. This one includes the records that wait. */
   private final AtomicLong accepted = new AtomicLong();
   private final AtomicReference<String> lastWriter = new AtomicReference<>("");
   private volatile long oldestNeeded;
+  private volatile FileLog files;
+  private volatile boolean closed;
 
   /** Oldest first. This and the fields below are only used within work on the files. */
   private final Map<Long, Beginning> tickets = new LinkedHashMap<>();
@@ -79,12 +80,16 @@ public final class Journal {
   private long dueBefore;
 
   Journal(Disk disk, int limit, long random) {
-    int segmentBytes = Math.max(FileLog.MIN_SEGMENT_BYTES, limit / SEGMENTS);
     this.disk = disk;
     this.folder = new JournalFolder(disk);
-    this.files = new FileLog(disk, segmentBytes, Math.min(FIRST_SEGMENT_BYTES, segmentBytes));
     this.limit = limit;
     this.lastTicket = new AtomicLong(random >>> 1);
+    this.files = unopenedFiles();
+  }
+
+  private FileLog unopenedFiles() {
+    int segmentBytes = Math.max(FileLog.MIN_SEGMENT_BYTES, limit / SEGMENTS);
+    return new FileLog(disk, segmentBytes, Math.min(FIRST_SEGMENT_BYTES, segmentBytes));
   }
 
   /**
@@ -117,18 +122,29 @@ public final class Journal {
         .replay(storage, log))).eventually(own::close).await();
   }
 
-  /** Opens the journal, once. What a crash has left is parked, since any of its groups may never be deployed again. */
+  /**
+   * Opens the journal, unless it is open: after a failure, the next group tries again. What a crash has left is parked,
+   * since any of its groups may never be deployed again.
+   */
   Future<Void> open() {
-    if (opening.compareAndSet(false, true)) {
+    Future<Void> last = opened.get();
+    Promise<Void> attempt = Promise.promise();
+    if (last.failed() && opened.compareAndSet(last, attempt.future())) {
+      files = unopenedFiles();
+      // only now, since close() may just have seen the previous files
+      if (closed) {
+        files.close();
+      }
       files.open().compose(found -> files.change(storage -> {
         for (Backlog backlog : folder.scan()) {
           folder.park(backlog);
         }
         compact(storage);
         return true;
-      })).<Void>mapEmpty().onComplete(opened);
+      })).<Void>mapEmpty().recover(cause -> files.close().transform(unlocked -> Future.failedFuture(cause)))
+        .onComplete(attempt);
     }
-    return opened.future();
+    return opened.get();
   }
 
   /** The backlog of a group that is starting. Only a journal that has failed can have one that is not parked. */
@@ -137,9 +153,9 @@ public final class Journal {
   }
 
   /** As {@link JournalFolder#discard}. */
-  Future<?> discard(String group) {
+  Future<?> discard(String owner) {
     return disk.submit(() -> {
-      folder.discard(group);
+      folder.discard(owner);
       return true;
     });
   }
@@ -162,9 +178,9 @@ public final class Journal {
    *
    * @param checkpoint called at most once, when the ticket should be ended
    */
-  Future<Backlog> begin(String group, Consumer<Backlog> checkpoint) {
-    Backlog backlog = new Backlog(group, lastTicket.incrementAndGet());
-    return add(JournalRecord.begin(backlog.ticket(), group), Optional.of(() -> checkpoint.accept(backlog)))
+  Future<Backlog> begin(String owner, Consumer<Backlog> checkpoint) {
+    Backlog backlog = new Backlog(owner, lastTicket.incrementAndGet());
+    return add(JournalRecord.begin(backlog.ticket(), owner), Optional.of(() -> checkpoint.accept(backlog)))
       .map(backlog);
   }
 
@@ -277,8 +293,9 @@ public final class Journal {
 
   /** Closes the journal. If its logs were closed before, it is empty. Never fails. */
   public Future<Void> close() {
+    closed = true;
     // before it has opened, no ticket protects what a crash has left
-    Future<?> emptied = !opened.future().succeeded() ? Future.succeededFuture() : files.change(storage -> {
+    Future<?> emptied = !opened.get().succeeded() ? Future.succeededFuture() : files.change(storage -> {
       compact(storage);
       return true;
     });
