@@ -175,5 +175,7 @@ class CapabilitiesTest {
       SimpleAuthenticationHandler.create().authenticate(nobody -> Future.failedFuture(new HttpException(401)))));
     assertEquals(200, status(HttpMethod.POST, "/command"));
     assertEquals(401, status(HttpMethod.POST, "/members"));
+    assertEquals(401, status(HttpMethod.POST, "/skip"));
+    assertEquals(401, status(HttpMethod.POST, "/snapshot"));
   }
 }
