@@ -15,8 +15,9 @@ final class GuardedServer {
                              AuthenticationHandler operators) {
     // tag::authenticate[]
     return RaftVerticle.create(options, machine).authenticate(context -> {
-      boolean operator = context.normalizedPath().matches("/(members|leader|backup)(/.*)?");
-      (operator ? operators : users).handle(context);
+      // list what users may do, so that any other route needs an operator
+      boolean forUsers = context.normalizedPath().matches("/(command|query|status)");
+      (forUsers ? users : operators).handle(context);
     });
     // end::authenticate[]
   }

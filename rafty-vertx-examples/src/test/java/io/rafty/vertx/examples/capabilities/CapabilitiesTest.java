@@ -174,6 +174,10 @@ class CapabilitiesTest {
       SimpleAuthenticationHandler.create().authenticate(user -> Future.succeededFuture(User.fromName("ann"))),
       SimpleAuthenticationHandler.create().authenticate(nobody -> Future.failedFuture(new HttpException(401)))));
     assertEquals(200, status(HttpMethod.POST, "/command"));
-    assertEquals(401, status(HttpMethod.POST, "/members"));
+    assertEquals(200, status(HttpMethod.GET, "/status"));
+    for (String path : List.of("/members", "/leader", "/skip", "/snapshot", "/command/../skip", "/added-later")) {
+      assertEquals(401, status(HttpMethod.POST, path), path);
+    }
+    assertEquals(401, status(HttpMethod.GET, "/backup"));
   }
 }
