@@ -23,6 +23,12 @@ final class Lanes {
   }
 
   private record Connection(Server server, RouteExchange exchange) {
+
+    /** Servers behind one proxy may differ in their paths only. */
+    boolean isInPoolOf(Server other) {
+      return server.address().port() == other.address().port()
+        && server.address().host().equals(other.address().host());
+    }
   }
 
   private final Vertx vertx;
@@ -65,7 +71,7 @@ final class Lanes {
 
   private Optional<RouteExchange> exchange(Server server, String token, ClientRequest sample) {
     connections.removeIf(each -> each.exchange.isOver());
-    if (connections.stream().filter(each -> each.server == server).count() >= options.getConnectionsPerServer() / 2) {
+    if (connections.stream().filter(each -> each.isInPoolOf(server)).count() >= options.getConnectionsPerServer() / 2) {
       return Optional.empty();
     }
     RequestOptions post = server.address().request(sample.method(), sample.path(), options.getAttemptTimeout());

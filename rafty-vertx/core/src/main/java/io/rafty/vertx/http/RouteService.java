@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -22,8 +23,7 @@ final class RouteService implements ServerExchange.Service {
   private static final long LIFETIME = 10_000;
 
   private final RaftNode node;
-  private final Security security;
-  private final Object secrets;
+  private final BooleanSupplier sameSecrets;
   private final long lifetime;
   private final Function<RouteRequest, Future<Buffer>> route;
   private final MemoryLimit.Share bodies;
@@ -33,8 +33,7 @@ final class RouteService implements ServerExchange.Service {
   private RouteService(RoutingContext post, RaftNode node, Security security,
                        Function<RouteRequest, Future<Buffer>> route) {
     this.node = node;
-    this.security = security;
-    this.secrets = security.edition();
+    this.sameSecrets = SecretGate.unchanged(post, security);
     long idleTimeout = security.options().getIdleTimeout();
     this.lifetime = idleTimeout == 0 ? LIFETIME : Math.min(LIFETIME, idleTimeout);
     this.route = route;
@@ -92,7 +91,7 @@ final class RouteService implements ServerExchange.Service {
       return;
     }
     RouteRequest request = WireCodec.decode(MessageKind.ROUTE_REQUEST, message);
-    if (expired || secrets != security.edition()) {
+    if (expired || !sameSecrets.getAsBoolean()) {
       exchange.answer(id, size, MessageKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
     } else if (bodies.add(size)) {
       Dispatcher.on(exchange.context(), Dispatcher.guarded(() -> route.apply(request)), (result, failure) -> {

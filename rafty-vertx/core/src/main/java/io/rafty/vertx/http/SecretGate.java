@@ -5,6 +5,7 @@ import io.vertx.core.Handler;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -13,33 +14,45 @@ import java.util.function.Supplier;
  */
 public final class SecretGate implements Handler<RoutingContext> {
 
+  private static final String UNCHANGED = "io.rafty.vertx.secrets";
+
+  private final Security security;
   private final Supplier<List<Secrets>> good;
   private final String wanted;
 
   /** Lets all requests pass if the first group of secrets is empty. */
-  private SecretGate(Supplier<List<Secrets>> good, String wanted) {
+  private SecretGate(Security security, Supplier<List<Secrets>> good, String wanted) {
+    this.security = security;
     this.good = good;
     this.wanted = wanted;
   }
 
   /** Protects the routes for other servers. */
   static SecretGate servers(Security security) {
-    return new SecretGate(() -> List.of(security.secrets()), "send the secret of this cluster's servers");
+    return new SecretGate(security, () -> List.of(security.secrets()), "send the secret of this cluster's servers");
   }
 
   /** Protects the routes for clients; mount it in front of them. Operators may do all that clients may. */
   public static SecretGate clients(Security security) {
-    return new SecretGate(() -> List.of(security.clientSecrets(), security.operatorSecrets()),
+    return new SecretGate(security, () -> List.of(security.clientSecrets(), security.operatorSecrets()),
       "send a client secret");
   }
 
   /** Protects the routes for operators, if these have their own secrets; mount it after {@link #clients}. */
   static SecretGate operators(Security security) {
-    return new SecretGate(() -> List.of(security.operatorSecrets()), "send an operator secret");
+    return new SecretGate(security, () -> List.of(security.operatorSecrets()), "send an operator secret");
+  }
+
+  /** True until the secrets that have admitted an exchange change, which may be before it reaches its route. */
+  static BooleanSupplier unchanged(RoutingContext exchange, Security security) {
+    return exchange.get(UNCHANGED, security.unchanged());
   }
 
   @Override
   public void handle(RoutingContext context) {
+    if (RaftRouter.isExchange(context.request())) {
+      context.put(UNCHANGED, security.unchanged());
+    }
     if (allows(context)) {
       context.next();
     }

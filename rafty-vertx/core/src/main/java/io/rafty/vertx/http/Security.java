@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -120,9 +121,10 @@ public final class Security {
     }
   }
 
-  /** An object that is replaced whenever the keys or secrets change. */
-  Object edition() {
-    return material;
+  /** True for as long as the keys and secrets are those of this moment. */
+  BooleanSupplier unchanged() {
+    Material now = material;
+    return () -> material == now;
   }
 
   private Future<?> update() {

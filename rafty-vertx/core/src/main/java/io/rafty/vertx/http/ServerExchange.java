@@ -310,8 +310,10 @@ final class ServerExchange {
     out = Buffer.buffer();
     response.end(last).onComplete(written -> {
       unread.close();
-      // with HTTP/1.1 the exchange uses the whole connection, and the rest of the request need not be read
-      if (early && request.version() != HttpVersion.HTTP_2) {
+      // a request that stayed open would keep its unfinished frame in memory, which no limit counts any more
+      if (early && request.version() == HttpVersion.HTTP_2) {
+        response.reset();
+      } else if (early) {
         request.connection().close();
       }
     });

@@ -162,10 +162,10 @@ class RouteExchangeTest {
   void aRevokedSecretIsOfNoUseInAnOpenExchange() {
     String next = "n".repeat(32);
     world.shared(() -> command("x"));
-    world.replaceSecrets(RouteWorld.SECRET + "\n" + next);
+    await(world.replaceSecrets(RouteWorld.SECRET + "\n" + next));
     eachIsAppliedOnceAndGetsItsResult(20);
     world.shared(() -> command("x"));
-    world.replaceSecrets(next);
+    await(world.replaceSecrets(next));
     assertEquals(Reason.NOT_ALLOWED, rejection(command("late")));
     assertFalse(world.applied.contains("late"));
   }
@@ -225,6 +225,16 @@ class RouteExchangeTest {
     use(world.options().setConnectionsPerServer(1));
     eachIsAppliedOnceAndGetsItsResult(20);
     assertEquals(List.of(), world.exchanges);
+  }
+
+  @Test
+  void serversBehindOnePortLeaveHalfOfItsConnectionsFree() {
+    String proxy = RouteWorld.HOST + ":" + world.port;
+    use(world.options().setServers(List.of(proxy, proxy + "/second")).setDiscovery(false).setConnectionsPerServer(2));
+    for (int i = 0; i < 20; i++) {
+      await(client.readLocal(Buffer.buffer("x")));
+    }
+    assertTrue(world.exchanges.stream().filter(each -> !each.response().ended()).count() <= 1);
   }
 
   private void breakExchanges() {

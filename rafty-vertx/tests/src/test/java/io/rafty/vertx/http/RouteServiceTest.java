@@ -11,9 +11,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -46,13 +48,18 @@ class RouteServiceTest {
   /** An exchange that has been greeted. */
   private final class Hostile {
 
-    private final HttpClient http = world.vertx.createHttpClient();
+    private final HttpClient http;
     private final Map<Long, Buffer> answers = new ConcurrentHashMap<>();
     private final Promise<Void> ended = Promise.promise();
     private final HttpClientResponse response;
     private long id;
 
     Hostile(String path) {
+      this(world.vertx.createHttpClient(), path);
+    }
+
+    Hostile(HttpClient http, String path) {
+      this.http = http;
       HttpClientRequest request = await(http.request(HttpMethod.POST, world.port, RouteWorld.HOST, path));
       FrameReader frames = new FrameReader(1 << 30);
       Future<HttpClientResponse> agreed = request.response().map(head -> head.handler(piece -> {
@@ -155,6 +162,25 @@ class RouteServiceTest {
     hostile.send(1, MessageKind.ROUTE_REQUEST, first("poll"));
     until("it polls or has expired", () -> !world.polls.isEmpty() || hostile.ended.future().isComplete());
     return world.polls.isEmpty() ? polling() : hostile;
+  }
+
+  @Test
+  void aSecretThatIsRevokedWhileASlowHandlerDecidesIsOfNoUse() {
+    world.handler = context -> {
+      context.request().pause();
+      world.replaceSecrets("n".repeat(32)).onComplete(replaced -> context.next());
+    };
+    assertEquals(RouteAnswer.NOT_TAKEN.status(), new Hostile("/command").status(first("x")));
+  }
+
+  @Test
+  void anEndedExchangeLeavesNoStreamOfHttp2Open() {
+    HttpClient oneStream = world.vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2)
+      .setHttp2ClearTextUpgrade(false).setHttp2MultiplexingLimit(1));
+    Hostile hostile = new Hostile(oneStream, LOCAL);
+    hostile.response.request().write(Buffer.buffer().appendInt(100_000));
+    assertTrue(hostile.farewell().contains("a frame of 100000 bytes"), hostile::farewell);
+    assertEquals(200, new Hostile(oneStream, LOCAL).status(first("x")));
   }
 
   @Test

@@ -79,14 +79,15 @@ final class RouteWorld implements AutoCloseable {
       }
       handler.handle(context);
     });
-    RaftRouter.create(vertx, node, options, security).mountClients(router);
+    RaftRouter routes = RaftRouter.create(vertx, node, options, security);
+    routes.mountClients(router);
+    router.route("/second/*").subRouter(routes.router());
     port = await(vertx.createHttpServer().connectionHandler(connection -> connection.exceptionHandler(reset -> { }))
       .requestHandler(router).listen(0, HOST)).actualPort();
   }
 
-  void replaceSecrets(String lines) {
-    vertx.fileSystem().writeFileBlocking(secrets, Buffer.buffer(lines));
-    await(security.reload());
+  Future<Boolean> replaceSecrets(String lines) {
+    return vertx.fileSystem().writeFile(secrets, Buffer.buffer(lines)).compose(written -> security.reload());
   }
 
   RaftClientOptions options() {

@@ -20,7 +20,7 @@ class RouteMutationTrial {
 
   private static final List<Bug> BUGS = List.of(
     new Bug("An exchange outlives its secret", client(RouteExchangeTest::aRevokedSecretIsOfNoUseInAnOpenExchange),
-      new Edit("http/RouteService", " || secrets != security.edition()", "")),
+      new Edit("http/RouteService", " || !sameSecrets.getAsBoolean()", "")),
     new Bug("An exchange outlives its token", client(RouteExchangeTest::aNewTokenCountsForTheNextCommand),
       new Edit("client/Lanes", " && known.token.equals(token)", "")),
     new Bug("State machines share an exchange", client(RouteExchangeTest::everyKindOfRequestAndOutcomeFitsAnExchange),
