@@ -15,6 +15,7 @@ final class GuardedServer {
                              AuthenticationHandler operators) {
     // tag::authenticate[]
     return RaftVerticle.create(options, machine).authenticate(context -> {
+      // list what users may do, so that any other route needs an operator
       boolean forUsers = context.normalizedPath().matches("/(command|query|status)");
       (forUsers ? users : operators).handle(context);
     });
