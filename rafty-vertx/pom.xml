@@ -17,6 +17,7 @@
     <module>core</module>
     <module>client</module>
     <module>shared</module>
+    <module>cluster</module>
     <module>ops</module>
     <module>bom</module>
     <module>tests</module>

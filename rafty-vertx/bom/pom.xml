@@ -35,6 +35,11 @@
       </dependency>
       <dependency>
         <groupId>io.rafty</groupId>
+        <artifactId>rafty-vertx-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rafty</groupId>
         <artifactId>rafty-vertx-ops</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -56,6 +61,10 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-shared</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-cluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>

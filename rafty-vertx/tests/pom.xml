@@ -40,6 +40,12 @@
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-cluster</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-ops</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -57,6 +57,8 @@ final class ImportTable {
   /** The same for packages that several others use. */
   private static final Map<String, Row> SUPPORT = Map.of("io.rafty.vertx.options",
     new Row("java\\.(util|math)\\..*|io\\.vertx\\.core\\.json\\..*|io\\.rafty\\.vertx\\.options\\..*", NOT_PUBLIC),
+    "io.rafty.vertx.cluster", new Row(API + "|io\\.rafty\\.vertx\\.((cluster|shared)\\..*|node\\.Env(\\.\\w+)?"
+      + "|log\\.InMemory\\w+|http\\.PeerAddress)|" + JDK + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.status", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.message", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),
@@ -84,7 +86,8 @@ final class ImportTable {
    * context. {@code EarlyTls} also uses Netty, to handle connections before Vert.x reports them.
    */
   private static final String OF_VERTX = "io\\.vertx\\.core\\.internal\\.(logging\\.Logger(Factory)?|ContextInternal)";
-  private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX,
+  private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX, "HttpHost", PARTS,
+    "Sidecar", "io\\.vertx\\.core\\.internal\\.VertxInternal",
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");
 
   private ImportTable() {

@@ -125,6 +125,7 @@ final class TidyRules {
   /** The classes that give nodes, clients and the program a real clock and real randomness. All others use these. */
   private static boolean isEnvironment(SourceFile file) {
     return file.packageName().equals("io.rafty.vertx.node") && file.typeName().equals("VertxEnv")
+      || file.packageName().equals("io.rafty.vertx.cluster") && file.typeName().matches("HttpHost|RaftClusterManager")
       || file.packageName().equals("io.rafty.vertx.tool") && file.typeName().equals("ToolContext");
   }
 

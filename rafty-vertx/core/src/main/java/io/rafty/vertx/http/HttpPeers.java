@@ -1,19 +1,26 @@
 package io.rafty.vertx.http;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.http.RequestOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
 
 /**
  * Connects to other servers over HTTP, and contacts those in the options first. May be called from any thread. Peers
@@ -26,6 +33,8 @@ public final class HttpPeers implements PeersProvider {
   private static final int CONNECTIONS_PER_SERVER = 32;
 
   private static final int CHUNK_BYTES = 64 << 10;
+
+  private static final int DOCUMENT_BYTES = 1 << 20;
 
   /** A link that several groups share. The first group opens it, and the last one closes it. */
   private record Shared(Link link, int users) {
@@ -156,6 +165,44 @@ public final class HttpPeers implements PeersProvider {
     Shared rest = shared.computeIfPresent(link.address(), (address, found) -> found.users == 1
       ? null : new Shared(found.link, found.users - 1));
     return rest == null ? link.close() : Future.succeededFuture();
+  }
+
+  /**
+   * Reads a small document from a route for servers, behind {@link SecretGate#servers}.
+   *
+   * @return fails with {@link RejectedException} if keys or secrets do not match, and otherwise if the server does not
+   *     answer with status 200 within {@link RaftOptions#getRequestTimeout()}
+   */
+  public Future<Buffer> get(String address, String route) {
+    long timeout = options.getRequestTimeout();
+    return Future.succeededFuture(address).map(PeerAddress::parse).compose(to -> {
+      RequestOptions get = to.request(HttpMethod.GET, route, timeout)
+        .putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE);
+      security.secrets().first()
+        .ifPresent(secret -> get.putHeader(HttpHeaderNames.AUTHORIZATION, Secrets.header(secret)));
+      return client.request(get);
+    }).compose(request -> {
+      long timer = vertx.setTimer(timeout, over -> request.reset());
+      return request.exceptionHandler(broken -> { }).send().compose(response -> document(address, response))
+        .onComplete(end -> vertx.cancelTimer(timer)).onFailure(failure -> request.reset());
+    }).recover(failure -> Future.failedFuture(failure instanceof SSLException
+      || failure.getCause() instanceof SSLException ? denied(address, "TLS: " + failure.getMessage()) : failure));
+  }
+
+  private static Future<Buffer> document(String address, HttpClientResponse response) {
+    response.exceptionHandler(broken -> { });
+    if (response.statusCode() == 401) {
+      return Future.failedFuture(denied(address, "status 401"));
+    }
+    String length = response.getHeader(HttpHeaderNames.CONTENT_LENGTH);
+    return response.statusCode() == 200 && length != null && Long.parseLong(length) <= DOCUMENT_BYTES ? response.body()
+      : Future.failedFuture(new MalformedMessageException(address + " answers with status " + response.statusCode()
+        + " and a length of " + length));
+  }
+
+  private static RejectedException denied(String address, String how) {
+    return new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access (" + how
+      + "): check that all servers have the same secret, and trust each other's certificates");
   }
 
   /** Closes all connections, including those of all peers. */

@@ -28,7 +28,7 @@ public final class SecretGate implements Handler<RoutingContext> {
   }
 
   /** Protects the routes for other servers. */
-  static SecretGate servers(Security security) {
+  public static SecretGate servers(Security security) {
     return new SecretGate(security, () -> List.of(security.secrets()), "send the secret of this cluster's servers");
   }
 

@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.rafty</groupId>
+    <artifactId>rafty-vertx-library</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>rafty-vertx-cluster</artifactId>
+  <name>rafty-vertx: cluster manager</name>
+  <description>A cluster manager for Vert.x that needs no other software</description>
+
+  <properties>
+    <module.name>io.rafty.vertx.cluster</module.name>
+    <module.folder>io/rafty/vertx/cluster</module.folder>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-shared</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>

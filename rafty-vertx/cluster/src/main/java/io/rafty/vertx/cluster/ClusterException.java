@@ -1,0 +1,42 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.RaftException;
+
+/** The cluster manager cannot do what was asked. */
+public final class ClusterException extends RaftException {
+
+  /** The reason of a failure. */
+  public enum Reason {
+    /** This node has not joined the cluster, or could not; the message says what it waited for. */
+    NOT_JOINED,
+    /** This node does not reach a majority of the voters: retry later. */
+    NO_MAJORITY,
+    /** The data folder cannot be used, or belongs to another cluster. */
+    DATA_FOLDER,
+    /** No node of the cluster has that id. */
+    UNKNOWN_NODE,
+    /** This node has left the cluster. */
+    LEFT
+  }
+
+  private final Reason reason;
+
+  ClusterException(Reason reason, String message) {
+    super(message);
+    this.reason = reason;
+  }
+
+  static ClusterException noMajority() {
+    return new ClusterException(Reason.NO_MAJORITY, "this node does not reach a majority of the cluster's voters:"
+      + " retry later, and check the network and the other nodes");
+  }
+
+  static ClusterException left() {
+    return new ClusterException(Reason.LEFT, "this node has left the cluster");
+  }
+
+  /** The reason. */
+  public Reason reason() {
+    return reason;
+  }
+}

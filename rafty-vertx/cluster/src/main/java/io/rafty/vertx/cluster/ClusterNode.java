@@ -1,0 +1,294 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The cluster manager without threads and sockets. All its methods are called on the thread of its host. */
+final class ClusterNode implements Group.Owner<Directory> {
+
+  private final Self self;
+  private final Host host;
+  private final RaftClusterOptions options;
+  private final Group<Directory> group;
+  private final Founding founding;
+  private final Enrollment enrollment;
+  private final View view;
+  private final Lookups lookups;
+  private final Reaper reaper;
+  private final DataGroup data;
+  private final Promise<Void> joined = Promise.promise();
+  private Optional<Future<Void>> left = Optional.empty();
+  private Optional<Long> listedSince = Optional.empty();
+  private List<String> discovered = List.of();
+  private String discoveryFailure = "";
+  private String obstacle = "discovery has not answered";
+  private int ticksWithoutMajority;
+  private int ticksWithTwoNodes;
+
+  ClusterNode(String id, Host host, RaftClusterOptions options, View.Observer observer) {
+    this.self = new Self(id, host, options);
+    this.host = host;
+    this.options = options;
+    this.group = new Group<>(Directory.GROUP, self, false, this);
+    this.founding = new Founding(self);
+    this.enrollment = new Enrollment(self, this::changed);
+    this.view = new View(self, enrollment.registrations(), observer, this::changed);
+    this.lookups = new Lookups(self, enrollment::listedAt);
+    this.reaper = new Reaper(self, this::expel);
+    this.data = new DataGroup(self, enrollment::listedAt);
+  }
+
+  Self self() {
+    return self;
+  }
+
+  View view() {
+    return view;
+  }
+
+  /** After a failure, the caller must {@link #leave}. */
+  Future<Void> join() {
+    Env.Timer limit = host.env().schedule(options.getJoinTimeout(), () -> joined.tryFail(new ClusterException(
+      Reason.NOT_JOINED, "this node has not joined a cluster in " + options.getJoinTimeout() + " ms: " + trouble())));
+    Env.Timer hint = host.env().schedule(options.getNodeTimeout(),
+      () -> host.log(Env.Level.INFO, "this node has not joined yet: " + trouble()));
+    data.open().onSuccess(opened -> tick()).onFailure(joined::tryFail);
+    return joined.future().onComplete(end -> {
+      limit.cancel();
+      hint.cancel();
+    });
+  }
+
+  /** Why this node is not ready; empty if it is. */
+  private String trouble() {
+    if (left.isPresent()) {
+      return ClusterException.left().getMessage();
+    }
+    if (view.connected()) {
+      return data.ready() ? "" : "this node's copy of the shared data is not up to date, or has no majority";
+    }
+    if (listedSince.isEmpty() && group.replica().isEmpty()) {
+      return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
+    }
+    return listedSince.isEmpty() && !group.note().isEmpty() ? group.note() : ClusterException.noMajority().getMessage();
+  }
+
+  private void tick() {
+    if (left.isPresent()) {
+      return;
+    }
+    host.env().schedule(options.timing().tick(), this::tick);
+    ticksWithoutMajority = group.hasMajority() ? 0 : ticksWithoutMajority + 1;
+    group.tick();
+    changed();
+    lookups.tick();
+    data.tick();
+    group.replica().ifPresent(own -> reaper.tick(own,
+      () -> own.machine().nodes().stream().map(node -> node.enrolled().memberId()).toList()));
+    adviseOnTwoNodes();
+  }
+
+  /** Only after a while: most clusters have two nodes for a moment. */
+  private void adviseOnTwoNodes() {
+    ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
+    if (ticksWithTwoNodes == options.getNodeTimeout() / options.timing().tick()
+      && options.getOnLostMajority() == OnLostMajority.WAIT) {
+      host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
+        + " only as a witness: a clustered Vert.x instance without verticles");
+    }
+  }
+
+  @Override
+  public void changed() {
+    if (left.isPresent()) {
+      return;
+    }
+    if (group.hasMajority()) {
+      enrollment.maintain(group.replica().orElseThrow());
+    } else if (ticksWithoutMajority > 1 || !enrollment.listedAt().equals(group.replica())) {
+      // A process that has stood still gets one tick to prove its majority.
+      enrollment.suspend();
+    }
+    if (view.connected() != enrollment.listedAt().isPresent()) {
+      enrollment.listedAt().ifPresentOrElse(this::connect, this::disconnect);
+    }
+    data.changed();
+    // A rolling restart stops the next old node when this one is up, so it should have the shared data by then.
+    if (view.connected() && (data.ready() || host.env().now() - listedSince.get() > options.getNodeTimeout())) {
+      joined.tryComplete();
+    }
+  }
+
+  private void connect(Replica<Directory> replica) {
+    host.log(Env.Level.INFO, "node " + self.id() + " at " + self.address() + (listedSince.isEmpty() ? " has joined"
+      : " is back in") + " cluster '" + options.getClusterName() + "'; nodes: " + replica.machine().nodes().size());
+    listedSince = Optional.of(host.env().now());
+    view.connect(replica);
+  }
+
+  private void disconnect() {
+    host.log(Env.Level.WARNING, "node " + self.id() + " is isolated: until it is back, only the event bus works,"
+      + " between the nodes that answer");
+    view.disconnect();
+  }
+
+  private Future<?> expel(List<String> memberIds) {
+    Replica<Directory> own = group.replica().orElseThrow();
+    return Future.join(own.machine().nodes().stream().map(Directory.Listing::enrolled)
+      .filter(node -> memberIds.contains(node.memberId())).toList().stream().map(dead -> {
+        host.log(Env.Level.WARNING, "node " + dead.nodeId() + " at " + dead.address() + " has not answered for "
+          + options.getNodeTimeout() + " ms, and is removed with its registrations");
+        return own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer());
+      }).toList());
+  }
+
+  @Override
+  public Directory newMachine() {
+    return new Directory();
+  }
+
+  /** A node that has been listed does not wait for discovery: DNS may be on the other side of a cut. */
+  @Override
+  public Future<List<String>> candidates() {
+    Future<?> discovery = host.discover().andThen((addresses, failure) -> {
+      discovered = failure == null ? addresses : discovered;
+      discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage());
+    });
+    return (listedSince.isEmpty() ? discovery : host.atMost(options.timing().tick(), discovery))
+      .map(over -> Stream.concat(discovered.stream(),
+        view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
+  }
+
+  @Override
+  public boolean accepts(ClusterId cluster) {
+    return !joined.future().failed();
+  }
+
+  @Override
+  public void called(RollCall roll) {
+    self.learnAddress(roll);
+    view.called(roll);
+    if (listedSince.isEmpty() && roll.answers().values().stream()
+      .anyMatch(other -> !other.seats().isEmpty() && other.durable() == options.getDataFolder().isEmpty())) {
+      joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
+        + " is '" + options.getDataFolder() + "', unlike in the cluster"));
+    } else if (group.vacant() && founds()) {
+      founding.obstacle(roll).ifPresentOrElse(why -> obstacle = why, () -> group.found(ClusterId.newOrigin(host)));
+    }
+  }
+
+  /** A former member that finds no other node may merely be cut off. */
+  private boolean founds() {
+    return left.isEmpty() && (listedSince.isEmpty() || options.getOnLostMajority() == OnLostMajority.CONTINUE);
+  }
+
+  Presence presence(String callerHost) {
+    return new Presence(options.getClusterName(), self.id(), callerHost, founds(), !options.getDataFolder().isEmpty(),
+      Stream.concat(group.seat().stream(), data.group().seat().stream()).toList());
+  }
+
+  Future<Void> addRegistration(String address, RegistrationInfo info) {
+    if (left.isPresent()) {
+      return Future.failedFuture(ClusterException.left());
+    }
+    Registration registration = new Registration(address, info.seq());
+    view.touch(List.of(registration));
+    if (!info.localOnly()) {
+      return enrollment.add(registration);
+    }
+    view.localOnly().add(registration);
+    return reported();
+  }
+
+  Future<Void> removeRegistration(String address, RegistrationInfo info) {
+    Registration registration = new Registration(address, info.seq());
+    view.touch(List.of(registration));
+    if (!info.localOnly()) {
+      return enrollment.remove(registration).compose(removed -> reported());
+    }
+    view.localOnly().remove(registration);
+    return reported();
+  }
+
+  /** Succeeds after the view has reported the changes so far. */
+  private Future<Void> reported() {
+    return Future.future(done -> host.env().execute(done::complete));
+  }
+
+  Future<List<RegistrationInfo>> registrations(String address) {
+    return lookups.current(() -> !view.registrations(address).isEmpty()).map(current -> view.registrations(address));
+  }
+
+  Future<Void> describe(NodeInfo info) {
+    Future<Void> described = enrollment.describe(info);
+    return host.atMost(options.getJoinTimeout(), described)
+      .compose(over -> described.isComplete() ? described : Future.failedFuture(ClusterException.noMajority()));
+  }
+
+  Future<NodeInfo> nodeInfo(String nodeId) {
+    Supplier<Optional<NodeInfo>> info = () -> view.directory().node(nodeId).flatMap(Directory.Listing::info);
+    return (info.get().isPresent() ? Future.succeededFuture() : lookups.current(() -> info.get().isPresent()))
+      .map(current -> info.get().orElseThrow(() -> new ClusterException(Reason.UNKNOWN_NODE, "node " + nodeId
+        + " is not a member of the cluster")));
+  }
+
+  /** The view with all that was acknowledged before this call, unless the node is isolated. */
+  Future<View.Moment> latest() {
+    return lookups.current(() -> false).map(current -> {
+      view.publish();
+      return view.now();
+    });
+  }
+
+  /** Succeeds when the view shows the entry. */
+  Future<Void> put(Change.Put put) {
+    return enrollment.write(put).compose(written -> latest()).mapEmpty();
+  }
+
+  Future<RaftSharedData> sharedData() {
+    return data.current();
+  }
+
+  /** The Raft nodes of this moment, by the names of their groups. */
+  Map<String, RaftNode> raftNodes() {
+    Map<String, RaftNode> nodes = new TreeMap<>();
+    group.replica().ifPresent(own -> nodes.put(Directory.GROUP, own.node()));
+    data.group().replica().ifPresent(own -> nodes.put(DataGroup.NAME, own.node()));
+    return nodes;
+  }
+
+  ClusterOverview overview() {
+    Configuration members = group.replica().map(Replica::configuration).orElse(Configuration.NONE);
+    return new ClusterOverview(self.id(), trouble(), view.directory().nodes().stream().map(node ->
+      new ClusterOverview.Node(node.id(), node.enrolled().address(), node.enrolled().memberId(), node.info(),
+        members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList());
+  }
+
+  /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */
+  Future<Void> leave() {
+    if (left.isEmpty()) {
+      Promise<Void> done = Promise.promise();
+      left = Optional.of(done.future());
+      joined.tryFail(ClusterException.left());
+      long millis = options.getLeaveTimeout();
+      Future<Void> unlisted = host.atMost(millis / 3, enrollment.leave());
+      lookups.tick();
+      host.atMost(millis, Future.join(data.leave(millis), unlisted.compose(over -> group.leave(millis * 2 / 3))))
+        .onComplete(done);
+    }
+    return left.get();
+  }
+}

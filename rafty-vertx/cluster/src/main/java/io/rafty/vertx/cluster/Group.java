@@ -1,0 +1,298 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.cluster.Presence.Seat;
+import io.rafty.vertx.node.Env;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps this node in a Raft group. A replica in memory is never restarted, since it would have forgotten its votes:
+ * when it is removed, fails, or belongs to the wrong cluster, a new one with a new id takes its place.
+ */
+final class Group<M extends StateMachine> {
+
+  /** What differs between the groups. */
+  interface Owner<M> {
+
+    M newMachine();
+
+    /** The addresses at which replicas may be. */
+    Future<List<String>> candidates();
+
+    /** Whether this node may join that cluster. */
+    boolean accepts(ClusterId cluster);
+
+    /** A roll call is over. The owner may found a cluster now; otherwise the group decides what to do. */
+    void called(RollCall roll);
+
+    /** The replica has proved a majority, has other members, or is gone. */
+    void changed();
+  }
+
+  /** The log is in memory, and every new node replays it. */
+  private static final long LOG_BYTES = 4 << 20;
+
+  /** Roll calls take this many milliseconds for each address, since all nodes may be asking all others. */
+  private static final long PAUSE_PER_ADDRESS = 10;
+
+  private final String name;
+  private final Self self;
+  private final Host host;
+  private final Timing timing;
+  private final boolean durable;
+  private final Owner<M> owner;
+  private final LostMajority lostMajority;
+  private Optional<Replica<M>> replica = Optional.empty();
+  private List<String> seeds = List.of();
+  /** Not complete while one replica gives way to the next. */
+  private Future<Void> transition = Future.succeededFuture();
+  private String failure = "";
+  private int replicas;
+  private long nextContact;
+  private long nextCall;
+  private long nextSurvey;
+  private boolean calling;
+  private boolean closed;
+
+  /** With {@code durable}, the replica is in the data folder: it keeps its id, and is never given up. */
+  Group(String name, Self self, boolean durable, Owner<M> owner) {
+    this.name = name;
+    this.self = self;
+    this.host = self.host();
+    this.timing = self.options().timing();
+    this.durable = durable;
+    this.owner = owner;
+    this.lostMajority = new LostMajority(self, name);
+    this.nextContact = host.env().now();
+    this.nextCall = nextContact;
+    this.nextSurvey = nextContact;
+  }
+
+  Optional<Replica<M>> replica() {
+    return replica;
+  }
+
+  /** True if there is no replica, and none is on its way. */
+  boolean vacant() {
+    return replica.isEmpty() && transition.isComplete() && !closed;
+  }
+
+  boolean hasMajority() {
+    return replica.filter(Replica::hasMajority).isPresent();
+  }
+
+  /** Empty while the replica holds nothing for which others should wait. */
+  Optional<Seat> seat() {
+    return replica.filter(own -> own.established() || own.configuration().isVoter(own.id())
+      || durable && !own.cluster().text().isEmpty()).map(own -> own.seat(name));
+  }
+
+  /** What the replica waits for, or why the last one has failed; may be empty. */
+  String note() {
+    return replica.map(own -> own.node().state().note()).orElse(failure);
+  }
+
+  void tick() {
+    long now = host.env().now();
+    if (closed || !transition.isComplete()) {
+      return;
+    }
+    if (now >= nextContact) {
+      confirm();
+    }
+    boolean lost = replica.filter(own -> own.silence() < timing.isolation()).isEmpty();
+    if (!calling && now >= (lost ? nextCall : nextSurvey)) {
+      call(lost);
+    }
+  }
+
+  private void confirm() {
+    nextContact = host.env().now() + timing.contact();
+    replica.ifPresent(own -> own.confirm().onSuccess(confirmed -> {
+      lostMajority.regained();
+      host.env().execute(owner::changed);
+    }));
+  }
+
+  /** With a majority, only strangers are asked: they may have founded another cluster by mistake. */
+  private void call(boolean lost) {
+    calling = true;
+    Optional<Replica<M>> caller = replica;
+    Future<List<String>> candidates = owner.candidates();
+    host.atMost(caller.isEmpty() ? timing.nodeTimeout() : timing.answer(), candidates).compose(over -> {
+      Set<String> addresses = new TreeSet<>(candidates.succeeded() ? candidates.result() : List.of());
+      caller.stream().flatMap(own -> own.configuration().everybody().stream()).map(Replica::nodeAddress)
+        .forEach(lost ? addresses::add : addresses::remove);
+      addresses.remove("");
+      return RollCall.take(host, self.options(), addresses,
+        presence -> caller.isEmpty() && presence.seat(name).filter(this::isOpen).isPresent());
+    }).onSuccess(roll -> {
+      calling = false;
+      nextCall = host.env().now() + Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size());
+      nextSurvey = host.env().now() + timing.nodeTimeout();
+      if (!closed && replica.equals(caller) && transition.isComplete()) {
+        decide(roll, lost && !hasMajority());
+      }
+    });
+  }
+
+  private boolean isOpen(Seat seat) {
+    return seat.hasLeader() && owner.accepts(seat.cluster());
+  }
+
+  private void decide(RollCall roll, boolean lost) {
+    Optional<Replica<M>> before = replica;
+    if (lost) {
+      owner.called(roll);
+    }
+    Optional<Seat> oldest = roll.seats(name).filter(this::isOpen)
+      .min(Comparator.comparing(Seat::cluster, ClusterId.OLDEST_FIRST));
+    if (vacant()) {
+      oldest.ifPresent(seat -> join(seat, roll));
+    } else if (before.isPresent() && replica.equals(before) && !durable) {
+      Replica<M> own = before.get();
+      if (own.established() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
+        abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
+      } else if (lost) {
+        lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,
+          () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, why)));
+      }
+    }
+  }
+
+  /** Two more seeds, in case the leader goes away. */
+  private void join(Seat seat, RollCall roll) {
+    List<String> addresses = Stream.concat(Stream.of(seat.leader()), roll.answers().entrySet().stream()
+      .filter(answer -> answer.getValue().seat(name).filter(other -> other.cluster().equals(seat.cluster()))
+        .isPresent()).map(Map.Entry::getKey)).filter(address -> !address.equals(self.address()))
+      .distinct().limit(3).toList();
+    // Without seeds, a Raft node would found a cluster.
+    if (!addresses.isEmpty()) {
+      resume(addresses);
+    }
+  }
+
+  /** Starts a replica with what its storage has. */
+  void resume(List<String> addresses) {
+    change(() -> memberId().compose(id -> start(id, storage(), addresses)));
+  }
+
+  void found(String origin) {
+    change(() -> memberId().compose(id -> {
+      Storage storage = storage();
+      return storage.found(ClusterId.create(host, origin), founder(id))
+        .compose(founded -> start(id, durable ? storage() : storage, List.of()));
+    }));
+  }
+
+  private void foundAnew(Replica<M> own, String why) {
+    host.log(Env.Level.WARNING, "this node founds group '" + name + "' anew from its log: " + why);
+    ClusterId next = own.cluster().successor(host);
+    replica = Optional.empty();
+    change(() -> own.node().stop().compose(stopped -> own.storage().passedTo(next))
+      .compose(storage -> storage.found(next, founder(own.id()))
+        .compose(founded -> start(own.id(), storage, List.of()))));
+  }
+
+  /** Gives up a replica in memory. The next roll call finds the cluster to join. */
+  void abandon(String why) {
+    replica.filter(own -> !durable && !closed).ifPresent(own -> {
+      host.log(Env.Level.WARNING, "this node joins group '" + name + "' anew: " + why);
+      replica = Optional.empty();
+      change(() -> depart(own, timing.answer()));
+    });
+  }
+
+  private Future<Void> depart(Replica<M> own, long millis) {
+    boolean missed = own.silence() < timing.isolation() && !durable;
+    return (missed ? own.node().leave(millis) : own.node().stop()).otherwiseEmpty();
+  }
+
+  private void change(Supplier<Future<Void>> step) {
+    Future<Void> earlier = transition;
+    Promise<Void> done = Promise.promise();
+    transition = done.future();
+    earlier.compose(over -> step.get()).onComplete((changed, cause) -> host.env().execute(() -> {
+      if (cause != null) {
+        failure = String.valueOf(cause.getMessage());
+        host.log(Env.Level.WARNING, "the replica of group '" + name + "' cannot start: " + failure);
+      }
+      nextCall = host.env().now() + (cause == null ? 0 : timing.nodeTimeout());
+      done.complete();
+      confirm();
+      owner.changed();
+    }));
+  }
+
+  private Future<Void> start(String id, Storage storage, List<String> addresses) {
+    seeds = addresses.stream().map(this::memberAddress).toList();
+    RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
+      .setMaxVoters(self.options().getMaxVoters()).setTailBytes(LOG_BYTES)
+      .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
+    Replica<M> own = new Replica<>(host.env(), timing, owner.newMachine(), storage,
+      machines -> host.serve(name, options, storage, machines, () -> seeds));
+    replica = Optional.of(own);
+    lostMajority.regained();
+    own.node().onEvent(event -> host.env().execute(() -> happened(own, event)));
+    own.node().ended().onFailure(cause -> replica.filter(own::equals).ifPresent(failed -> {
+      failure = String.valueOf(cause.getMessage());
+      replica = Optional.empty();
+    }));
+    return own.node().start();
+  }
+
+  private void happened(Replica<M> own, RaftEvent event) {
+    if (!replica.equals(Optional.of(own)) || closed) {
+      return;
+    }
+    if (event instanceof RaftEvent.Removed) {
+      abandon("the others took it for dead. If it was only slow, raise option 'nodeTimeout'");
+    } else if (event instanceof RaftEvent.StateMachineFailed failed) {
+      abandon("its state machine has failed: " + failed.cause());
+    } else if (event instanceof RaftEvent.LeaderChanged) {
+      confirm();
+    } else if (event instanceof RaftEvent.ConfigurationChanged) {
+      owner.changed();
+    }
+  }
+
+  private Future<String> memberId() {
+    String unused = self.id() + "." + ++replicas;
+    return durable ? storage().owner().map(hard -> hard.server().name()).map(id -> id.isEmpty() ? unused : id)
+      : Future.succeededFuture(unused);
+  }
+
+  private Storage storage() {
+    return durable ? host.dataFolder() : Storage.inMemory();
+  }
+
+  private Member founder(String id) {
+    return new Member(id, memberAddress(self.address()), MemberRole.VOTER)
+      .in(1 + host.env().random().nextLong(ServerId.LARGEST_INCARNATION));
+  }
+
+  private String memberAddress(String nodeAddress) {
+    return nodeAddress + "/groups/" + name;
+  }
+
+  /** Ends the replica; one in memory passes its vote on first. */
+  Future<Void> leave(long millis) {
+    closed = true;
+    return transition.compose(over -> replica.map(own -> depart(own, millis)).orElse(Future.succeededFuture()));
+  }
+}

@@ -1,0 +1,63 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.node.Env;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The machine and network of a node: real ones, or a simulator's. Addresses are {@code host:port}. Methods are called,
+ * and Futures complete, on the thread of {@link #env()}.
+ */
+interface Host {
+
+  Env env();
+
+  /** Milliseconds since 1970. Only used to tell which of two clusters is older. */
+  long wallClock();
+
+  /** The port that this node listens on. */
+  int port();
+
+  /** The addresses at which other nodes may be. */
+  Future<List<String>> discover();
+
+  /**
+   * Asks the node at an address for its {@link ClusterNode#presence}.
+   *
+   * @return need not complete. Fails with {@link RejectedException} if a node is there, but denies access
+   */
+  Future<Presence> ask(String address);
+
+  /**
+   * Creates a Raft node, and passes it the group's messages until it has ended.
+   *
+   * @param seeds the addresses of Raft nodes to contact first
+   */
+  RaftNode serve(String group, RaftOptions options, Storage storage, StateMachines machines,
+                 Supplier<List<String>> seeds);
+
+  /** Storage in {@link RaftClusterOptions#getDataFolder()}, not open yet. */
+  Storage dataFolder();
+
+  default void log(Env.Level level, String line) {
+    env().log(level, "cluster manager: " + line, Optional.empty());
+  }
+
+  /** Succeeds when the work has ended, well or not, or when the time is over. */
+  default Future<Void> atMost(long millis, Future<?> work) {
+    Promise<Void> over = Promise.promise();
+    Env.Timer timer = env().schedule(millis, over::tryComplete);
+    work.onComplete(end -> {
+      timer.cancel();
+      over.tryComplete();
+    });
+    return over.future();
+  }
+}

@@ -1,0 +1,185 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.http.GroupRouter;
+import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.http.RaftRouter;
+import io.rafty.vertx.http.SecretGate;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.Routers;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** The real {@link Host}: one port, with the routes of the Raft groups and one for roll calls. */
+final class HttpHost implements Host {
+
+  private static final String PRESENCE = "/presence";
+
+  private final Vertx vertx;
+  private final Env env;
+  private final RaftClusterOptions options;
+  private final RaftOptions bound;
+  private final Ports ports;
+  private final GroupRouter router;
+  private final Function<String, Future<List<String>>> resolver;
+  /** By group: a snapshot of large maps must not be ahead of registrations on a connection. */
+  private final Map<String, HttpPeers> peers = new HashMap<>();
+  private Future<List<String>> lookup = Future.succeededFuture();
+
+  private HttpHost(Vertx vertx, RaftClusterOptions options, RaftOptions bound, Ports ports,
+                   Function<String, Future<List<String>>> resolver) {
+    this.vertx = vertx;
+    this.env = Env.of(vertx);
+    this.options = options;
+    this.bound = bound;
+    this.ports = ports;
+    this.resolver = resolver;
+    this.router = GroupRouter.create(vertx, bound, ports.security());
+  }
+
+  /**
+   * Listens on the current context; on the loopback, at the first free port.
+   *
+   * @param resolver finds the IP addresses of a name
+   */
+  static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
+                               Function<String, Future<List<String>>> resolver) {
+    return open(vertx, nodeId, options, resolver, options.getPort());
+  }
+
+  private static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
+                                       Function<String, Future<List<String>>> resolver, int from) {
+    Future<Integer> free = options.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
+      : Future.succeededFuture(from);
+    return free.compose(port -> {
+      Ports ports = new Ports(options.serverOptions(nodeId).setPort(port));
+      return ports.open(vertx).map(bound -> new HttpHost(vertx, options, bound, ports, resolver))
+        .recover(failure -> ports.close().transform(closed -> options.onLoopback() && failure instanceof BindException
+          ? open(vertx, nodeId, options, resolver, port + 1) : Future.failedFuture(failure)));
+    });
+  }
+
+  /** Faster than trying to listen, which waits for a port to become free. */
+  private static int freePort(RaftClusterOptions options, int from) throws IOException {
+    int last = options.getPort() + options.getLoopbackPorts() - 1;
+    return IntStream.rangeClosed(from, last).filter(port -> isFree(options.bindHost(), port)).findFirst()
+      .orElseThrow(() -> new BindException("no port from " + options.getPort() + " to " + last + " is free on "
+        + options.bindHost() + ": change option 'port' or 'loopbackPorts'"));
+  }
+
+  private static boolean isFree(String host, int port) {
+    try (Socket probe = new Socket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(host, port));
+      return true;
+    } catch (IOException inUse) {
+      return false;
+    }
+  }
+
+  /** Routes for operators accept commands, so they exist only behind a secret or on a port of their own. */
+  void answerFor(ClusterNode node) {
+    ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context ->
+      context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson()));
+    SecurityOptions security = options.getSecurity();
+    if (security.isClientPortOwn() || !security.getClientSecretPath().isEmpty()) {
+      ports.routers().mount(router::mountPeers, ports::guard, Optional.empty(), router::mountClients);
+    } else {
+      router.mountPeers(ports.routers().peers());
+    }
+  }
+
+  @Override
+  public Env env() {
+    return env;
+  }
+
+  @Override
+  public long wallClock() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public int port() {
+    return ports.actual();
+  }
+
+  @Override
+  public Future<List<String>> discover() {
+    if (options.onLoopback()) {
+      return Future.succeededFuture(IntStream.range(0, options.getLoopbackPorts())
+        .mapToObj(offset -> Self.address(options.bindHost(), options.getPort() + offset)).toList());
+    }
+    if (options.getDns().isEmpty()) {
+      return Future.succeededFuture(options.getPeers());
+    }
+    if (lookup.isComplete()) {
+      lookup = resolver.apply(options.getDns())
+        .map(ips -> ips.stream().map(ip -> Self.address(ip, options.getPort())).toList())
+        .recover(failure -> Future.failedFuture(new ClusterException(ClusterException.Reason.NOT_JOINED, "DNS has no"
+          + " address for '" + options.getDns() + "' (" + failure.getMessage() + "): check option 'dns'. In Kubernetes,"
+          + " set publishNotReadyAddresses in the Service")));
+    }
+    return lookup;
+  }
+
+  @Override
+  public Future<Presence> ask(String address) {
+    return peers(Directory.GROUP).get(address, PRESENCE).map(body -> Presence.of(Fields.of(body)));
+  }
+
+  private HttpPeers peers(String group) {
+    return peers.computeIfAbsent(group, name -> HttpPeers.create(vertx, bound, ports.security()));
+  }
+
+  @Override
+  public RaftNode serve(String group, RaftOptions nodeOptions, Storage storage, StateMachines machines,
+                        Supplier<List<String>> seeds) {
+    PeersProvider connections = peers(group).group(group, List.of());
+    RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity());
+    LocalNode node = LocalNode.create(env, secured, storage.log(), storage.snapshots(), machines, new PeersProvider() {
+      @Override
+      public Future<List<String>> addresses() {
+        return Future.succeededFuture(seeds.get());
+      }
+
+      @Override
+      public Peer connect(String address) {
+        return connections.connect(address);
+      }
+    });
+    Routers routers = Routers.apart(vertx);
+    RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
+    Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));
+    router.mount(group, node, routers.peers(), routers.clients());
+    ports.register(node);
+    node.ended().onComplete(end -> ports.unregister(node));
+    return node;
+  }
+
+  @Override
+  public Storage dataFolder() {
+    return new Storage(FileLog.create(vertx, options.getDataFolder(), RaftOptions.DEFAULT_SEGMENT_BYTES),
+      FileSnapshots.create(vertx, options.getDataFolder() + "/snapshots"));
+  }
+}

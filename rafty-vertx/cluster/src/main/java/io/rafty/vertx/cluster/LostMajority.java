@@ -1,0 +1,109 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.cluster.Presence.Seat;
+import io.rafty.vertx.node.Env;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** What a replica in memory does without a majority, given who answers: wait, give up, or found the group anew. */
+final class LostMajority {
+
+  private static final Comparator<Seat> BY_LOG = Comparator.comparingLong(Seat::commitIndex)
+    .thenComparingLong(Seat::lastIndex).thenComparing(Seat::memberId);
+
+  private final Self self;
+  private final String group;
+  private final long nodeTimeout;
+  private final boolean continues;
+  /** Counts from the first roll call, and not from the last contact: this process may have stood still. */
+  private Optional<Long> since = Optional.empty();
+  private boolean advised;
+
+  LostMajority(Self self, String group) {
+    this.self = self;
+    this.group = group;
+    this.nodeTimeout = self.options().getNodeTimeout();
+    this.continues = self.options().getOnLostMajority() == OnLostMajority.CONTINUE;
+  }
+
+  void regained() {
+    since = Optional.empty();
+    advised = false;
+  }
+
+  /**
+   * Why the replica is of no more use, if so.
+   *
+   * @param oldest of the clusters that have a leader
+   */
+  Optional<String> reasonToAbandon(Replica<?> own, RollCall roll, Optional<Seat> oldest) {
+    since = since.or(() -> Optional.of(self.host().env().now()));
+    List<Seat> fellows = fellows(own, roll);
+    if (fellows.stream().anyMatch(Seat::hasLeader)) {
+      // Raft reports a removal sooner, unless all members that this replica knew are gone.
+      return Optional.of("the leader no longer lists it").filter(why -> lasts() && fellows.stream()
+        .anyMatch(seat -> seat.hasLeader() && !seat.members().isEmpty() && !seat.members().contains(own.id())));
+    }
+    if (!own.established() && !own.configuration().isVoter(own.id())) {
+      // A replica knows no cluster while its first snapshot arrives, but it knows the leader.
+      return Optional.of("it was not admitted: " + own.node().state().note())
+        .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (oldest.isEmpty() || lasts()));
+    }
+    return oldest.filter(seat -> seat.cluster().origin().equals(own.cluster().origin()) || continues && lasts())
+      .map(seat -> "the cluster continues at " + seat.leader());
+  }
+
+  /** Why this replica, and no other, should found the group anew, if so. */
+  Optional<String> reasonToContinue(Replica<?> own, RollCall roll) {
+    List<Seat> fellows = fellows(own, roll);
+    Configuration members = own.configuration();
+    Predicate<String> answers = id -> id.equals(own.id())
+      || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
+    boolean canElect = isMajority(members.voters(), answers)
+      && (!members.joint() || isMajority(members.outgoingVoters(), answers));
+    if (!own.established() || canElect || fellows.stream().anyMatch(Seat::hasLeader)) {
+      return Optional.empty();
+    }
+    List<Member> missing = members.everybody().stream().filter(member -> !answers.test(member.id())).toList();
+    // Each of two voters has every committed entry, and the other one is certainly gone: nothing is lost.
+    if (members.everybody().size() == 2 && members.isVoter(own.id()) && wasRestarted(missing.get(0), roll)) {
+      return Optional.of("the only other node was restarted");
+    }
+    if (!lasts()) {
+      return Optional.empty();
+    }
+    List<String> addresses = missing.stream().filter(member -> members.isVoter(member.id()))
+      .map(Replica::nodeAddress).toList();
+    if (!continues && !advised) {
+      advised = true;
+      self.host().log(Env.Level.WARNING, "group '" + group + "' has no majority without the nodes at " + addresses
+        + ", and waits for them. If they were killed, stop all other nodes and start them again; see also option"
+        + " 'onLostMajority'");
+    }
+    return Optional.of("the nodes at " + addresses + " do not answer, and option 'onLostMajority' is CONTINUE")
+      .filter(why -> continues && fellows.stream().allMatch(seat -> BY_LOG.compare(seat, own.seat(group)) < 0));
+  }
+
+  /** True if another process has taken the member's address, and belongs to no cluster. */
+  private boolean wasRestarted(Member member, RollCall roll) {
+    return Optional.ofNullable(roll.answers().get(Replica.nodeAddress(member)))
+      .filter(there -> !member.id().startsWith(there.nodeId() + ".") && there.seat(group).isEmpty()).isPresent();
+  }
+
+  private List<Seat> fellows(Replica<?> own, RollCall roll) {
+    return roll.seats(group).filter(seat -> seat.cluster().equals(own.cluster()) && !seat.memberId().equals(own.id()))
+      .toList();
+  }
+
+  private boolean lasts() {
+    return since.filter(first -> self.host().env().now() - first >= nodeTimeout).isPresent();
+  }
+
+  private static boolean isMajority(List<String> voters, Predicate<String> answers) {
+    return 2 * voters.stream().filter(answers).count() > voters.size();
+  }
+}

@@ -1,0 +1,351 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.options.OptionBounds.range;
+import static io.rafty.vertx.options.OptionBounds.require;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.options.KnownOptions;
+import io.rafty.vertx.options.OptionKind;
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.vertx.codegen.annotations.DataObject;
+import io.vertx.codegen.annotations.GenIgnore;
+import io.vertx.codegen.json.annotations.JsonGen;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The options of a {@link RaftClusterManager}. With the defaults, the nodes on this machine form a cluster. */
+@DataObject
+@JsonGen(publicConverter = false)
+public final class RaftClusterOptions {
+
+  /** Default of {@link #getClusterName()}. */
+  public static final String DEFAULT_CLUSTER_NAME = "default";
+
+  /** Default of {@link #getPort()}. */
+  public static final int DEFAULT_PORT = 7700;
+
+  /** Default of {@link #getLoopbackPorts()}. */
+  public static final int DEFAULT_LOOPBACK_PORTS = 16;
+
+  /** Default of {@link #getExpectedNodes()}. */
+  public static final int DEFAULT_EXPECTED_NODES = 0;
+
+  /** Default of {@link #getMaxVoters()}. */
+  public static final int DEFAULT_MAX_VOTERS = 5;
+
+  /** Default of {@link #getNodeTimeout()}. */
+  public static final long DEFAULT_NODE_TIMEOUT = 5000;
+
+  /** Default of {@link #getJoinTimeout()}. */
+  public static final long DEFAULT_JOIN_TIMEOUT = 60_000;
+
+  /** Default of {@link #getLeaveTimeout()}. */
+  public static final long DEFAULT_LEAVE_TIMEOUT = 5000;
+
+  /** Default of {@link #getOnLostMajority()}. */
+  public static final OnLostMajority DEFAULT_ON_LOST_MAJORITY = OnLostMajority.WAIT;
+
+  static final KnownOptions KNOWN = KnownOptions.of("", Map.ofEntries(
+    Map.entry("clusterName", OptionKind.TEXT), Map.entry("dns", OptionKind.TEXT), Map.entry("peers", OptionKind.TEXTS),
+    Map.entry("host", OptionKind.TEXT), Map.entry("publicHost", OptionKind.TEXT), Map.entry("port", OptionKind.INTEGER),
+    Map.entry("loopbackPorts", OptionKind.INTEGER), Map.entry("expectedNodes", OptionKind.INTEGER),
+    Map.entry("maxVoters", OptionKind.INTEGER), Map.entry("nodeTimeout", OptionKind.MILLIS),
+    Map.entry("joinTimeout", OptionKind.MILLIS), Map.entry("leaveTimeout", OptionKind.MILLIS),
+    Map.entry("onLostMajority", OptionKind.TEXT), Map.entry("dataFolder", OptionKind.TEXT),
+    Map.entry("sharedData", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS)));
+
+  private String clusterName = DEFAULT_CLUSTER_NAME;
+  private String dns = "";
+  private List<String> peers = List.of();
+  private String host = "";
+  private String publicHost = "";
+  private int port = DEFAULT_PORT;
+  private int loopbackPorts = DEFAULT_LOOPBACK_PORTS;
+  private int expectedNodes = DEFAULT_EXPECTED_NODES;
+  private int maxVoters = DEFAULT_MAX_VOTERS;
+  private long nodeTimeout = DEFAULT_NODE_TIMEOUT;
+  private long joinTimeout = DEFAULT_JOIN_TIMEOUT;
+  private long leaveTimeout = DEFAULT_LEAVE_TIMEOUT;
+  private OnLostMajority onLostMajority = DEFAULT_ON_LOST_MAJORITY;
+  private String dataFolder = "";
+  private SharedDataOptions sharedData = new SharedDataOptions();
+  private SecurityOptions security = new SecurityOptions();
+
+  /** Options with every default. */
+  public RaftClusterOptions() {
+  }
+
+  /** A copy. */
+  public RaftClusterOptions(RaftClusterOptions other) {
+    JsonObject json = new JsonObject();
+    RaftClusterOptionsConverter.toJson(other, json);
+    RaftClusterOptionsConverter.fromJson(json, this);
+    sharedData = new SharedDataOptions(other.sharedData);
+    security = new SecurityOptions(other.security);
+  }
+
+  /**
+   * Options from JSON, with the names of the setters and durations such as {@code "10s"}.
+   *
+   * @throws IllegalArgumentException if an option is unknown or has the wrong type; the message names it
+   */
+  public RaftClusterOptions(JsonObject json) {
+    JsonObject checked = KNOWN.checked(json);
+    String choice = checked.getString("onLostMajority", "WAIT");
+    require(choice.matches("WAIT|CONTINUE"), "onLostMajority", "'" + choice + "'", "WAIT or CONTINUE");
+    RaftClusterOptionsConverter.fromJson(checked, this);
+    sharedData = new SharedDataOptions(checked.getJsonObject("sharedData", new JsonObject()));
+    security = new SecurityOptions(checked.getJsonObject("security", new JsonObject()));
+  }
+
+  /** All options, including defaults. */
+  public JsonObject toJson() {
+    JsonObject json = new JsonObject();
+    RaftClusterOptionsConverter.toJson(this, json);
+    return json.put("sharedData", sharedData.toJson()).put("security", security.toJson());
+  }
+
+  /** Checks all options. An {@link IllegalArgumentException} names the wrong one, and what is allowed. */
+  public RaftClusterOptions validate() {
+    require(dns.isEmpty() || peers.isEmpty(), "peers", peers, "none if option 'dns' is set");
+    require(!dns.contains(":"), "dns", "'" + dns + "'", "a name without a port, which is option 'port'");
+    peers.forEach(PeerAddress::parse);
+    knownHost().ifPresent(name -> PeerAddress.parse(Self.address(name, DEFAULT_PORT)));
+    range("port", port, peers.isEmpty() ? 1 : 0, 65_535);
+    range("loopbackPorts", loopbackPorts, 1, onLoopback() ? Math.min(1000, 65_536 - port) : 1000);
+    range("expectedNodes", expectedNodes, 0, peers.isEmpty() ? 1000 : peers.size());
+    require(maxVoters > 0 && maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, such as 3, 5 or 7");
+    range("nodeTimeout", nodeTimeout, 500, 3_600_000);
+    range("joinTimeout", joinTimeout, 1, Integer.MAX_VALUE);
+    range("leaveTimeout", leaveTimeout, 10, 3_600_000);
+    sharedData.validate();
+    serverOptions("any").setMaxVoters(maxVoters).validate();
+    return this;
+  }
+
+  Timing timing() {
+    return new Timing(nodeTimeout);
+  }
+
+  boolean onLoopback() {
+    return dns.isEmpty() && peers.isEmpty();
+  }
+
+  String bindHost() {
+    return !host.isEmpty() ? host : onLoopback() ? "127.0.0.1" : "0.0.0.0";
+  }
+
+  /** The host at which others reach this node, if the options tell. */
+  Optional<String> knownHost() {
+    return Optional.of(publicHost.isEmpty() ? bindHost() : publicHost).filter(name -> !name.matches("[0.:]+"));
+  }
+
+  RaftOptions serverOptions(String nodeId) {
+    return timing().raftOptions().setNodeId(nodeId).setHost(bindHost()).setPort(port).setSecurity(security);
+  }
+
+  /** The name of the cluster. Nodes with another name are ignored. */
+  public String getClusterName() {
+    return clusterName;
+  }
+
+  /** Sets {@link #getClusterName()}. */
+  public RaftClusterOptions setClusterName(String clusterName) {
+    this.clusterName = Objects.requireNonNull(clusterName, "clusterName");
+    return this;
+  }
+
+  /**
+   * A DNS name that has the IP address of every node, such as that of a headless Service. All nodes must have the same
+   * port.
+   */
+  public String getDns() {
+    return dns;
+  }
+
+  /** Sets {@link #getDns()}. */
+  public RaftClusterOptions setDns(String dns) {
+    this.dns = Objects.requireNonNull(dns, "dns");
+    return this;
+  }
+
+  /**
+   * Addresses of nodes, {@code host:port} each, instead of a DNS name. Other nodes can join while one of these runs.
+   */
+  public List<String> getPeers() {
+    return peers;
+  }
+
+  /** Sets {@link #getPeers()}. */
+  public RaftClusterOptions setPeers(List<String> peers) {
+    this.peers = List.copyOf(peers);
+    return this;
+  }
+
+  /**
+   * The host name or IP address to listen on. By default all interfaces, or the loopback if there is neither a DNS name
+   * nor a peer.
+   */
+  public String getHost() {
+    return host;
+  }
+
+  /** Sets {@link #getHost()}. */
+  public RaftClusterOptions setHost(String host) {
+    this.host = Objects.requireNonNull(host, "host");
+    return this;
+  }
+
+  /**
+   * The host name or IP address at which other nodes reach this one. By default {@link #getHost()}, if that names one
+   * interface; otherwise the node finds it out.
+   */
+  public String getPublicHost() {
+    return publicHost;
+  }
+
+  /** Sets {@link #getPublicHost()}. */
+  public RaftClusterOptions setPublicHost(String publicHost) {
+    this.publicHost = Objects.requireNonNull(publicHost, "publicHost");
+    return this;
+  }
+
+  /** The port to listen on. The event bus has a port of its own. */
+  public int getPort() {
+    return port;
+  }
+
+  /** Sets {@link #getPort()}. */
+  public RaftClusterOptions setPort(int port) {
+    this.port = port;
+    return this;
+  }
+
+  /** Without a DNS name and peers: how many ports, from {@link #getPort()} on, the nodes on this machine use. */
+  public int getLoopbackPorts() {
+    return loopbackPorts;
+  }
+
+  /** Sets {@link #getLoopbackPorts()}. */
+  public RaftClusterOptions setLoopbackPorts(int loopbackPorts) {
+    this.loopbackPorts = loopbackPorts;
+    return this;
+  }
+
+  /**
+   * How many nodes must find each other to found a cluster. With more than half of all nodes, a cut network at the
+   * start cannot lead to two clusters. With 0, any number will do once no more appear.
+   */
+  public int getExpectedNodes() {
+    return expectedNodes;
+  }
+
+  /** Sets {@link #getExpectedNodes()}. */
+  public RaftClusterOptions setExpectedNodes(int expectedNodes) {
+    this.expectedNodes = expectedNodes;
+    return this;
+  }
+
+  /** The most nodes that vote; an odd number. Fewer than half of them may die at the same time. */
+  public int getMaxVoters() {
+    return maxVoters;
+  }
+
+  /** Sets {@link #getMaxVoters()}. */
+  public RaftClusterOptions setMaxVoters(int maxVoters) {
+    this.maxVoters = maxVoters;
+    return this;
+  }
+
+  /**
+   * Milliseconds after which a silent node is taken for dead. Heartbeats and elections follow from this, so set it
+   * alike on all nodes.
+   */
+  public long getNodeTimeout() {
+    return nodeTimeout;
+  }
+
+  /** Sets {@link #getNodeTimeout()}. */
+  public RaftClusterOptions setNodeTimeout(long nodeTimeout) {
+    this.nodeTimeout = nodeTimeout;
+    return this;
+  }
+
+  /** Milliseconds after which the start fails if the node has not joined a cluster. */
+  public long getJoinTimeout() {
+    return joinTimeout;
+  }
+
+  /** Sets {@link #getJoinTimeout()}. */
+  public RaftClusterOptions setJoinTimeout(long joinTimeout) {
+    this.joinTimeout = joinTimeout;
+    return this;
+  }
+
+  /** The most milliseconds that a closing node takes to tell the others, and to pass its vote on. */
+  public long getLeaveTimeout() {
+    return leaveTimeout;
+  }
+
+  /** Sets {@link #getLeaveTimeout()}. */
+  public RaftClusterOptions setLeaveTimeout(long leaveTimeout) {
+    this.leaveTimeout = leaveTimeout;
+    return this;
+  }
+
+  /** What the node does when too many voters stay away. Set it alike on all nodes. */
+  public OnLostMajority getOnLostMajority() {
+    return onLostMajority;
+  }
+
+  /** Sets {@link #getOnLostMajority()}. */
+  public RaftClusterOptions setOnLostMajority(OnLostMajority onLostMajority) {
+    this.onLostMajority = Objects.requireNonNull(onLostMajority, "onLostMajority");
+    return this;
+  }
+
+  /**
+   * A folder in which maps and counters survive a stop of all nodes; set it on all nodes or on none. By default nothing
+   * is written to disk.
+   */
+  public String getDataFolder() {
+    return dataFolder;
+  }
+
+  /** Sets {@link #getDataFolder()}. */
+  public RaftClusterOptions setDataFolder(String dataFolder) {
+    this.dataFolder = Objects.requireNonNull(dataFolder, "dataFolder");
+    return this;
+  }
+
+  /** The leases of locks, and the limits of maps. */
+  @GenIgnore
+  public SharedDataOptions getSharedData() {
+    return sharedData;
+  }
+
+  /** Sets {@link #getSharedData()}. */
+  @GenIgnore
+  public RaftClusterOptions setSharedData(SharedDataOptions sharedData) {
+    this.sharedData = Objects.requireNonNull(sharedData, "sharedData");
+    return this;
+  }
+
+  /** TLS and secrets for the port. The event bus has options of its own. */
+  @GenIgnore
+  public SecurityOptions getSecurity() {
+    return security;
+  }
+
+  /** Sets {@link #getSecurity()}. */
+  @GenIgnore
+  public RaftClusterOptions setSecurity(SecurityOptions security) {
+    this.security = Objects.requireNonNull(security, "security");
+    return this;
+  }
+}

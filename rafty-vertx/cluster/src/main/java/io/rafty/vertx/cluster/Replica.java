@@ -1,0 +1,124 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.cluster.Presence.Seat;
+import io.rafty.vertx.node.Env;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** One Raft node of this Vert.x node, and when it last had proof of a majority. */
+final class Replica<M extends StateMachine> {
+
+  /** Has no state. A linearizable read of it proves that this replica reaches a majority, and is up to date. */
+  private static final class Barrier implements StateMachine {
+
+    static final String NAME = "barrier";
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Buffer> query(Buffer query) {
+      return Future.succeededFuture(query);
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer(NAME))));
+    }
+
+    @Override
+    public Future<Void> restore(long index, ChunkSource chunks) {
+      return chunks.forEach(chunk -> { });
+    }
+  }
+
+  private final Env env;
+  private final Timing timing;
+  private final RaftNode node;
+  private final M machine;
+  private final Storage storage;
+  private long confirmedAt;
+  private boolean established;
+
+  Replica(Env env, Timing timing, M machine, Storage storage, Function<StateMachines, RaftNode> create) {
+    this.env = env;
+    this.timing = timing;
+    this.machine = machine;
+    this.storage = storage;
+    this.node = create.apply(StateMachines.of(machine).with(Barrier.NAME, new Barrier()));
+    this.confirmedAt = env.now();
+  }
+
+  /** The address of the Vert.x node on which a member runs. */
+  static String nodeAddress(Member member) {
+    return member.address().split("/", 2)[0];
+  }
+
+  RaftNode node() {
+    return node;
+  }
+
+  M machine() {
+    return machine;
+  }
+
+  Storage storage() {
+    return storage;
+  }
+
+  String id() {
+    return node.state().id();
+  }
+
+  Configuration configuration() {
+    return node.state().configuration();
+  }
+
+  ClusterId cluster() {
+    return ClusterId.parse(configuration().clusterId());
+  }
+
+  /** Succeeds when the state machine has all that was acknowledged before this call. */
+  Future<Void> confirm() {
+    long asked = env.now();
+    return node.machine(Barrier.NAME).read(Buffer.buffer()).map(current -> {
+      confirmedAt = Math.max(confirmedAt, asked);
+      established = true;
+      return null;
+    });
+  }
+
+  /** True if this replica has been up to date once. */
+  boolean established() {
+    return established;
+  }
+
+  /** Milliseconds since the last proof of a majority, or since the start. */
+  long silence() {
+    return env.now() - confirmedAt;
+  }
+
+  boolean hasMajority() {
+    return established && silence() < timing.isolation();
+  }
+
+  Seat seat(String group) {
+    NodeState state = node.state();
+    String leader = state.leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)
+      .map(Replica::nodeAddress).orElse("");
+    return new Seat(group, cluster(), id(), leader, state.commitIndex(), state.lastIndex(),
+      state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
+  }
+}

@@ -1,0 +1,60 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.cluster.Presence.Seat;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Who answers at some addresses. This works without a leader, and across clusters.
+ *
+ * @param answers  by address; only those of nodes with the same cluster name
+ * @param refusals why nodes have denied access
+ * @param late     the addresses at which a node may be, but has not answered in time
+ */
+record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> refusals, Set<String> late) {
+
+  /**
+   * Asks all addresses at once.
+   *
+   * @param enough true for an answer after which slow ones are not worth a long wait
+   */
+  static Future<RollCall> take(Host host, RaftClusterOptions options, Set<String> addresses,
+                               Predicate<Presence> enough) {
+    Timing timing = options.timing();
+    RollCall roll = new RollCall(addresses, new TreeMap<>(), new ArrayList<>(), new TreeSet<>(addresses));
+    Promise<Void> decided = Promise.promise();
+    Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
+      roll.late.remove(address);
+      if (failure instanceof RejectedException) {
+        roll.refusals.add(failure.getMessage());
+      } else if (failure == null && presence.clusterName().equals(options.getClusterName())) {
+        roll.answers.put(address, presence);
+        if (enough.test(presence)) {
+          decided.tryComplete();
+        }
+      }
+    })).toList()).onComplete(end -> decided.tryComplete());
+    return host.atMost(timing.answer(), decided.future().compose(soon -> host.atMost(timing.tick(), all)))
+      .map(over -> new RollCall(addresses, new TreeMap<>(roll.answers), List.copyOf(roll.refusals),
+        new TreeSet<>(roll.late)));
+  }
+
+  Stream<Seat> seats(String group) {
+    return answers.values().stream().flatMap(presence -> presence.seat(group).stream());
+  }
+
+  /** The ids of the nodes that have answered. */
+  Set<String> present() {
+    return answers.values().stream().map(Presence::nodeId).collect(Collectors.toCollection(TreeSet::new));
+  }
+}

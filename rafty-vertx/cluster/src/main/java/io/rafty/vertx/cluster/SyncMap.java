@@ -1,0 +1,70 @@
+package io.rafty.vertx.cluster;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.AbstractMap;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The blocking map that HA demands. It is empty while the node is isolated, so that HA has no quorum. */
+final class SyncMap<K, V> extends AbstractMap<K, V> {
+
+  private final String name;
+  private final Supplier<View.Moment> read;
+  private final Consumer<Change.Put> write;
+
+  SyncMap(String name, Supplier<View.Moment> read, Consumer<Change.Put> write) {
+    this.name = name;
+    this.read = read;
+    this.write = write;
+  }
+
+  @Override
+  public V get(Object key) {
+    String value = entries().get(encode(key));
+    return value == null ? null : decode(value);
+  }
+
+  @Override
+  public boolean containsKey(Object key) {
+    return entries().containsKey(encode(key));
+  }
+
+  @Override
+  public V put(K key, V value) {
+    V before = get(key);
+    write.accept(new Change.Put(name, encode(key), Optional.of(encode(value))));
+    return before;
+  }
+
+  @Override
+  public V remove(Object key) {
+    V before = get(key);
+    write.accept(new Change.Put(name, encode(key), Optional.empty()));
+    return before;
+  }
+
+  @Override
+  public Set<Map.Entry<K, V>> entrySet() {
+    Map<K, V> copy = new LinkedHashMap<>();
+    entries().forEach((key, value) -> copy.put(decode(key), decode(value)));
+    return Collections.unmodifiableMap(copy).entrySet();
+  }
+
+  private Map<String, String> entries() {
+    return read.get().maps().getOrDefault(name, Map.of());
+  }
+
+  private static String encode(Object value) {
+    return Base64.getEncoder().encodeToString(Serialization.encode(value).getBytes());
+  }
+
+  private static <T> T decode(String text) {
+    return Serialization.decode(Buffer.buffer(Base64.getDecoder().decode(text)));
+  }
+}

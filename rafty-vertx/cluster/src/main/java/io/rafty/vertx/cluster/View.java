@@ -1,0 +1,196 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.cluster.Directory.Listing;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What Vert.x sees of the cluster: the directory, but with this node's consumers as they really are. Without a majority
+ * it is the last directory that listed this node, less the nodes that do not answer.
+ */
+final class View {
+
+  /** The nodes and the sync maps at one moment. */
+  record Moment(List<String> nodes, Map<String, Map<String, String>> maps) {
+
+    /** What an isolated node can vouch for. */
+    static final Moment NOTHING = new Moment(List.of(), Map.of());
+  }
+
+  /** Called on the node's thread. */
+  interface Observer {
+
+    /** When this node is isolated, it leaves, and then all others; when it is back, all are added again. */
+    void nodeChanged(String nodeId, boolean added, Moment after);
+
+    boolean wantsUpdatesFor(String address);
+
+    void registrationsChanged(String address, List<RegistrationInfo> all);
+  }
+
+  private final Self self;
+  private final Observer observer;
+  private final Runnable changed;
+  private final NavigableSet<Registration> own;
+  private final NavigableSet<Registration> localOnly = new TreeSet<>();
+  private Set<String> touched = new LinkedHashSet<>();
+  private Directory directory = new Directory();
+  /** The enrollments of nodes that have missed a roll call. */
+  private Set<Command.Enroll> silent = Set.of();
+  private List<String> reported = List.of();
+  private long lastReported;
+  private boolean connected;
+  private boolean flushDue;
+  private volatile Moment now = Moment.NOTHING;
+
+  /** {@code changed} is called after changes of the directory. */
+  View(Self self, NavigableSet<Registration> own, Observer observer, Runnable changed) {
+    this.self = self;
+    this.own = own;
+    this.observer = observer;
+    this.changed = changed;
+  }
+
+  Directory directory() {
+    return directory;
+  }
+
+  /** True while this node is listed, and reaches a majority. */
+  boolean connected() {
+    return connected;
+  }
+
+  /** May be called from any thread. */
+  Moment now() {
+    return now;
+  }
+
+  List<RegistrationInfo> registrations(String address) {
+    List<RegistrationInfo> all = new ArrayList<>();
+    Registration.at(address, own).forEach(each -> all.add(new RegistrationInfo(self.id(), each.seq(), false)));
+    Registration.at(address, localOnly).forEach(each -> all.add(new RegistrationInfo(self.id(), each.seq(), true)));
+    reachable().filter(node -> !node.id().equals(self.id())).forEach(node -> Registration
+      .at(address, node.registrations()).forEach(each -> all.add(new RegistrationInfo(node.id(), each.seq(), false))));
+    return all;
+  }
+
+  private Stream<Listing> reachable() {
+    return directory.nodes().stream().filter(node -> silent.isEmpty() || !silent.contains(node.enrolled()));
+  }
+
+  NavigableSet<Registration> localOnly() {
+    return localOnly;
+  }
+
+  /** Shows the directory of a replica that lists this node. */
+  void connect(Replica<Directory> replica) {
+    if (directory != replica.machine()) {
+      directory.watch(ignored -> { });
+      directory.nodes().forEach(node -> touch(node.registrations()));
+      directory = replica.machine();
+      directory.watch(this::touch);
+      directory.nodes().forEach(node -> touch(node.registrations()));
+    }
+    // A cluster that was founded anew still lists the dead for a while, though they are not members.
+    silence(node -> silent.contains(node.enrolled())
+      && replica.configuration().member(node.enrolled().memberId()).isEmpty());
+    connected = true;
+    publish();
+    Moment before = new Moment(reported, directory.maps());
+    reported.forEach(id -> observer.nodeChanged(id, true, before));
+    reportNodes();
+  }
+
+  void disconnect() {
+    connected = false;
+    publish();
+    reported.stream().sorted(Comparator.comparing(id -> !id.equals(self.id())))
+      .forEach(id -> observer.nodeChanged(id, false, Moment.NOTHING));
+  }
+
+  /** Leaves out the nodes that have not answered. */
+  void called(RollCall roll) {
+    if (!connected) {
+      Set<String> present = roll.present();
+      silence(node -> roll.asked().contains(node.enrolled().address()) && !present.contains(node.id()));
+    }
+  }
+
+  private void silence(Predicate<Listing> isSilent) {
+    Set<Command.Enroll> next = new HashSet<>();
+    directory.nodes().stream().filter(node -> !node.id().equals(self.id())).filter(isSilent)
+      .forEach(node -> next.add(node.enrolled()));
+    Set<String> before = silent.stream().map(Command.Enroll::nodeId).collect(Collectors.toSet());
+    directory.nodes().stream().filter(node -> before.contains(node.id()) != next.contains(node.enrolled()))
+      .forEach(node -> touch(node.registrations()));
+    silent = next;
+  }
+
+  /** Reports these registrations' addresses soon, once for all changes until then, and outside the state machine. */
+  void touch(Collection<Registration> registrations) {
+    registrations.forEach(registration -> touched.add(registration.address()));
+    if (!flushDue) {
+      flushDue = true;
+      self.host().env().execute(this::flush);
+    }
+  }
+
+  private void flush() {
+    if (!silent.isEmpty()) {
+      silence(node -> silent.contains(node.enrolled()));
+    }
+    flushDue = false;
+    Set<String> addresses = touched;
+    touched = new LinkedHashSet<>();
+    changed.run();
+    addresses.stream().filter(observer::wantsUpdatesFor)
+      .forEach(address -> observer.registrationsChanged(address, registrations(address)));
+    publish();
+    if (connected && directory.lastEvent() != lastReported) {
+      reportNodes();
+    }
+  }
+
+  void publish() {
+    now = new Moment(reachable().map(Listing::id).toList(), connected ? directory.maps() : Map.of());
+  }
+
+  /** Reports joins and leaves in the order of the log. After an absence, only the difference can be reported. */
+  private void reportNodes() {
+    List<String> before = reported;
+    List<Directory.Event> events = directory.eventsAfter(lastReported);
+    reported = directory.nodes().stream().map(Listing::id).toList();
+    lastReported = directory.lastEvent();
+    if (before.isEmpty()) {
+      return;
+    }
+    List<String> nodes = new ArrayList<>(before);
+    List<Runnable> reports = new ArrayList<>();
+    boolean fits = true;
+    for (Directory.Event event : events) {
+      fits &= !event.nodeId().equals(self.id())
+        && (event.added() ? nodes.add(event.nodeId()) : nodes.remove(event.nodeId()));
+      Moment after = new Moment(List.copyOf(nodes), event.maps());
+      reports.add(() -> observer.nodeChanged(event.nodeId(), event.added(), after));
+    }
+    if (fits && nodes.equals(reported)) {
+      reports.forEach(Runnable::run);
+    } else {
+      Moment after = new Moment(reported, directory.maps());
+      reported.stream().filter(id -> !before.contains(id)).forEach(id -> observer.nodeChanged(id, true, after));
+      before.stream().filter(id -> !reported.contains(id)).forEach(id -> observer.nodeChanged(id, false, after));
+    }
+  }
+}
