@@ -41,10 +41,10 @@ final class SharedDataExample {
     return shared.getAsyncMap("carts", Codec.text()).compose(this::follow);
   }
 
-  private Future<TreeMap<String, String>> follow(RaftMap<String> carts) {
+  private Future<TreeMap<String, String>> follow(RaftMap<String, String> carts) {
     return carts.state("").map(state -> {
       TreeMap<String, String> copy = new TreeMap<>(state.entries());
-      carts.watch("", state.revision(), (MapChange<String> change) -> change.value()
+      carts.watch("", state.revision(), (MapChange<String, String> change) -> change.value()
         .ifPresentOrElse(cart -> copy.put(change.key(), cart), () -> copy.remove(change.key())));
       return copy;
     });

@@ -103,7 +103,7 @@ final class TidyRules {
   }
 
   static List<String> reflection(SourceFile file) {
-    return found(file, file.code(), REFLECTION, "uses reflection");
+    return isForVertxMaps(file) ? List.of() : found(file, file.code(), REFLECTION, "uses reflection");
   }
 
   static List<String> later(SourceFile file) {
@@ -115,7 +115,12 @@ final class TidyRules {
   }
 
   static List<String> serialization(SourceFile file) {
-    return found(file, file.code(), SERIALIZATION, "lets input choose classes");
+    return isForVertxMaps(file) ? List.of() : found(file, file.code(), SERIALIZATION, "lets input choose classes");
+  }
+
+  /** Vert.x demands that the maps of a cluster manager take objects of any class. */
+  private static boolean isForVertxMaps(SourceFile file) {
+    return file.packageName().equals("io.rafty.vertx.cluster") && file.typeName().equals("Serialization");
   }
 
   static List<String> wildcards(SourceFile file) {

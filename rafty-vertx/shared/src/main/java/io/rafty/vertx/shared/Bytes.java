@@ -15,6 +15,19 @@ final class Bytes {
     return out.appendInt(bytes.length).appendBytes(bytes);
   }
 
+  /** A key as the state keeps it: one character for each byte, which is compact, and sorts as the bytes do. */
+  static String toKey(Buffer bytes) {
+    return bytes.toString(StandardCharsets.ISO_8859_1);
+  }
+
+  static Buffer ofKey(String key) {
+    return Buffer.buffer(key.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  static Buffer key(Buffer out, String key) {
+    return blob(out, ofKey(key));
+  }
+
   static Buffer blob(Buffer out, Buffer bytes) {
     return out.appendInt(bytes.length()).appendBuffer(bytes);
   }
@@ -62,6 +75,10 @@ final class Bytes {
       int length = count();
       int from = need(length);
       return in.getString(from, from + length, "UTF-8");
+    }
+
+    String key() {
+      return toKey(blob());
     }
 
     /** Returns a copy, because the original may be a small part of a large buffer. */

@@ -17,11 +17,11 @@ record Change(Kind kind, String map, String key, long revision, Optional<Buffer>
   }
 
   Buffer append(Buffer out) {
-    Bytes.text(Bytes.text(out.appendByte((byte) kind.ordinal()), map), key).appendLong(revision);
+    Bytes.key(Bytes.text(out.appendByte((byte) kind.ordinal()), map), key).appendLong(revision);
     return Bytes.maybe(out, value);
   }
 
   static Change read(Bytes.In in) {
-    return new Change(in.oneOf(Kind.values()), in.text(), in.text(), in.number(), in.maybe());
+    return new Change(in.oneOf(Kind.values()), in.text(), in.key(), in.number(), in.maybe());
   }
 }

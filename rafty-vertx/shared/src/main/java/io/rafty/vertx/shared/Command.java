@@ -16,6 +16,9 @@ sealed interface Command {
   byte END = 3;
   byte RELEASE = 5;
 
+  /** The kind of a command that contains another. */
+  byte LIMITED = 11;
+
   /** Changes nothing, but advances the cluster's time. */
   record Tick() implements Command {
   }
@@ -60,6 +63,16 @@ sealed interface Command {
   record Swap(String counter, long expected, long value) implements Command {
   }
 
+  /** Another command, with the limits of the server that has sent it. */
+  record Limited(Capacity capacity, Command command) implements Command {
+  }
+
+  /** True if the state may be larger afterwards. */
+  default boolean grows() {
+    return this instanceof Open || this instanceof Acquire || this instanceof Put || this instanceof Add
+      || this instanceof Swap;
+  }
+
   /** True if a delay could cost a server its lock, or keep a lock from the next server. Reads only the kind. */
   static boolean isUrgent(Buffer command) {
     return command.length() > 1 && command.getByte(0) == FORMAT && switch (command.getByte(1)) {
@@ -70,7 +83,10 @@ sealed interface Command {
 
   /** The command as bytes, for the log. */
   default Buffer encode() {
-    Buffer out = Buffer.buffer().appendByte(FORMAT);
+    return appendTo(Buffer.buffer().appendByte(FORMAT));
+  }
+
+  private Buffer appendTo(Buffer out) {
     if (this instanceof Tick) {
       out.appendByte((byte) 0);
     } else if (this instanceof Open it) {
@@ -84,17 +100,19 @@ sealed interface Command {
     } else if (this instanceof Release it) {
       append(out.appendByte(RELEASE), it.claim);
     } else if (this instanceof Put it) {
-      Bytes.text(Bytes.text(out.appendByte((byte) 6), it.map), it.key);
+      Bytes.key(Bytes.text(out.appendByte((byte) 6), it.map), it.key);
       it.condition.append(out).appendLong(it.ttl).appendLong(it.lease);
       Bytes.blob(out, it.value);
     } else if (this instanceof Remove it) {
-      it.condition.append(Bytes.text(Bytes.text(out.appendByte((byte) 7), it.map), it.key));
+      it.condition.append(Bytes.key(Bytes.text(out.appendByte((byte) 7), it.map), it.key));
     } else if (this instanceof Clear it) {
       Bytes.text(out.appendByte((byte) 8), it.map);
     } else if (this instanceof Add it) {
       Bytes.text(out.appendByte((byte) 9), it.counter).appendLong(it.delta);
     } else if (this instanceof Swap it) {
       Bytes.text(out.appendByte((byte) 10), it.counter).appendLong(it.expected).appendLong(it.value);
+    } else if (this instanceof Limited it) {
+      it.command.appendTo(it.capacity.append(out.appendByte(LIMITED)));
     }
     return out;
   }
@@ -109,22 +127,26 @@ sealed interface Command {
       throw new IllegalArgumentException("the format of the command is " + bytes.getByte(0) + ", known is " + FORMAT);
     }
     byte kind = in.octet();
-    Command command = switch (kind) {
+    Command command = kind == LIMITED ? new Limited(Capacity.read(in), read(in.octet(), in)) : read(kind, in);
+    in.end();
+    return command;
+  }
+
+  private static Command read(byte kind, Bytes.In in) {
+    return switch (kind) {
       case 0 -> new Tick();
       case 1 -> new Open(positive(millis(in.number())));
       case KEEP -> new Keep(in.number());
       case END -> new End(in.number());
       case 4 -> new Acquire(claim(in), permits(in.count()), value(in));
       case RELEASE -> new Release(claim(in));
-      case 6 -> new Put(name(in), name(in), Condition.read(in), millis(in.number()), in.number(), value(in));
-      case 7 -> new Remove(name(in), name(in), Condition.read(in));
+      case 6 -> new Put(name(in), key(in), Condition.read(in), millis(in.number()), in.number(), value(in));
+      case 7 -> new Remove(name(in), key(in), Condition.read(in));
       case 8 -> new Clear(name(in));
       case 9 -> new Add(name(in), in.number());
       case 10 -> new Swap(name(in), in.number(), in.number());
       default -> throw new IllegalArgumentException("there is no command with the number " + kind);
     };
-    in.end();
-    return command;
   }
 
   private static Buffer append(Buffer out, ClaimId claim) {
@@ -139,9 +161,17 @@ sealed interface Command {
     String name = in.text();
     int length = Bytes.length(name);
     if (length == 0 || length > Limits.NAME_BYTES) {
-      throw new IllegalArgumentException("a name or key must have 1 to " + Limits.NAME_BYTES + " bytes, not " + length);
+      throw new IllegalArgumentException("a name must have 1 to " + Limits.NAME_BYTES + " bytes, not " + length);
     }
     return name;
+  }
+
+  private static String key(Bytes.In in) {
+    String key = in.key();
+    if (key.length() > Limits.KEY_BYTES) {
+      throw new IllegalArgumentException("a key must have at most " + Limits.KEY_BYTES + " bytes, not " + key.length());
+    }
+    return key;
   }
 
   private static Buffer value(Bytes.In in) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.shared;
 
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -47,8 +48,16 @@ final class CommonState {
     revision = atRevision;
   }
 
-  boolean fits(int moreItems, long moreBytes) {
-    return items + moreItems <= Limits.ITEMS && bytes + moreBytes <= Limits.BYTES;
+  /**
+   * The answer to a command that needs more room than it may take. A command that needs none is never refused: servers
+   * with larger limits may have filled the state beyond those of its sender.
+   */
+  Optional<SharedReply> refusal(Capacity capacity, int moreItems, long moreBytes) {
+    if (moreItems > 0 && items + moreItems > capacity.items()) {
+      return Optional.of(SharedReply.full("maxItems", capacity.items()));
+    }
+    return moreBytes > 0 && bytes + moreBytes > capacity.bytes()
+      ? Optional.of(SharedReply.full("maxBytes", capacity.bytes())) : Optional.empty();
   }
 
   void reserve(long size) {

@@ -56,7 +56,7 @@ final class History {
       if (change.map().equals(map) && change.key().startsWith(prefix)) {
         found.add(change);
         size += change.size();
-        if (found.size() == Limits.CHANGES_AT_ONCE || size > Limits.VALUE_BYTES) {
+        if (found.size() == Limits.CHANGES_AT_ONCE || size > Limits.BYTES_AT_ONCE) {
           return Optional.of(new Part(found, change.revision()));
         }
       }

@@ -40,9 +40,10 @@ final class Leases {
     return leases.containsKey(lease);
   }
 
-  SharedReply open(long ttl) {
-    if (!common.fits(1, CommonState.size("", 0))) {
-      return SharedReply.of(Status.FULL);
+  SharedReply open(long ttl, Capacity capacity) {
+    Optional<SharedReply> full = common.refusal(capacity, 1, CommonState.size("", 0));
+    if (full.isPresent()) {
+      return full.get();
     }
     long lease = common.next();
     add(lease, new Lease(ttl, common.time() + ttl, 0));

@@ -1,30 +1,30 @@
 package io.rafty.vertx.shared;
 
-/**
- * The limits of the replicated state. They are not options, because they must be the same on every server and in every
- * version.
- */
+/** The limits that are the same on every server. {@link SharedDataOptions} sets lower ones for some of them. */
 final class Limits {
 
-  /** The most bytes of a name or key, in UTF-8. */
+  /** The most bytes of a name in UTF-8, or of a prefix that is watched. */
   static final int NAME_BYTES = 512;
 
-  /** The most bytes of a value. */
-  static final int VALUE_BYTES = 256 << 10;
+  /** The most bytes of a key. */
+  static final int KEY_BYTES = 64 << 10;
+
+  /** The most bytes of a value. It must fit among the changes that are kept for watchers. */
+  static final int VALUE_BYTES = 2 << 20;
 
   /**
    * The most items: entries of maps, counters, leases and places in queues together. A snapshot visits each of them.
    */
-  static final int ITEMS = 100_000;
+  static final int ITEMS = 10_000_000;
 
   /** The most bytes of all items together. */
-  static final long BYTES = 64L << 20;
+  static final long BYTES = 16L << 30;
 
   /** The most permits of a semaphore. */
   static final int PERMITS = 10_000;
 
   /** The most requests that may wait for one semaphore. */
-  static final int WAITING = 1_000;
+  static final int WAITING = 10_000;
 
   /** The most changes that are kept for watchers. */
   static final int CHANGES = 10_000;
@@ -34,6 +34,9 @@ final class Limits {
 
   /** The most changes in one answer. */
   static final int CHANGES_AT_ONCE = 256;
+
+  /** An answer takes no further changes when it has so many bytes. */
+  static final int BYTES_AT_ONCE = 256 << 10;
 
   /** The longest lease or time to live, in milliseconds: a thousand years. */
   static final long MILLIS = 1000L * 365 * 86_400_000;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.shared;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.node.Env;
@@ -18,6 +19,9 @@ final class LockRequest {
 
   private static final long RETRY_MILLIS = 100;
 
+  /** How long after the timeout the cluster may still grant the permit, or name its holder. */
+  private static final long LAST_ANSWER_MILLIS = 2_000;
+
   /** The claim of one attempt. */
   private record Attempt(LeaseKeeper.HeldLease held, Command.Acquire command, long poller, Runnable onLost) {
 
@@ -35,7 +39,10 @@ final class LockRequest {
   private final Promise<HeldLock> promise;
   private Optional<Attempt> current = Optional.empty();
   private Optional<Env.Timer> timer = Optional.empty();
-  private String trouble = "the cluster has not answered; perhaps it has no majority";
+  private Optional<String> trouble = Optional.empty();
+  /** The beginning of the message of a failure, once the timeout is over. */
+  private Optional<String> overdue = Optional.empty();
+  private boolean queued;
   private boolean askingLeader;
 
   LockRequest(StateAccess access, LeaseKeeper lease, String name, int permits, Buffer data, Caller caller) {
@@ -48,17 +55,33 @@ final class LockRequest {
     this.promise = access.env().promise();
   }
 
-  /** Tries until the timeout is over. */
+  /** Tries until the timeout is over. Then the leader's next answer decides: all that is known here may be stale. */
   Future<HeldLock> within(long millis) {
-    timer = Optional.of(access.later(millis, () -> fail(new SharedDataException(Reason.TIMEOUT, "'" + name
-      + "' was not granted within " + millis + " ms: " + trouble()))));
+    timer = Optional.of(access.later(millis, () -> {
+      overdue = Optional.of("'" + name + "' was not granted within " + millis + " ms: ");
+      awaitLastAnswer(LAST_ANSWER_MILLIS);
+    }));
     return start();
   }
 
-  /** Without a leader, the last known reason may be out of date. */
-  private String trouble() {
-    return access.node().state().leaderId().isPresent() ? trouble
-      : "no leader is known; perhaps the cluster has no majority";
+  private void awaitLastAnswer(long millis) {
+    NodeState state = access.node().state();
+    if (millis > 0 && state.leaderId().isPresent()) {
+      timer = Optional.of(access.later(RETRY_MILLIS, () -> awaitLastAnswer(millis - RETRY_MILLIS)));
+      if (queued) {
+        askLeader();
+      }
+    } else {
+      fail(new SharedDataException(Reason.NO_MAJORITY, overdue.orElseThrow() + "no majority of the voters "
+        + state.configuration().voters() + " has answered, and "
+        + state.leaderId().map(id -> "the leader is '" + id + "'").orElse("no leader is known")
+        + trouble.map(last -> " (" + last + ")").orElse("") + "; check that they run and reach each other"));
+    }
+  }
+
+  private void failIfOverdue(SharedReply waiting) {
+    overdue.ifPresent(message -> fail(new SharedDataException(Reason.TIMEOUT,
+      message + Contention.decode(waiting.value().orElseThrow()).describe())));
   }
 
   /** Tries without a time limit. */
@@ -125,6 +148,7 @@ final class LockRequest {
     ClaimId id = new ClaimId(held.id(), access.ticket(), name);
     Attempt attempt = new Attempt(held, new Command.Acquire(id, permits, data), access.poller(), onLost);
     current = Optional.of(attempt);
+    queued = false;
     held.addUser(onLost);
     access.command(attempt.command).onComplete(answer -> {
       if (!isCurrent(attempt)) {
@@ -147,8 +171,12 @@ final class LockRequest {
     switch (reply.status()) {
       case OK -> granted(attempt, reply.number());
       case WAITING -> {
-        trouble = "all permits are in use";
-        poll(attempt, reply.number());
+        failIfOverdue(reply);
+        trouble = Optional.empty();
+        if (!queued && !over()) {
+          queued = true;
+          poll(attempt, reply.number());
+        }
       }
       case CONDITION_FAILED -> fail(new SharedDataException(Reason.PERMITS_DIFFER, "'" + name + "' is in use with "
         + reply.number() + " permits, not " + permits + ": all callers must name the same number"));
@@ -180,15 +208,15 @@ final class LockRequest {
   }
 
   /**
-   * Called while this server's copy of the state is behind. Sends the claim again: it keeps its place in the queue, and
-   * the answer, which comes from the leader, has the token if the permit is granted.
+   * Called at the timeout, and while this server's copy of the state is behind. Sends the claim again: it keeps its
+   * place in the queue, and the answer, which comes from the leader, has the token if the permit is granted.
    */
   void askLeader() {
     current.filter(attempt -> !askingLeader).ifPresent(attempt -> {
       askingLeader = true;
       access.command(attempt.command).onComplete(answer -> {
         askingLeader = false;
-        if (isCurrent(attempt) && answer.succeeded() && answer.result().status() != Status.WAITING) {
+        if (isCurrent(attempt) && answer.succeeded()) {
           answered(attempt, answer.result());
         }
       });
@@ -223,7 +251,7 @@ final class LockRequest {
       || failure instanceof UnknownOutcomeException
       || failure instanceof SharedDataException lost && lost.reason() == Reason.LEASE_LOST;
     if (temporary) {
-      trouble = failure.getMessage();
+      trouble = Optional.of(failure.getMessage());
       access.later(RETRY_MILLIS, this::attempt);
     } else {
       fail(failure);

@@ -87,7 +87,8 @@ final class Locks {
   private Future<FencedLock> within(Supplier<String> name, int permits, long timeoutMillis) {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> {
-      LockRequest request = new LockRequest(access, lease, name.get(), permits, Buffer.buffer(), caller);
+      String holder = options.getHolderName().isEmpty() ? access.node().state().id() : options.getHolderName();
+      LockRequest request = new LockRequest(access, lease, name.get(), permits, Buffer.buffer(holder), caller);
       return begin(request, () -> request.within(timeoutMillis)).map(lock -> lock);
     });
   }
@@ -103,7 +104,7 @@ final class Locks {
     return new Election() {
       @Override
       public Candidacy campaign(String id) {
-        return new Candidate(new LockRequest(access, lease, fullName, 1, StateAccess.value(Buffer.buffer(id)),
+        return new Candidate(new LockRequest(access, lease, fullName, 1, access.value(Buffer.buffer(id)),
           Caller.current(access.env())));
       }
 

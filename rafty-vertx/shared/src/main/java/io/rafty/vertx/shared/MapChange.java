@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param value    the new value; empty if the entry is gone
  * @param revision the number of the change: larger than that of every change before, in all maps of the cluster
  */
-public record MapChange<V>(Kind kind, String key, Optional<V> value, long revision) {
+public record MapChange<K, V>(Kind kind, K key, Optional<V> value, long revision) {
 
   /** What happened to an entry. */
   public enum Kind {

@@ -57,15 +57,16 @@ final class Maps {
     return Optional.ofNullable(map(map).get(key));
   }
 
-  SharedReply put(Command.Put put) {
+  SharedReply put(Command.Put put, Capacity capacity) {
     Optional<Entry> before = get(put.map(), put.key());
     if (!put.condition().holds(before)) {
       return refused(before);
     }
     long more = CommonState.size(put.key(), put.value().length())
       - before.map(entry -> CommonState.size(put.key(), entry.value().length())).orElse(0L);
-    if (!common.fits(before.isPresent() ? 0 : 1, more)) {
-      return SharedReply.of(Status.FULL);
+    Optional<SharedReply> full = common.refusal(capacity, before.isPresent() ? 0 : 1, more);
+    if (full.isPresent()) {
+      return full.get();
     }
     before.ifPresent(entry -> delete(put.map(), put.key(), entry));
     long expires = put.ttl() == 0 ? 0 : common.time() + put.ttl();

@@ -5,9 +5,7 @@ import io.vertx.core.buffer.Buffer;
 /** A query that a server answers from its copy of the shared state. */
 sealed interface Query {
 
-  /**
-   * The most bytes of a query: two names and some numbers. Queries are limited because open long polls stay in memory.
-   */
+  /** The most bytes of a long poll, which stays in memory: a name, a prefix and some numbers. */
   int LARGEST = 2 * Limits.NAME_BYTES + 64;
 
   /** The revision and value of an entry. */
@@ -20,6 +18,10 @@ sealed interface Query {
 
   /** The entries of a map whose keys have this prefix, and the revision of the state. */
   record Entries(String map, String prefix) implements Query {
+  }
+
+  /** The keys of a map, without its values. */
+  record Keys(String map) implements Query {
   }
 
   /** The value of a counter. */
@@ -58,17 +60,17 @@ sealed interface Query {
   default Buffer encode() {
     Buffer out = Buffer.buffer().appendByte(Command.FORMAT);
     if (this instanceof Get it) {
-      Bytes.text(Bytes.text(out.appendByte((byte) 0), it.map), it.key);
+      Bytes.key(Bytes.text(out.appendByte((byte) 0), it.map), it.key);
     } else if (this instanceof Size it) {
       Bytes.text(out.appendByte((byte) 1), it.map);
     } else if (this instanceof Entries it) {
-      Bytes.text(Bytes.text(out.appendByte((byte) 2), it.map), it.prefix);
+      Bytes.key(Bytes.text(out.appendByte((byte) 2), it.map), it.prefix);
     } else if (this instanceof Count it) {
       Bytes.text(out.appendByte((byte) 3), it.counter);
     } else if (this instanceof Holders it) {
       Bytes.text(out.appendByte((byte) 4), it.name);
     } else if (this instanceof Changes it) {
-      Bytes.text(Bytes.text(out.appendByte((byte) 5).appendLong(it.poller).appendLong(it.revision), it.map), it.prefix);
+      Bytes.key(Bytes.text(out.appendByte((byte) 5).appendLong(it.poller).appendLong(it.revision), it.map), it.prefix);
     } else if (this instanceof Token it) {
       Bytes.text(out.appendByte((byte) 6).appendLong(it.poller).appendLong(it.claim.lease())
         .appendLong(it.claim.ticket()).appendLong(it.revision), it.claim.name());
@@ -78,6 +80,8 @@ sealed interface Query {
       out.appendByte((byte) 8);
     } else if (this instanceof Revision) {
       out.appendByte((byte) 9);
+    } else if (this instanceof Keys it) {
+      Bytes.text(out.appendByte((byte) 10), it.map);
     }
     return out;
   }
@@ -95,21 +99,22 @@ sealed interface Query {
     }
     byte kind = in.octet();
     Query query = switch (kind) {
-      case 0 -> new Get(in.text(), in.text());
+      case 0 -> new Get(in.text(), in.key());
       case 1 -> new Size(in.text());
-      case 2 -> new Entries(in.text(), in.text());
+      case 2 -> new Entries(in.text(), in.key());
       case 3 -> new Count(in.text());
       case 4 -> new Holders(in.text());
-      case 5 -> new Changes(in.number(), in.number(), in.text(), in.text());
+      case 5 -> new Changes(in.number(), in.number(), in.text(), in.key());
       case 6 -> token(in.number(), in.number(), in.number(), in.number(), in.text());
       case 7 -> new Forget(in.number());
       case 8 -> new Clock();
       case 9 -> new Revision();
+      case 10 -> new Keys(in.text());
       default -> throw new IllegalArgumentException("there is no query with the number " + kind);
     };
     in.end();
-    if (bytes.length() > LARGEST) {
-      throw new IllegalArgumentException("a query must have at most " + LARGEST + " bytes, not " + bytes.length());
+    if ((query instanceof Changes || query instanceof Token) && bytes.length() > LARGEST) {
+      throw new IllegalArgumentException("a long poll must have at most " + LARGEST + " bytes, not " + bytes.length());
     }
     return query;
   }

@@ -12,8 +12,8 @@ public interface RaftSemaphore {
    * Acquires a permit, or waits for one. Requests are served in the order in which they arrive.
    *
    * @param timeoutMillis how long to wait
-   * @return the permit. Fails with {@link SharedDataException}: {@code TIMEOUT}, {@code FULL}, {@code PERMITS_DIFFER}
-   *     or {@code CLOSED}. After a failure, the caller holds nothing
+   * @return the permit. Fails with {@link SharedDataException}: {@code TIMEOUT}, {@code NO_MAJORITY}, {@code FULL},
+   *     {@code PERMITS_DIFFER} or {@code CLOSED}. After a failure, the caller holds nothing
    */
   Future<FencedLock> acquire(long timeoutMillis);
 }

@@ -40,7 +40,7 @@ public final class RaftSharedData {
   private final NodeStopHook stopHook = new NodeStopHook();
 
   private RaftSharedData(Env env, ReplicatedMachine machine, SharedDataOptions options) {
-    this.access = new StateAccess(env, machine);
+    this.access = new StateAccess(env, machine, options);
     this.options = options;
     this.locks = new Locks(access, options);
     env.execute(() -> {
@@ -83,8 +83,10 @@ public final class RaftSharedData {
    * Acquires a lock, or waits for it, first come, first served. The lock is not reentrant: a server that holds it and
    * asks again waits like any other.
    *
-   * @return the lock. Fails with {@link SharedDataException}: {@code TIMEOUT}, {@code FULL} or {@code CLOSED}. After a
-   *     failure, the caller holds nothing
+   * @param timeoutMillis how long to wait for other holders. Then the cluster has up to two more seconds to grant the
+   *     lock or name its holder, so 0 takes a lock only if it is free
+   * @return the lock. Fails with {@link SharedDataException}: {@code TIMEOUT}, {@code NO_MAJORITY}, {@code FULL} or
+   *     {@code CLOSED}. After a failure, the caller holds nothing
    */
   public Future<FencedLock> getLockWithTimeout(String name, long timeoutMillis) {
     return locks.lock(name, timeoutMillis);
@@ -140,14 +142,20 @@ public final class RaftSharedData {
     return access.enter(() -> Future.succeededFuture(new RaftCounter(access, StateAccess.name("counter/", name))));
   }
 
-  /** A map of bytes. */
-  public Future<RaftMap<Buffer>> getAsyncMap(String name) {
+  /** A map from text to bytes. */
+  public Future<RaftMap<String, Buffer>> getAsyncMap(String name) {
     return getAsyncMap(name, Codec.of(Function.identity(), Function.identity()));
   }
 
-  /** A map whose values have a codec; all users of the map must use the same one. */
-  public <V> Future<RaftMap<V>> getAsyncMap(String name, Codec<V> codec) {
-    return access.enter(() -> Future.succeededFuture(new SharedMap<>(access, StateAccess.name("map/", name), codec)));
+  /** A map from text to values that have a codec; all users of the map must use the same one. */
+  public <V> Future<RaftMap<String, V>> getAsyncMap(String name, Codec<V> codec) {
+    return getAsyncMap(name, Codec.text(), codec);
+  }
+
+  /** A map with any keys and values. Two keys are the same if their bytes are. */
+  public <K, V> Future<RaftMap<K, V>> getAsyncMap(String name, Codec<K> keys, Codec<V> values) {
+    return access.enter(() -> Future.succeededFuture(
+      new SharedMap<>(access, StateAccess.name("map/", name), keys, values)));
   }
 
   /** The registry of services. */

@@ -76,7 +76,7 @@ final class Semaphores {
     return claims(id.name()).stream().filter(claim -> claim.id().equals(id)).findFirst();
   }
 
-  SharedReply acquire(Command.Acquire acquire) {
+  SharedReply acquire(Command.Acquire acquire, Capacity capacity) {
     ClaimId id = acquire.claim();
     Optional<Claim> known = claim(id);
     if (known.isPresent()) {
@@ -87,17 +87,22 @@ final class Semaphores {
       return SharedReply.of(Status.CONDITION_FAILED, semaphore.permits());
     }
     long waiting = semaphore.claims().size() - semaphore.held();
-    if (waiting >= Limits.WAITING || !common.fits(1, CommonState.size(id.name(), acquire.data().length()))) {
-      return SharedReply.of(Status.FULL);
+    if (waiting >= capacity.waiting()) {
+      return SharedReply.full("maxWaiting", capacity.waiting());
+    }
+    Optional<SharedReply> full = common.refusal(capacity, 1, CommonState.size(id.name(), acquire.data().length()));
+    if (full.isPresent()) {
+      return full.get();
     }
     add(acquire.permits(), new Claim(id, common.next(), 0, acquire.data()));
     grant(id.name());
     return reply(claim(id).orElseThrow());
   }
 
-  private static SharedReply reply(Claim claim) {
+  private SharedReply reply(Claim claim) {
     return claim.isGranted() ? SharedReply.of(Status.OK, claim.token())
-      : SharedReply.of(Status.WAITING, claim.revision());
+      : new SharedReply(Status.WAITING, claim.revision(),
+        Optional.of(Contention.of(semaphores.get(claim.id().name()), claim).encode()), List.of());
   }
 
   void release(ClaimId id) {

@@ -15,14 +15,15 @@ final class ServiceWatch implements Watch {
   private static final long RETRY_MILLIS = 300;
 
   private final StateAccess access;
-  private final SharedMap<JsonObject> map;
+  private final SharedMap<String, JsonObject> map;
   private final String prefix;
   private final Handler<Map<String, JsonObject>> handler;
   private final Promise<Void> ended;
   private final Runnable closing = this::closed;
   private volatile Optional<Watch> watch = Optional.empty();
 
-  ServiceWatch(StateAccess access, SharedMap<JsonObject> map, String prefix, Handler<Map<String, JsonObject>> handler) {
+  ServiceWatch(StateAccess access, SharedMap<String, JsonObject> map, String prefix,
+               Handler<Map<String, JsonObject>> handler) {
     this.access = access;
     this.map = map;
     this.prefix = prefix;
@@ -47,7 +48,7 @@ final class ServiceWatch implements Watch {
     }
   }
 
-  private void from(MapState<JsonObject> state) {
+  private void from(MapState<String, JsonObject> state) {
     if (ended.future().isComplete()) {
       return;
     }

@@ -16,12 +16,12 @@ final class Services implements ServiceRegistry {
 
   private final StateAccess access;
   private final SharedDataOptions options;
-  private final SharedMap<JsonObject> map;
+  private final SharedMap<String, JsonObject> map;
 
   Services(StateAccess access, SharedDataOptions options) {
     this.access = access;
     this.options = options;
-    this.map = new SharedMap<>(access, MAP, Codec.json());
+    this.map = new SharedMap<>(access, MAP, Codec.text(), Codec.json());
   }
 
   @Override
@@ -34,10 +34,10 @@ final class Services implements ServiceRegistry {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> {
       OptionBounds.range("ttlMillis", ttlMillis, SharedDataOptions.SHORTEST_LEASE, Limits.MILLIS);
-      Buffer value = StateAccess.value(metadata.toBuffer());
+      Buffer value = access.value(metadata.toBuffer());
       LeaseKeeper lease = new LeaseKeeper(access, ttlMillis, options.getMaxClockDrift());
-      return new ServiceRegistration(access, lease, MAP, StateAccess.name(prefix(service), id), value)
-        .begin(caller);
+      String key = Bytes.toKey(Buffer.buffer(StateAccess.name(prefix(service), id)));
+      return new ServiceRegistration(access, lease, MAP, key, value).begin(caller);
     });
   }
 
@@ -45,7 +45,7 @@ final class Services implements ServiceRegistry {
     if (service.isEmpty() || service.indexOf('/') >= 0) {
       throw new IllegalArgumentException("the name of a service must not be empty or contain '/': '" + service + "'");
     }
-    return service + "/";
+    return StateAccess.name("", service + "/");
   }
 
   @Override

@@ -9,8 +9,10 @@ public final class SharedDataException extends RaftException implements Statuses
 
   /** The reason of a failure. */
   public enum Reason {
-    /** It was not granted in time: it is in use, or the cluster did not answer; see the message. Nothing is held. */
+    /** It was in use for all of the timeout; the message says who holds it, and how many wait. Nothing is held. */
     TIMEOUT,
+    /** No majority of the cluster has answered in time. Nothing is held. */
+    NO_MAJORITY,
     /** The lease has expired, or may have: another server may hold the lock by now. */
     LEASE_LOST,
     /** A limit of the shared state is reached; see the message. Nothing was changed. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.shared;
 
 import static io.rafty.vertx.options.OptionBounds.range;
+import static io.rafty.vertx.options.OptionBounds.require;
 import static io.rafty.vertx.options.OptionBounds.share;
 
 import io.rafty.vertx.options.KnownOptions;
@@ -9,6 +10,7 @@ import io.vertx.codegen.annotations.DataObject;
 import io.vertx.codegen.json.annotations.JsonGen;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
+import java.util.Objects;
 
 /** The options of a {@link RaftSharedData}. They may differ between the servers of a cluster. */
 @DataObject
@@ -27,15 +29,38 @@ public final class SharedDataOptions {
   /** Default of {@link #getTickMillis()}. */
   public static final long DEFAULT_TICK_MILLIS = 200;
 
+  /** Default of {@link #getMaxItems()}. */
+  public static final int DEFAULT_MAX_ITEMS = 100_000;
+
+  /** Default of {@link #getMaxBytes()}. */
+  public static final long DEFAULT_MAX_BYTES = 64L << 20;
+
+  /** Default of {@link #getMaxKeyBytes()}. */
+  public static final int DEFAULT_MAX_KEY_BYTES = 4 << 10;
+
+  /** Default of {@link #getMaxValueBytes()}. */
+  public static final int DEFAULT_MAX_VALUE_BYTES = 256 << 10;
+
+  /** Default of {@link #getMaxWaiting()}. */
+  public static final int DEFAULT_MAX_WAITING = 1_000;
+
   static final long SHORTEST_LEASE = 100;
 
   static final KnownOptions KNOWN = KnownOptions.of("", Map.of("leaseMillis", OptionKind.MILLIS,
-    "maxClockDrift", OptionKind.SHARE, "lockTimeout", OptionKind.MILLIS, "tickMillis", OptionKind.MILLIS));
+    "maxClockDrift", OptionKind.SHARE, "lockTimeout", OptionKind.MILLIS, "tickMillis", OptionKind.MILLIS,
+    "maxItems", OptionKind.INTEGER, "maxBytes", OptionKind.BYTES, "maxKeyBytes", OptionKind.INT_BYTES,
+    "maxValueBytes", OptionKind.INT_BYTES, "maxWaiting", OptionKind.INTEGER, "holderName", OptionKind.TEXT));
 
   private long leaseMillis = DEFAULT_LEASE_MILLIS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
   private long lockTimeout = DEFAULT_LOCK_TIMEOUT;
   private long tickMillis = DEFAULT_TICK_MILLIS;
+  private int maxItems = DEFAULT_MAX_ITEMS;
+  private long maxBytes = DEFAULT_MAX_BYTES;
+  private int maxKeyBytes = DEFAULT_MAX_KEY_BYTES;
+  private int maxValueBytes = DEFAULT_MAX_VALUE_BYTES;
+  private int maxWaiting = DEFAULT_MAX_WAITING;
+  private String holderName = "";
 
   /** Creates default options. */
   public SharedDataOptions() {
@@ -69,6 +94,13 @@ public final class SharedDataOptions {
     range("leaseMillis", leaseMillis, SHORTEST_LEASE, Limits.MILLIS);
     range("lockTimeout", lockTimeout, 0, Limits.MILLIS);
     range("tickMillis", tickMillis, 1, 60_000);
+    range("maxItems", maxItems, 1, Limits.ITEMS);
+    range("maxBytes", maxBytes, 1, Limits.BYTES);
+    range("maxKeyBytes", maxKeyBytes, 1, Limits.KEY_BYTES);
+    range("maxValueBytes", maxValueBytes, 1, Limits.VALUE_BYTES);
+    range("maxWaiting", maxWaiting, 1, Limits.WAITING);
+    require(Bytes.length(holderName) <= Limits.NAME_BYTES, "holderName", holderName,
+      "up to " + Limits.NAME_BYTES + " bytes");
     share("maxClockDrift", maxClockDrift, "1");
     return this;
   }
@@ -121,6 +153,75 @@ public final class SharedDataOptions {
   /** Sets {@link #getTickMillis()}. */
   public SharedDataOptions setTickMillis(long tickMillis) {
     this.tickMillis = tickMillis;
+    return this;
+  }
+
+  /**
+   * The most entries of maps, counters, leases and places in queues, all together. Like the other limits, it applies to
+   * what this server writes. Each server keeps all items in memory.
+   */
+  public int getMaxItems() {
+    return maxItems;
+  }
+
+  /** Sets {@link #getMaxItems()}. */
+  public SharedDataOptions setMaxItems(int maxItems) {
+    this.maxItems = maxItems;
+    return this;
+  }
+
+  /** The most bytes of all items. An item counts as its value, twice its key, and 64 bytes. */
+  public long getMaxBytes() {
+    return maxBytes;
+  }
+
+  /** Sets {@link #getMaxBytes()}. */
+  public SharedDataOptions setMaxBytes(long maxBytes) {
+    this.maxBytes = maxBytes;
+    return this;
+  }
+
+  /** The most bytes of a key. */
+  public int getMaxKeyBytes() {
+    return maxKeyBytes;
+  }
+
+  /** Sets {@link #getMaxKeyBytes()}. */
+  public SharedDataOptions setMaxKeyBytes(int maxKeyBytes) {
+    this.maxKeyBytes = maxKeyBytes;
+    return this;
+  }
+
+  /** The most bytes of a value. The node's {@code maxCommandBytes} must have room for a key and two values. */
+  public int getMaxValueBytes() {
+    return maxValueBytes;
+  }
+
+  /** Sets {@link #getMaxValueBytes()}. */
+  public SharedDataOptions setMaxValueBytes(int maxValueBytes) {
+    this.maxValueBytes = maxValueBytes;
+    return this;
+  }
+
+  /** The most requests that wait for one lock, semaphore or election. */
+  public int getMaxWaiting() {
+    return maxWaiting;
+  }
+
+  /** Sets {@link #getMaxWaiting()}. */
+  public SharedDataOptions setMaxWaiting(int maxWaiting) {
+    this.maxWaiting = maxWaiting;
+    return this;
+  }
+
+  /** What others are told about this server when it holds a lock that they want. If empty, the id of its node. */
+  public String getHolderName() {
+    return holderName;
+  }
+
+  /** Sets {@link #getHolderName()}. */
+  public SharedDataOptions setHolderName(String holderName) {
+    this.holderName = Objects.requireNonNull(holderName, "holderName");
     return this;
   }
 }

@@ -8,6 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,30 +18,32 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A map in the shared state. As in every {@link io.vertx.core.shareddata.AsyncMap}, no value is {@code null}. */
-final class SharedMap<V> implements RaftMap<V> {
+final class SharedMap<K, V> implements RaftMap<K, V> {
 
   private final StateAccess access;
   private final String name;
+  private final Codec<K> keys;
   private final Codec<V> codec;
 
-  SharedMap(StateAccess access, String name, Codec<V> codec) {
+  SharedMap(StateAccess access, String name, Codec<K> keys, Codec<V> codec) {
     this.access = access;
     this.name = name;
+    this.keys = keys;
     this.codec = codec;
   }
 
-  private <T> Future<T> put(String key, V value, Condition condition, long ttl, Function<SharedReply, T> answer) {
+  private <T> Future<T> put(K key, V value, Condition condition, long ttl, Function<SharedReply, T> answer) {
     return put(key, value, () -> condition, ttl, answer);
   }
 
-  private <T> Future<T> put(String key, V value, Supplier<Condition> condition, long ttl,
+  private <T> Future<T> put(K key, V value, Supplier<Condition> condition, long ttl,
                             Function<SharedReply, T> answer) {
     return access.enter(() -> {
       if (ttl < 0 || ttl > Limits.MILLIS) {
         throw new IllegalArgumentException("a time to live must be 1 to " + Limits.MILLIS + " ms");
       }
-      return access.command(new Command.Put(name, StateAccess.name("", key), condition.get(), ttl, 0,
-        bytes(value))).map(answer);
+      return access.command(new Command.Put(name, access.key(keys.encode(key)), condition.get(), ttl, 0,
+        access.value(bytes(value)))).map(answer);
     });
   }
 
@@ -50,12 +53,25 @@ final class SharedMap<V> implements RaftMap<V> {
   }
 
   private Buffer bytes(V value) {
-    return StateAccess.value(codec.encode(Objects.requireNonNull(value, "value")));
+    return codec.encode(Objects.requireNonNull(value, "value"));
   }
 
-  private <T> Future<T> remove(String key, Function<Buffer, Condition> condition, Optional<V> value,
+  /** Not limited by the options: a server with other options may have written the key. */
+  private String sought(K key, int mostBytes) {
+    Buffer bytes = keys.encode(key);
+    if (bytes.length() > mostBytes) {
+      throw new IllegalArgumentException("a key or prefix has " + bytes.length() + " bytes; allowed: " + mostBytes);
+    }
+    return Bytes.toKey(bytes);
+  }
+
+  private K key(Change change) {
+    return keys.decode(Bytes.ofKey(change.key()));
+  }
+
+  private <T> Future<T> remove(K key, Function<Buffer, Condition> condition, Optional<V> value,
                                Function<SharedReply, T> answer) {
-    return access.enter(() -> access.command(new Command.Remove(name, StateAccess.name("", key),
+    return access.enter(() -> access.command(new Command.Remove(name, sought(key, Limits.KEY_BYTES),
       condition.apply(value.map(this::bytes).orElseGet(Buffer::buffer)))).map(answer));
   }
 
@@ -76,57 +92,57 @@ final class SharedMap<V> implements RaftMap<V> {
   }
 
   @Override
-  public Future<V> get(String key) {
-    return access.enter(() -> access.read(new Query.Get(name, StateAccess.name("", key))).map(this::orNull));
+  public Future<V> get(K key) {
+    return access.enter(() -> access.read(new Query.Get(name, sought(key, Limits.KEY_BYTES))).map(this::orNull));
   }
 
   @Override
-  public Future<Void> put(String key, V value) {
+  public Future<Void> put(K key, V value) {
     return put(key, value, Condition.ANY, 0, SharedMap::nothing);
   }
 
   @Override
-  public Future<Void> put(String key, V value, long ttl) {
+  public Future<Void> put(K key, V value, long ttl) {
     return put(key, value, Condition.ANY, explicit(ttl), SharedMap::nothing);
   }
 
   @Override
-  public Future<V> putIfAbsent(String key, V value) {
+  public Future<V> putIfAbsent(K key, V value) {
     return put(key, value, Condition.ABSENT, 0, this::previous);
   }
 
   @Override
-  public Future<V> putIfAbsent(String key, V value, long ttl) {
+  public Future<V> putIfAbsent(K key, V value, long ttl) {
     return put(key, value, Condition.ABSENT, explicit(ttl), this::previous);
   }
 
   @Override
-  public Future<V> remove(String key) {
+  public Future<V> remove(K key) {
     return remove(key, none -> Condition.ANY, Optional.empty(), this::orNull);
   }
 
   @Override
-  public Future<Boolean> removeIfPresent(String key, V value) {
+  public Future<Boolean> removeIfPresent(K key, V value) {
     return remove(key, Condition::value, Optional.of(value), SharedMap::succeeded);
   }
 
   @Override
-  public Future<V> replace(String key, V value) {
+  public Future<V> replace(K key, V value) {
     return put(key, value, Condition.PRESENT, 0, this::orNull);
   }
 
   @Override
-  public Future<V> replace(String key, V value, long ttl) {
+  public Future<V> replace(K key, V value, long ttl) {
     return put(key, value, Condition.PRESENT, explicit(ttl), this::orNull);
   }
 
   @Override
-  public Future<Boolean> replaceIfPresent(String key, V oldValue, V newValue) {
+  public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
     return put(key, newValue, () -> Condition.value(bytes(oldValue)), 0, SharedMap::succeeded);
   }
 
   @Override
-  public Future<Boolean> replaceIfPresent(String key, V oldValue, V newValue, long ttl) {
+  public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
     return put(key, newValue, () -> Condition.value(bytes(oldValue)), explicit(ttl), SharedMap::succeeded);
   }
 
@@ -141,8 +157,9 @@ final class SharedMap<V> implements RaftMap<V> {
   }
 
   @Override
-  public Future<Set<String>> keys() {
-    return entries().map(Map::keySet);
+  public Future<Set<K>> keys() {
+    return access.enter(() -> access.read(new Query.Keys(name))
+      .map(reply -> new LinkedHashSet<>(reply.changes().stream().map(this::key).toList())));
   }
 
   @Override
@@ -151,34 +168,55 @@ final class SharedMap<V> implements RaftMap<V> {
   }
 
   @Override
-  public Future<Map<String, V>> entries() {
-    return state("").map(MapState::entries);
+  public Future<Map<K, V>> entries() {
+    return state().map(MapState::entries);
   }
 
   @Override
-  public Future<MapState<V>> state(String prefix) {
-    return access.enter(() -> access.read(new Query.Entries(name, prefix)).map(reply -> {
-      Map<String, V> entries = new LinkedHashMap<>();
-      reply.changes().forEach(entry -> entries.put(entry.key(), codec.decode(entry.value().orElseThrow())));
+  public Future<MapState<K, V>> state() {
+    return access.enter(() -> read(""));
+  }
+
+  @Override
+  public Future<MapState<K, V>> state(K prefix) {
+    return access.enter(() -> read(sought(prefix, Limits.KEY_BYTES)));
+  }
+
+  private Future<MapState<K, V>> read(String prefix) {
+    return access.read(new Query.Entries(name, prefix)).map(reply -> {
+      Map<K, V> entries = new LinkedHashMap<>();
+      reply.changes().forEach(entry -> entries.put(key(entry), codec.decode(entry.value().orElseThrow())));
       return new MapState<>(reply.number(), Collections.unmodifiableMap(entries));
-    }));
+    });
   }
 
   @Override
-  public Future<Watch> watch(String prefix, Handler<MapChange<V>> handler) {
+  public Future<Watch> watch(K prefix, Handler<MapChange<K, V>> handler) {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> access.read(new Query.Revision()).map(latest -> caller.closing(
-      new MapWatch(access, name, prefix, latest.number(), change -> handler.handle(mapChange(change))).begin())));
+      newWatch(sought(prefix, Limits.NAME_BYTES), latest.number(), handler).begin())));
   }
 
   @Override
-  public Watch watch(String prefix, long afterRevision, Handler<MapChange<V>> handler) {
-    MapWatch watch = new MapWatch(access, name, prefix, afterRevision, change -> handler.handle(mapChange(change)));
+  public Watch watch(K prefix, long afterRevision, Handler<MapChange<K, V>> handler) {
+    return begin(newWatch(sought(prefix, Limits.NAME_BYTES), afterRevision, handler));
+  }
+
+  @Override
+  public Watch watchAll(long afterRevision, Handler<MapChange<K, V>> handler) {
+    return begin(newWatch("", afterRevision, handler));
+  }
+
+  private MapWatch newWatch(String prefix, long afterRevision, Handler<MapChange<K, V>> handler) {
+    return new MapWatch(access, name, prefix, afterRevision, change -> handler.handle(mapChange(change)));
+  }
+
+  private Watch begin(MapWatch watch) {
     access.env().execute(watch::begin);
     return Caller.current(access.env()).closing(watch);
   }
 
-  private MapChange<V> mapChange(Change change) {
-    return new MapChange<>(change.kind(), change.key(), change.value().map(codec::decode), change.revision());
+  private MapChange<K, V> mapChange(Change change) {
+    return new MapChange<>(change.kind(), key(change), change.value().map(codec::decode), change.revision());
   }
 }

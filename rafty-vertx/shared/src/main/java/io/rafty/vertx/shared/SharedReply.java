@@ -17,7 +17,7 @@ record SharedReply(Status status, long number, Optional<Buffer> value, List<Chan
   enum Status {
     /** The request succeeded. */
     OK,
-    /** The request waits for a permit; {@code number} is the number of the request. */
+    /** The request waits for a permit; {@code number} is its number, {@code value} a {@link Contention}. */
     WAITING,
     /** The condition of the command does not hold: nothing was changed. */
     CONDITION_FAILED,
@@ -25,7 +25,7 @@ record SharedReply(Status status, long number, Optional<Buffer> value, List<Chan
     GONE,
     /** The request with this ticket, or a later one, was released or cancelled before: use a larger ticket. */
     RELEASED,
-    /** A limit of the state is reached: nothing was changed. */
+    /** The limit {@code number} of the option {@code value} is reached: nothing was changed. */
     FULL,
     /** Some of the changes were dropped, or the poll was ended. */
     LOST,
@@ -41,6 +41,10 @@ record SharedReply(Status status, long number, Optional<Buffer> value, List<Chan
 
   static SharedReply of(Status status, long number) {
     return new SharedReply(status, number, Optional.empty(), List.of());
+  }
+
+  static SharedReply full(String option, long limit) {
+    return new SharedReply(Status.FULL, limit, Optional.of(Buffer.buffer(option)), List.of());
   }
 
   Buffer encode() {

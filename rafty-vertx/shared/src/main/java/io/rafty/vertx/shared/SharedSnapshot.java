@@ -72,7 +72,7 @@ final class SharedSnapshot {
     state.semaphores().all().forEach((name, semaphore) -> semaphore.claims().forEach(claim -> parts.add(out ->
       claim.append(Bytes.text(out.appendByte(CLAIM), name).appendInt(semaphore.permits())))));
     state.maps().all().forEach((map, entries) -> entries.forEach((key, entry) -> parts.add(out ->
-      entry.append(Bytes.text(Bytes.text(out.appendByte(ENTRY), map), key)))));
+      entry.append(Bytes.key(Bytes.text(out.appendByte(ENTRY), map), key)))));
     state.maps().history().changes().forEach(change -> parts.add(out -> change.append(out.appendByte(CHANGE))));
     return parts;
   }
@@ -156,7 +156,7 @@ final class SharedSnapshot {
           String name = in.text();
           state.semaphores().add(in.count(), Semaphores.Claim.read(name, in));
         }
-        case ENTRY -> state.maps().add(in.text(), in.text(), Entry.read(in));
+        case ENTRY -> state.maps().add(in.text(), in.key(), Entry.read(in));
         case CHANGE -> state.maps().history().add(Change.read(in));
         default -> throw new IllegalArgumentException("there is no part with the number " + kind);
       }

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * The replicated state of locks, semaphores, elections, counters, maps and the service registry. Create a node with it,
- * and a {@link RaftSharedData} on each server to use it. The state is kept in memory, and is limited to 100,000 items
- * and 64 MiB.
+ * and a {@link RaftSharedData} on each server to use it. The state is kept in memory, within the limits of {@link
+ * SharedDataOptions}.
  *
  * <p>Leases and map entries expire by the cluster's time, which is part of the log: at the same command on every
  * server, and only when a command is applied. A command that cannot be decoded changes nothing, and its answer says so.
@@ -93,6 +93,8 @@ public final class SharedStateMachine implements StateMachine {
       return SharedReply.of(Status.OK, state.maps().map(size.map()).size());
     } else if (query instanceof Query.Entries entries) {
       return entries(entries.map(), entries.prefix());
+    } else if (query instanceof Query.Keys keys) {
+      return keys(keys.map());
     } else if (query instanceof Query.Count count) {
       return SharedReply.of(Status.OK, state.counter(count.counter()));
     } else if (query instanceof Query.Holders holders) {
@@ -117,6 +119,11 @@ public final class SharedStateMachine implements StateMachine {
         Optional.of(each.getValue().value())));
     }
     return new SharedReply(Status.OK, state.common().revision(), Optional.empty(), found);
+  }
+
+  private SharedReply keys(String map) {
+    return new SharedReply(Status.OK, state.common().revision(), Optional.empty(), state.maps().map(map).keySet()
+      .stream().map(key -> new Change(Kind.PUT, "", key, 0, Optional.empty())).toList());
   }
 
   private SharedReply holders(String name) {

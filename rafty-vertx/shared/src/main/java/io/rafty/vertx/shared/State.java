@@ -41,39 +41,45 @@ final class State {
   /** Advances the cluster's time, then applies a command. */
   SharedReply apply(long time, Command command) {
     advance(time);
+    return command instanceof Command.Limited limited ? apply(limited.command(), limited.capacity())
+      : apply(command, Capacity.IMPLIED);
+  }
+
+  private SharedReply apply(Command command, Capacity capacity) {
     if (command instanceof Command.Open open) {
-      return leases.open(open.ttl());
+      return leases.open(open.ttl(), capacity);
     } else if (command instanceof Command.Keep keep) {
       return leases.keep(keep.lease());
     } else if (command instanceof Command.End end) {
       end(end.lease());
     } else if (command instanceof Command.Acquire acquire) {
-      return acquire(acquire);
+      return acquire(acquire, capacity);
     } else if (command instanceof Command.Release release) {
       leases.release(release.claim());
       semaphores.release(release.claim());
     } else if (command instanceof Command.Put put) {
-      return put.lease() == 0 || leases.has(put.lease()) ? maps.put(put) : SharedReply.of(Status.GONE);
+      return put.lease() == 0 || leases.has(put.lease()) ? maps.put(put, capacity) : SharedReply.of(Status.GONE);
     } else if (command instanceof Command.Remove remove) {
       return maps.remove(remove);
     } else if (command instanceof Command.Clear clear) {
       return maps.clear(clear.map());
     } else if (command instanceof Command.Add add) {
-      return set(add.counter(), counter(add.counter()) + add.delta());
+      return set(add.counter(), counter(add.counter()) + add.delta(), capacity);
     } else if (command instanceof Command.Swap swap) {
       long now = counter(swap.counter());
-      return now == swap.expected() ? set(swap.counter(), swap.value()) : SharedReply.of(Status.CONDITION_FAILED, now);
+      return now == swap.expected() ? set(swap.counter(), swap.value(), capacity)
+        : SharedReply.of(Status.CONDITION_FAILED, now);
     }
     return SharedReply.of(Status.OK);
   }
 
-  private SharedReply acquire(Command.Acquire acquire) {
+  private SharedReply acquire(Command.Acquire acquire, Capacity capacity) {
     if (!leases.has(acquire.claim().lease())) {
       return SharedReply.of(Status.GONE);
     }
     boolean known = semaphores.claim(acquire.claim()).isPresent();
     return !known && leases.isReleased(acquire.claim()) ? SharedReply.of(Status.RELEASED)
-      : semaphores.acquire(acquire);
+      : semaphores.acquire(acquire, capacity);
   }
 
   /**
@@ -99,11 +105,12 @@ final class State {
     return counters.getOrDefault(name, 0L);
   }
 
-  private SharedReply set(String name, long value) {
+  private SharedReply set(String name, long value, Capacity capacity) {
     boolean there = counters.containsKey(name);
     long size = CommonState.size(name, Long.BYTES);
-    if (!there && value != 0 && !common.fits(1, size)) {
-      return SharedReply.of(Status.FULL);
+    Optional<SharedReply> full = common.refusal(capacity, 1, size);
+    if (!there && value != 0 && full.isPresent()) {
+      return full.get();
     }
     if (value == 0) {
       counters.remove(name);
@@ -118,9 +125,10 @@ final class State {
     return SharedReply.of(Status.OK, value);
   }
 
-  /** Restores a counter from a snapshot. */
+  /** Restores a counter from a snapshot, to which no limit applies. */
   void add(String name, long value) {
-    set(name, value);
+    counters.put(name, value);
+    common.reserve(CommonState.size(name, Long.BYTES));
   }
 
   /** When the next lease or entry expires. */

@@ -21,13 +21,17 @@ final class StateAccess {
 
   private final Env env;
   private final ReplicatedMachine machine;
+  private final SharedDataOptions options;
+  private final Capacity capacity;
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
   private long tickets;
   private volatile boolean closed;
 
-  StateAccess(Env env, ReplicatedMachine machine) {
+  StateAccess(Env env, ReplicatedMachine machine, SharedDataOptions options) {
     this.env = env;
     this.machine = machine;
+    this.options = options;
+    this.capacity = new Capacity(options.getMaxItems(), options.getMaxBytes(), options.getMaxWaiting());
   }
 
   Env env() {
@@ -102,7 +106,7 @@ final class StateAccess {
   }
 
   Future<SharedReply> command(Command command) {
-    return machine.request(command.encode()).map(StateAccess::readable);
+    return machine.request(capacity.attachTo(command).encode()).map(StateAccess::readable);
   }
 
   /** Reads from a state that contains everything acknowledged before the call. */
@@ -126,8 +130,8 @@ final class StateAccess {
       throw unreadable();
     }
     if (reply.status() == Status.FULL) {
-      throw new SharedDataException(Reason.FULL, "the shared data is full: it holds up to " + Limits.ITEMS
-        + " items and " + Limits.BYTES + " bytes, and up to " + Limits.WAITING + " requests may wait for one lock");
+      throw new SharedDataException(Reason.FULL, "the shared data is full: option '"
+        + reply.value().orElseGet(Buffer::buffer) + "' is " + reply.number() + "; raise it, or use less");
     }
     return reply;
   }
@@ -147,11 +151,20 @@ final class StateAccess {
     return full;
   }
 
-  /** Checks the size of a value. */
-  static Buffer value(Buffer bytes) {
-    if (bytes.length() > Limits.VALUE_BYTES) {
-      throw new IllegalArgumentException("a value must have at most " + Limits.VALUE_BYTES + " bytes, not "
-        + bytes.length());
+  /** Checks the size of a key that is written, and returns it as the state keeps it. */
+  String key(Buffer bytes) {
+    return Bytes.toKey(checked("key", bytes, "maxKeyBytes", options.getMaxKeyBytes()));
+  }
+
+  /** Checks the size of a value that is written. */
+  Buffer value(Buffer bytes) {
+    return checked("value", bytes, "maxValueBytes", options.getMaxValueBytes());
+  }
+
+  private static Buffer checked(String what, Buffer bytes, String option, int most) {
+    if (bytes.length() > most) {
+      throw new IllegalArgumentException("a " + what + " has " + bytes.length() + " bytes, but option '" + option
+        + "' is " + most + "; raise it, or store less");
     }
     return bytes;
   }

@@ -28,7 +28,8 @@ class AnswersFormatTest {
   void queriesAndAnswersKeepTheirOriginalFormat() throws IOException {
     List<Query> queries = List.of(new Query.Get("m", "k"), new Query.Size("m"), new Query.Entries("m", "p"),
       new Query.Count("c"), new Query.Holders("n"), new Query.Changes(1, 2, "m", "p"),
-      new Query.Token(3, new ClaimId(4, 5, "n"), 6), new Query.Forget(7), new Query.Clock(), new Query.Revision());
+      new Query.Token(3, new ClaimId(4, 5, "n"), 6), new Query.Forget(7), new Query.Clock(), new Query.Revision(),
+      new Query.Keys("m"));
     try (Golden golden = Golden.open("shared-1.txt")) {
       for (Query query : queries) {
         assertEquals(query, Query.decode(golden.check("query " + query.getClass().getSimpleName(), query.encode())));
@@ -39,6 +40,10 @@ class AnswersFormatTest {
         SharedReply reply = SharedReply.of(status, 9);
         assertEquals(reply, SharedReply.decode(golden.check("answer " + status, reply.encode())));
       }
+      Contention contention = new Contention("h", 1, 2, 4, 3);
+      assertEquals(contention, Contention.decode(golden.check("contention", contention.encode())));
+      Command limited = new Command.Limited(new Capacity(1, 2, 3), new Command.Add("c", 4));
+      assertEquals(limited, Command.decode(golden.check("command with limits", limited.encode())));
       SharedReply full = new SharedReply(SharedReply.Status.OK, 10, Optional.of(VALUE), changes);
       assertEquals(full, SharedReply.decode(golden.check("answer with value and changes", full.encode())));
     }

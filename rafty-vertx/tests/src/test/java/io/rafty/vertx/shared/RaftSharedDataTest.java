@@ -113,7 +113,7 @@ class RaftSharedDataTest {
     await(Future.all(nodes.get(1).stop(), nodes.get(2).stop()));
     String why = assertThrows(SharedDataException.class, () -> await(shared.get(0).getLockWithTimeout("l", 50)))
       .getMessage();
-    assertTrue(why.contains("majority") && !why.contains("in use"), why);
+    assertTrue(why.contains("majority") && !why.contains("held"), why);
   }
 
   @Test
@@ -249,7 +249,7 @@ class RaftSharedDataTest {
 
   @Test
   void aMapBehavesLikeAnAsyncMap() {
-    RaftMap<String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
+    RaftMap<String, String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
     AsyncMap<String, String> other = await(shared.get(1).getAsyncMap("m", Codec.text()));
     assertNull(await(map.get("k")));
     assertNull(await(map.putIfAbsent("k", "1")));
@@ -270,27 +270,28 @@ class RaftSharedDataTest {
     await(map.clear());
     assertEquals(0, await(other.size()));
     for (Future<?> wrong : List.of(map.put("", "v"), map.put("k", "v", 0), map.put("k", "v", -1),
-      map.put("k", "v".repeat(Limits.VALUE_BYTES + 1)), map.get("k".repeat(Limits.NAME_BYTES + 1)))) {
+      map.put("k", "v".repeat(SharedDataOptions.DEFAULT_MAX_VALUE_BYTES + 1)),
+      map.put("k".repeat(SharedDataOptions.DEFAULT_MAX_KEY_BYTES + 1), "v"), map.get("k".repeat(Limits.KEY_BYTES + 1)))) {
       assertThrows(IllegalArgumentException.class, () -> await(wrong));
     }
   }
 
   @Test
   void entriesExpireAfterTheirTimeToLiveAndWatchersSeeIt() throws InterruptedException {
-    RaftMap<String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
-    RaftMap<String> other = await(shared.get(1).getAsyncMap("m", Codec.text()));
-    BlockingQueue<MapChange<String>> told = new LinkedBlockingQueue<>();
+    RaftMap<String, String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
+    RaftMap<String, String> other = await(shared.get(1).getAsyncMap("m", Codec.text()));
+    BlockingQueue<MapChange<String, String>> told = new LinkedBlockingQueue<>();
     Watch watch = await(other.watch("k", told::add));
     await(map.put("other", "1"));
     await(map.put("k", "1", 50));
-    MapChange<String> put = told.take();
-    MapChange<String> gone = told.take();
+    MapChange<String, String> put = told.take();
+    MapChange<String, String> gone = told.take();
     assertEquals(List.of(MapChange.Kind.PUT, MapChange.Kind.EXPIRED), List.of(put.kind(), gone.kind()));
     assertEquals(Optional.of("1"), put.value());
     watch.close();
     await(watch.ended());
     await(map.put("k", "2"));
-    BlockingQueue<MapChange<String>> rest = new LinkedBlockingQueue<>();
+    BlockingQueue<MapChange<String, String>> rest = new LinkedBlockingQueue<>();
     Watch again = await(shared.get(2).getAsyncMap("m", Codec.text())).watch("k", put.revision(), rest::add);
     assertEquals(gone, rest.take(), "a revision is good on every server");
     assertEquals(Optional.of("2"), rest.take().value());

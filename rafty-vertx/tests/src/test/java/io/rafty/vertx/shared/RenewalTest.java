@@ -172,7 +172,7 @@ class RenewalTest {
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     List<Future<FencedLock>> waiting = new ArrayList<>();
-    for (int i = 0; i < Limits.WAITING; i++) {
+    for (int i = 0; i < SharedDataOptions.DEFAULT_MAX_WAITING; i++) {
       waiting.add(locks.lock("l", 3_600_000));
     }
     commands.clear();
@@ -191,7 +191,7 @@ class RenewalTest {
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     List<Future<FencedLock>> waiting = new ArrayList<>();
-    for (int i = 0; i < Limits.WAITING; i++) {
+    for (int i = 0; i < SharedDataOptions.DEFAULT_MAX_WAITING; i++) {
       waiting.add(locks.lock("l", 3_600_000));
     }
     commands.clear();

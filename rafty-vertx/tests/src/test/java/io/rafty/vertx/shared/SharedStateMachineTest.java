@@ -111,7 +111,7 @@ class SharedStateMachineTest {
   @Test
   void theNumberOfWaitersIsBounded() {
     long lease = shared.open(100);
-    for (int ticket = 1; ticket <= Limits.WAITING + 1; ticket++) {
+    for (int ticket = 1; ticket <= Capacity.IMPLIED.waiting() + 1; ticket++) {
       assertTrue(shared.acquire(lease, ticket, "s", 1).status() != Status.FULL);
     }
     assertEquals(Status.FULL, shared.acquire(lease, 9_000, "s", 1).status());
@@ -197,6 +197,8 @@ class SharedStateMachineTest {
     String longName = "n".repeat(Limits.NAME_BYTES + 1);
     for (Command wrong : List.of(new Command.Open(0), new Command.Open(-1), new Command.Open(Limits.MILLIS + 1),
       new Command.Clear(""), new Command.Clear(longName),
+      new Command.Remove("m", "k".repeat(Limits.KEY_BYTES + 1), Condition.ANY),
+      new Command.Limited(Capacity.IMPLIED, new Command.Limited(Capacity.IMPLIED, new Command.Tick())),
       new Command.Acquire(new ClaimId(1, 1, "l"), 0, Buffer.buffer()),
       new Command.Acquire(new ClaimId(1, 1, "l"), Limits.PERMITS + 1, Buffer.buffer()),
       new Command.Put("m", "k", Condition.ANY, 0, 0, Buffer.buffer(new byte[Limits.VALUE_BYTES + 1])))) {
@@ -219,15 +221,15 @@ class SharedStateMachineTest {
 
   @Test
   void everythingIsBounded() {
-    String value = "v".repeat(Limits.VALUE_BYTES);
+    String value = "v".repeat(SharedDataOptions.DEFAULT_MAX_VALUE_BYTES);
     int fitting = 0;
     while (shared.put("m", "k" + fitting, value).status() == Status.OK) {
       fitting++;
     }
-    assertTrue(fitting > 200 && (long) fitting * Limits.VALUE_BYTES <= Limits.BYTES, fitting + " values");
+    assertTrue(fitting > 200 && (long) fitting * value.length() <= Capacity.IMPLIED.bytes(), fitting + " values");
     assertEquals(Status.OK, shared.put("m", "k0", value).status(), "replacing a value needs no more room");
     assertEquals(Status.OK, shared.apply(new Command.Clear("m")).status());
-    for (int i = 0; i < Limits.ITEMS; i++) {
+    for (int i = 0; i < Capacity.IMPLIED.items(); i++) {
       assertEquals(Status.OK, shared.put("m", "k" + i, "").status());
     }
     assertEquals(Status.FULL, shared.put("m", "more", "").status());
@@ -236,6 +238,31 @@ class SharedStateMachineTest {
     shared.apply(new Command.Remove("m", "k1", Condition.ANY));
     assertEquals(Status.OK, shared.apply(new Command.Add("c", 1)).status());
     assertEquals(Status.FULL, shared.put("m", "more", "").status());
+  }
+
+  @Test
+  void eachCommandObeysTheLimitsOfItsSender() {
+    Capacity small = new Capacity(10, 1_000, 1);
+    long lease = shared.open(100);
+    shared.acquire(lease, 1, "l", 1);
+    shared.acquire(lease, 2, "l", 1);
+    assertEquals(SharedReply.full("maxWaiting", 1),
+      shared.apply(small.attachTo(new Command.Acquire(new ClaimId(lease, 3, "l"), 1, Buffer.buffer()))));
+    shared.put("m", "k", "v".repeat(3_000));
+    assertEquals(SharedReply.full("maxBytes", 1_000), shared.apply(small.attachTo(new Command.Add("c", 1))));
+    Command shrink = new Command.Put("m", "k", Condition.ANY, 0, 0, Buffer.buffer(new byte[2_000]));
+    assertEquals(Status.OK, shared.apply(small.attachTo(shrink)).status());
+  }
+
+  @Test
+  void aSnapshotKeepsWhatLargerLimitsHaveLetIn() {
+    Capacity large = new Capacity(200_000, 1L << 30, 1);
+    for (int i = 0; i <= Capacity.IMPLIED.items(); i++) {
+      assertEquals(Status.OK, shared.apply(large.attachTo(new Command.Add("c" + i, 1))).status());
+    }
+    Shared restored = new Shared();
+    restored.machine.restore(1, shared.machine.snapshot().result().orElseThrow());
+    assertTrue(shared.snapshot().equals(restored.snapshot()));
   }
 
   private Future<SharedReply> changes(long poller, long after, String prefix) {

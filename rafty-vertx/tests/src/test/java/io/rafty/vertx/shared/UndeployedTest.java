@@ -272,7 +272,7 @@ class UndeployedTest {
   @Test
   void aWatchEndsWithItsVerticle() {
     RaftSharedData shared = ofNode();
-    RaftMap<Buffer> map = await(shared.getAsyncMap("map"));
+    RaftMap<String, Buffer> map = await(shared.getAsyncMap("map"));
     AtomicInteger calls = new AtomicInteger();
     String[] watcher = {""};
     made(watcher, home -> map.watch("", 0, change -> calls.incrementAndGet()));

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
@@ -71,8 +72,14 @@ public final class PlainNodes implements Nodes {
     }
 
     @Override
-    public Future<RaftMap<Buffer>> map(String name) {
+    public Future<RaftMap<String, Buffer>> map(String name) {
       return data.getAsyncMap(name);
+    }
+
+    @Override
+    public Future<RaftMap<Buffer, Buffer>> binaryMap(String name) {
+      Codec<Buffer> bytes = Codec.of(same -> same, same -> same);
+      return data.getAsyncMap(name, bytes, bytes);
     }
 
     @Override

@@ -15,6 +15,7 @@ final class SharedClients {
   private final SharedHolders holders;
   private final SharedMaps maps;
   private final SharedCounters counters = new SharedCounters();
+  private final SharedLimits limits = new SharedLimits();
   private final SharedServices services;
   private final List<SharedProcess> processes = new ArrayList<>();
   private boolean compared = true;
@@ -83,5 +84,6 @@ final class SharedClients {
     counters.begin(process);
     maps.begin(process);
     services.begin(process);
+    limits.begin(process);
   }
 }

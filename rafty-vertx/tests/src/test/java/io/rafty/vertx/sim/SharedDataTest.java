@@ -23,7 +23,7 @@ class SharedDataTest {
     "map: remove", "map: removeIfPresent", "map: state", "told: PUT", "told: REMOVED", "told: EXPIRED",
     "watches that told all", "in peace: time to live", "services: registered", "services: closed",
     "services: looked up", "services: certainly listed", "services: told", "in peace: discovery",
-    "snapshots restored");
+    "snapshots restored", "not granted: NO_MAJORITY", "limits: written", "limits: refused", "limits: listed");
 
   @Test
   void allGuaranteesHoldUnderFaults() {

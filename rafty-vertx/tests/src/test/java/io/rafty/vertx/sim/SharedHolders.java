@@ -1,8 +1,8 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.Election;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.SharedDataException;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Clients that hold locks, permits and leadership, and the resources that they access with their tokens. */
 final class SharedHolders {
 
   private static final int PERMITS = 2;
   private static final String ELECTION = "election";
+  private static final Pattern HELD_BY = Pattern.compile("held by '(.+)' with token ([1-9]\\d*)");
 
   /** A lock, permit or leadership that a client was granted, and may believe that it still holds. */
   private static final class Holding {
@@ -53,6 +56,7 @@ final class SharedHolders {
   /** The largest token that each resource has seen. */
   private final Map<String, Long> largestTokens = new TreeMap<>();
   private final Map<Long, String> holderOfToken = new TreeMap<>();
+  private final Map<Long, String> serverOfToken = new TreeMap<>();
 
   SharedHolders(SimCluster cluster) {
     this.cluster = cluster;
@@ -94,6 +98,7 @@ final class SharedHolders {
       asked.get().map(lock -> new Holding(process, lock)).onSuccess(held -> {
         addGrant(what, held, permits);
         use(what, permits, held, next);
+        checkServer(held.token, process.server().id());
       }).onFailure(failure -> {
         checkFailure(failure);
         process.loop(next);
@@ -112,8 +117,28 @@ final class SharedHolders {
     private void checkFailure(Throwable failure) {
       if (failure instanceof SharedDataException expected) {
         process.count("not granted: " + expected.reason());
+        if (expected.reason() == SharedDataException.Reason.TIMEOUT) {
+          checkHolder(expected.getMessage());
+        }
       } else {
         process.violated("typed failures", String.valueOf(failure));
+      }
+    }
+
+    private void checkHolder(String message) {
+      Matcher named = HELD_BY.matcher(message);
+      if (named.find()) {
+        checkServer(Long.parseLong(named.group(2)), named.group(1));
+      } else {
+        process.violated("reasons", "no holder is named: " + message);
+      }
+    }
+
+    /** A failure may name a holder before that one learns of its grant, or after. */
+    private void checkServer(long token, String server) {
+      String first = serverOfToken.computeIfAbsent(token, unknown -> server);
+      if (!first.equals(server)) {
+        process.violated("reasons", "token " + token + " is said to be at " + first + " and at " + server);
       }
     }
 

@@ -75,9 +75,9 @@ final class SharedMaps {
   private final class Client {
 
     private final SharedProcess process;
-    private final RaftMap<Buffer> map;
+    private final RaftMap<String, Buffer> map;
 
-    private Client(SharedProcess process, RaftMap<Buffer> map) {
+    private Client(SharedProcess process, RaftMap<String, Buffer> map) {
       this.process = process;
       this.map = map;
     }
@@ -212,7 +212,7 @@ final class SharedMaps {
     }
 
     /** Reads all entries, and checks each value and that no earlier reader saw a later revision. */
-    private Future<MapState<Buffer>> state() {
+    private Future<MapState<String, Buffer>> state() {
       long begin = process.now();
       long before = latest;
       return checked("state", map.state(""), state -> {
@@ -247,7 +247,7 @@ final class SharedMaps {
         awaitChanges(told, watch, state));
     }
 
-    private void awaitChanges(Told told, Watch watch, MapState<Buffer> state) {
+    private void awaitChanges(Told told, Watch watch, MapState<String, Buffer> state) {
       if (watch.revision() < state.revision() && !watch.ended().isComplete()) {
         process.afterUpTo(100, () -> awaitChanges(told, watch, state));
         return;
@@ -268,17 +268,17 @@ final class SharedMaps {
   private final class Told {
 
     private final SharedProcess process;
-    private final MapState<Buffer> from;
-    private final List<MapChange<Buffer>> changes = new ArrayList<>();
+    private final MapState<String, Buffer> from;
+    private final List<MapChange<String, Buffer>> changes = new ArrayList<>();
     private final Map<String, Buffer> now;
 
-    private Told(SharedProcess process, MapState<Buffer> from) {
+    private Told(SharedProcess process, MapState<String, Buffer> from) {
       this.process = process;
       this.from = from;
       this.now = new TreeMap<>(from.entries());
     }
 
-    private void add(MapChange<Buffer> change) {
+    private void add(MapChange<String, Buffer> change) {
       process.count("told: " + change.kind());
       changes.add(change);
       latest = Math.max(latest, change.revision());
@@ -297,10 +297,10 @@ final class SharedMaps {
       }
     }
 
-    private void check(long revision, MapState<Buffer> state) {
+    private void check(long revision, MapState<String, Buffer> state) {
       Map<String, Buffer> then = new TreeMap<>(from.entries());
       long last = from.revision();
-      for (MapChange<Buffer> change : changes) {
+      for (MapChange<String, Buffer> change : changes) {
         if (change.revision() <= last) {
           throw new Violation("watching", process.name() + " was notified of " + change + " after " + last);
         }
@@ -328,7 +328,7 @@ final class SharedMaps {
     }
   }
 
-  private static void apply(Map<String, Buffer> entries, MapChange<Buffer> change) {
+  private static void apply(Map<String, Buffer> entries, MapChange<String, Buffer> change) {
     change.value().ifPresentOrElse(value -> entries.put(change.key(), value), () -> entries.remove(change.key()));
   }
 }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.MapState;
 import io.rafty.vertx.shared.RaftMap;
 import io.vertx.core.Future;
@@ -38,10 +39,11 @@ final class SharedPeace {
     for (int i = 0; i < 3; i++) {
       entryExpires(1 + random.nextInt(1_000));
     }
+    aTimeoutSaysWhoHoldsAndWaits();
     instanceExpires(500 + random.nextInt(500));
   }
 
-  private static Future<MapState<Buffer>> map(SharedProcess process) {
+  private static Future<MapState<String, Buffer>> map(SharedProcess process) {
     return process.shared().map("map").compose(map -> map.state(""));
   }
 
@@ -56,8 +58,26 @@ final class SharedPeace {
       && voters.contains(server.id())).toList();
   }
 
+  private void aTimeoutSaysWhoHoldsAndWaits() {
+    long term = cluster.leader().orElseThrow().state().term();
+    SharedProcess holder = anyProcess();
+    Future<FencedLock> free = holder.shared().lock("peace", 0);
+    cluster.run(2 * ROUND_MILLIS);
+    Future<FencedLock> refused = anyProcess().shared().lock("peace", 6 * ROUND_MILLIS);
+    cluster.run(2 * ROUND_MILLIS);
+    anyProcess().shared().lock("peace", 10_000).onSuccess(FencedLock::release);
+    String why = cluster.await(refused.map("granted").otherwise(Throwable::getMessage));
+    boolean right = free.succeeded() && why.endsWith("held by '" + holder.server().id() + "' with token "
+      + free.result().token() + "; 1 other request waits, 0 ahead of this one");
+    if (!right && cluster.leader().filter(leader -> leader.state().term() == term).isPresent()) {
+      throw new Violation("reasons", holder.name() + " has asked for a free lock, and the next is told: " + why);
+    }
+    free.onSuccess(FencedLock::release);
+    cluster.run(4 * ROUND_MILLIS);
+  }
+
   private void entryExpires(long ttl) {
-    RaftMap<Buffer> map = cluster.await(anyProcess().shared().map("peace"));
+    RaftMap<String, Buffer> map = cluster.await(anyProcess().shared().map("peace"));
     Supplier<Future<Boolean>> there = () -> map.get("key").map(value -> value != null);
     checkExpiry("time to live", ttl, () -> cluster.await(map.put("key", Buffer.buffer("value"), ttl)), () -> { },
       there);

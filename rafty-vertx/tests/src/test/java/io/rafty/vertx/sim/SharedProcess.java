@@ -21,7 +21,12 @@ final class SharedProcess {
     this.env = server.env();
     this.name = server.id() + " in life " + server.lives();
     this.random = cluster.world().split("client " + name);
-    this.shared = cluster.plant().nodes().sharing(env, server.node(), options);
+    this.shared = sharing(options);
+  }
+
+  /** Another access to the same data. */
+  Sharing sharing(SharedDataOptions options) {
+    return cluster.plant().nodes().sharing(env, server.node(), options);
   }
 
   String name() {

@@ -25,7 +25,10 @@ public interface Sharing {
   Future<Counter> counter(String name);
 
   /** A map of bytes. */
-  Future<RaftMap<Buffer>> map(String name);
+  Future<RaftMap<String, Buffer>> map(String name);
+
+  /** A map whose keys are bytes, too. */
+  Future<RaftMap<Buffer, Buffer>> binaryMap(String name);
 
   /** The registry of services. */
   ServiceRegistry services();

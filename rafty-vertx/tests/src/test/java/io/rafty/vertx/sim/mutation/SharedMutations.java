@@ -7,7 +7,7 @@ import io.rafty.vertx.sim.SharedRun;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Planted bugs in shared data. Clients notice all but one of them, without a reference copy of the code. */
+/** Planted bugs in shared data. Clients notice all but two of them, without a reference copy of the code. */
 final class SharedMutations {
 
   static final Trial CLIENTS = (seed, plant) -> new SharedRun(seed, plant).brief().withoutReference()
@@ -23,8 +23,8 @@ final class SharedMutations {
   }
 
   static List<Mutation> all() {
-    return Stream.of(holders(), variables(), times(), watches(), discovery(), replicas()).flatMap(List::stream)
-      .toList();
+    return Stream.of(holders(), reasons(), variables(), limits(), times(), watches(), discovery(), replicas())
+      .flatMap(List::stream).toList();
   }
 
   private static Mutation seen(String name, String promise, String file, String text, String instead,
@@ -35,7 +35,7 @@ final class SharedMutations {
   private static List<Mutation> holders() {
     return List.of(
       seen("Tokens begin anew at a snapshot", "Tokens", "CommonState", "revision = atRevision;", "revision = 0;",
-        "fencing", "one holder", "linearizability"),
+        "fencing", "one holder", "linearizability", "reasons"),
       seen("A lease is over before its holder says so", "Leases", "Leases",
         "add(id, new Lease(lease.ttl(), common.time() + lease.ttl(),",
         "add(id, new Lease(lease.ttl(), common.time() + lease.ttl() / 4,", "fencing", "one holder",
@@ -50,6 +50,26 @@ final class SharedMutations {
         "whenLost.add(lost);", "whenLost.add(() -> { });", "lost signal", "liveness").by(from(4)),
       seen("A server is asked who leads that may know of an old one", "Linearizable reads", "Locks",
         "access.read(new Query.Holders(fullName))", "access.local(new Query.Holders(fullName))", "linearizability"));
+  }
+
+  private static List<Mutation> reasons() {
+    return List.of(
+      seen("A timeout blames a server that only waits", "Reasons", "Contention",
+        "oldest.data().getString(", "waiting.data().getString(", "reasons"),
+      seen("A timeout does not wait for the leader's answer", "Reasons", "LockRequest",
+        "awaitLastAnswer(LAST_ANSWER_MILLIS);", "awaitLastAnswer(0);", "reasons"));
+  }
+
+  private static List<Mutation> limits() {
+    return List.of(
+      seen("Keys are read as text", "Any key", "Bytes",
+        "bytes.toString(StandardCharsets.ISO_8859_1)", "bytes.toString()", "keys"),
+      seen("The limits of the sender are ignored", "Limits", "State",
+        "limited.capacity()", "Capacity.IMPLIED", "limits"),
+      seen("A write that needs no room is refused", "Limits", "CommonState",
+        "moreItems > 0 && ", "", "limits"),
+      edit("Counters from a snapshot take no room", "Equal replicas", "shared/State",
+        "common.reserve(CommonState.size(name, Long.BYTES));", "", "equal replicas").by(REPLICAS));
   }
 
   private static List<Mutation> variables() {

@@ -1,0 +1,181 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedDataException;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Maps, counters and locks as Vert.x knows them. Each call moves to Raft's thread, and its result back to the caller's
+ * context. Only bytes and numbers cross, so no code of the application can hold up Raft.
+ */
+final class ClusterData {
+
+  private static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
+
+  private final Vertx application;
+  private final Env env;
+  private final Supplier<Future<RaftSharedData>> current;
+
+  /** Asks {@code current} at each call, on Raft's thread, since the replica may be replaced. */
+  ClusterData(Vertx application, Env env, Supplier<Future<RaftSharedData>> current) {
+    this.application = application;
+    this.env = env;
+    this.current = current;
+  }
+
+  <K, V> AsyncMap<K, V> map(String name) {
+    return new ClusterMap<>(new ClusterMap.Store() {
+      @Override
+      public <T> Future<T> call(Function<AsyncMap<Buffer, Buffer>, Future<T>> work) {
+        return onRaft(() -> current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES)).compose(work));
+      }
+    });
+  }
+
+  Counter counter(String name) {
+    return new ClusterCounter(name);
+  }
+
+  /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
+  Future<Lock> lock(String name, long timeoutMillis) {
+    Promise<Void> lost = Env.of(application).promise();
+    return onRaft(() -> current.get().compose(data -> data.getLockWithTimeout(name, timeoutMillis)).map(held -> {
+      held.lost().onComplete(result -> deliver(lost, result));
+      return new ClusterLock(held, lost.future());
+    }), Lock::release);
+  }
+
+  private <T> Future<T> onRaft(Supplier<Future<T>> work) {
+    return onRaft(work, result -> { });
+  }
+
+  /** Passes a result to {@code unclaimed} if the caller's context has ended in the meantime. */
+  private <T> Future<T> onRaft(Supplier<Future<T>> work, Consumer<T> unclaimed) {
+    try {
+      Promise<T> promise = Env.of(application).promise();
+      env.execute(() -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result -> {
+        if (!deliver(promise, result) && result.succeeded()) {
+          unclaimed.accept(result.result());
+        }
+      }));
+      return promise.future();
+    } catch (RejectedExecutionException left) {
+      return Future.failedFuture(new SharedDataException(SharedDataException.Reason.CLOSED,
+        "this node has left the cluster: use maps, counters and locks only until Vertx.close()"));
+    }
+  }
+
+  private static <T> boolean deliver(Promise<T> promise, AsyncResult<T> result) {
+    try {
+      promise.handle(result);
+      return true;
+    } catch (RejectedExecutionException contextEnded) {
+      return false;
+    }
+  }
+
+  private final class ClusterLock implements FencedLock {
+
+    private final FencedLock held;
+    private final Future<Void> lost;
+    private volatile boolean released;
+
+    private ClusterLock(FencedLock held, Future<Void> lost) {
+      this.held = held;
+      this.lost = lost;
+    }
+
+    @Override
+    public long token() {
+      return held.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return !released && held.isHeld();
+    }
+
+    @Override
+    public Future<Void> lost() {
+      return lost;
+    }
+
+    @Override
+    public Future<Void> unlock() {
+      released = true;
+      return onRaft(held::unlock);
+    }
+
+    @Override
+    public void release() {
+      released = true;
+      try {
+        env.execute(held::release);
+      } catch (RejectedExecutionException left) {
+        // the lock has gone with this node
+      }
+    }
+  }
+
+  private final class ClusterCounter implements Counter {
+
+    private final String name;
+
+    private ClusterCounter(String name) {
+      this.name = name;
+    }
+
+    private <T> Future<T> call(Function<Counter, Future<T>> work) {
+      return onRaft(() -> current.get().compose(data -> data.getCounter(name)).compose(work));
+    }
+
+    @Override
+    public Future<Long> get() {
+      return call(Counter::get);
+    }
+
+    @Override
+    public Future<Long> incrementAndGet() {
+      return call(Counter::incrementAndGet);
+    }
+
+    @Override
+    public Future<Long> getAndIncrement() {
+      return call(Counter::getAndIncrement);
+    }
+
+    @Override
+    public Future<Long> decrementAndGet() {
+      return call(Counter::decrementAndGet);
+    }
+
+    @Override
+    public Future<Long> addAndGet(long value) {
+      return call(counter -> counter.addAndGet(value));
+    }
+
+    @Override
+    public Future<Long> getAndAdd(long value) {
+      return call(counter -> counter.getAndAdd(value));
+    }
+
+    @Override
+    public Future<Boolean> compareAndSet(long expected, long value) {
+      return call(counter -> counter.compareAndSet(expected, value));
+    }
+  }
+}
