@@ -113,7 +113,7 @@ class RenewalTest {
       (proxy, method, arguments) -> asked.getAndIncrement() % 8 == 0
         ? Future.succeededFuture(SharedReply.of(Status.OK, 1).encode())
         : Future.failedFuture(new RejectedException(Reason.OVERLOADED, "busy")));
-    LeaseKeeper lease = new LeaseKeeper(new StateAccess(clock, busy), 10_000, 0);
+    LeaseKeeper lease = new LeaseKeeper(access(clock, busy), 10_000, 0);
     LeaseKeeper.HeldLease held = await(lease.ensure());
     held.addUser(() -> { });
     clock.pass(100_000);
@@ -152,7 +152,7 @@ class RenewalTest {
     SharedStateMachine leader = SharedStateMachine.create();
     long other = apply(leader, clock, new Command.Open(3_600_000)).number();
     apply(leader, clock, new Command.Acquire(new ClaimId(other, 1, "lock/l"), 1, Buffer.buffer()));
-    Locks locks = new Locks(new StateAccess(clock, follower(clock, leader, SharedStateMachine.create(),
+    Locks locks = new Locks(access(clock, follower(clock, leader, SharedStateMachine.create(),
       new ArrayList<>())), new SharedDataOptions());
     locks.watchCopy();
     Future<FencedLock> waiting = locks.lock("l", 3_600_000);
@@ -168,7 +168,7 @@ class RenewalTest {
     PassingTime clock = new PassingTime();
     SharedStateMachine state = SharedStateMachine.create();
     List<Buffer> commands = new ArrayList<>();
-    Locks locks = new Locks(new StateAccess(clock, follower(clock, state, state, commands)), new SharedDataOptions());
+    Locks locks = new Locks(access(clock, follower(clock, state, state, commands)), new SharedDataOptions());
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     List<Future<FencedLock>> waiting = new ArrayList<>();
@@ -186,7 +186,7 @@ class RenewalTest {
   void aThousandWaitingRequestsAskTheLeaderInTurnIfTheirServerIsBehind() {
     PassingTime clock = new PassingTime();
     List<Buffer> commands = new ArrayList<>();
-    Locks locks = new Locks(new StateAccess(clock, follower(clock, SharedStateMachine.create(),
+    Locks locks = new Locks(access(clock, follower(clock, SharedStateMachine.create(),
       SharedStateMachine.create(), commands)), new SharedDataOptions());
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
@@ -207,7 +207,7 @@ class RenewalTest {
   void anInstanceThatWasReplacedWaitsUntilItsSuccessorIsGoneEvenIfItLosesItsLease() {
     PassingTime clock = new PassingTime();
     SharedStateMachine state = SharedStateMachine.create();
-    Services services = new Services(new StateAccess(clock, follower(clock, state, state, new ArrayList<>())),
+    Services services = new Services(access(clock, follower(clock, state, state, new ArrayList<>())),
       new SharedDataOptions());
     Registration first = await(services.register("web", "1", new JsonObject().put("port", 80)));
     Registration successor = await(services.register("web", "1", new JsonObject().put("port", 81)));
@@ -245,7 +245,7 @@ class RenewalTest {
         }
         default -> throw new UnsupportedOperationException(method.getName());
       });
-    Locks locks = new Locks(new StateAccess(clock, node), new SharedDataOptions());
+    Locks locks = new Locks(access(clock, node), new SharedDataOptions());
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     Future<FencedLock> waiting = locks.lock("l", 3_600_000);
@@ -254,5 +254,9 @@ class RenewalTest {
     await(held.unlock());
     clock.pass(10_000);
     assertTrue(waiting.isComplete() && waiting.result().isHeld(), "the lock is granted, and not used");
+  }
+
+  private static StateAccess access(PassingTime clock, RaftNode node) {
+    return new StateAccess(clock, node, new SharedDataOptions());
   }
 }
