@@ -5,11 +5,13 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The members of a cluster, and the entries that its state machines skip. A configuration is an entry of the log; each
@@ -30,7 +32,8 @@ import java.util.TreeMap;
 public record Configuration(String clusterId, List<Member> members, List<Member> outgoing, List<Long> skipped,
                             List<ServerId> removed) {
 
-  private static final int MOST_REMOVED = 100;
+  /** The most servers in {@link #removed()}. */
+  public static final int MOST_REMOVED = 100;
 
   /** The cluster id of a server that belongs to no cluster yet. */
   public static final String NO_CLUSTER = "";
@@ -69,7 +72,7 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
 
   /** Two members cannot share an address, since every message is for one member. */
   private static void checkAddresses(List<Member> everybody) {
-    Map<String, String> ids = new TreeMap<>();
+    Map<String, String> ids = new HashMap<>();
     for (Member member : everybody) {
       String other = member.address().isEmpty() ? null : ids.put(member.address(), member.id());
       if (other != null) {
@@ -84,10 +87,23 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
     return find(members, id).or(() -> find(outgoing, id));
   }
 
-  private static Optional<Member> find(List<Member> members, String id) {
-    for (Member member : members) {
-      if (member.id().equals(id)) {
-        return Optional.of(member);
+  /** The server as a member; empty if only another incarnation of it is one. */
+  public Optional<Member> member(ServerId server) {
+    return member(server.name()).filter(member -> member.incarnation() == server.incarnation());
+  }
+
+  private static Optional<Member> find(List<Member> sorted, String id) {
+    int low = 0;
+    int high = sorted.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      int order = sorted.get(middle).id().compareTo(id);
+      if (order == 0) {
+        return Optional.of(sorted.get(middle));
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
       }
     }
     return Optional.empty();
@@ -103,8 +119,7 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
       return members;
     }
     List<Member> all = new ArrayList<>(members);
-    List<String> ids = members.stream().map(Member::id).toList();
-    outgoing.stream().filter(member -> !ids.contains(member.id())).forEach(all::add);
+    outgoing.stream().filter(member -> find(members, member.id()).isEmpty()).forEach(all::add);
     return sorted(all);
   }
 
@@ -134,6 +149,16 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
     return voters >= 5 && voters % 2 == 1;
   }
 
+  /** True if no learner waits for a vote, in a cluster with this {@link RaftOptions#getMaxVoters()}. */
+  public boolean enoughVoters(int maxVoters) {
+    return maxVoters == 0 ? enoughVoters() : voters().size() >= votersAmong(members.size(), maxVoters);
+  }
+
+  /** How many of so many servers vote with a {@link RaftOptions#getMaxVoters()} above 0: two, or an odd number. */
+  public static int votersAmong(int servers, int maxVoters) {
+    return Math.min(maxVoters, servers > 2 && servers % 2 == 0 ? servers - 1 : servers);
+  }
+
   /** True while the old voters must agree too. */
   public boolean joint() {
     return !outgoing.isEmpty();
@@ -141,12 +166,7 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
 
   /** True if the server with this id votes. */
   public boolean isVoter(String id) {
-    for (Member member : members) {
-      if (member.id().equals(id) && member.role().votes()) {
-        return true;
-      }
-    }
-    return joint() && outgoingVoters().contains(id);
+    return find(members, id).filter(member -> member.role().votes()).isPresent() || find(outgoing, id).isPresent();
   }
 
   /**
@@ -167,7 +187,7 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
 
   /** This configuration with another cluster id. */
   public Configuration of(String newClusterId) {
-    return new Configuration(newClusterId, members, outgoing, skipped, removed);
+    return newClusterId.equals(clusterId) ? this : new Configuration(newClusterId, members, outgoing, skipped, removed);
   }
 
   /** The joint configuration between this one and the new members: C<sub>old,new</sub> (Raft paper, section 6). */
@@ -195,7 +215,7 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
   public Configuration after(Configuration before) {
     List<ServerId> gone = new ArrayList<>(before.removed);
     before.everybody().stream().map(Member::serverId).forEach(gone::add);
-    List<ServerId> here = members.stream().map(Member::serverId).toList();
+    Set<ServerId> here = members.stream().map(Member::serverId).collect(Collectors.toSet());
     List<ServerId> all = gone.stream().filter(server -> !here.contains(server)).distinct().toList();
     return new Configuration(clusterId, members, outgoing, skipped,
       all.subList(Math.max(0, all.size() - MOST_REMOVED), all.size()));

@@ -26,11 +26,13 @@ import java.util.List;
  * @param appliedEntries     the number of entries applied since the node started, without those that snapshots restored
  * @param followers          what a leader knows of the other members; otherwise empty
  * @param transfers          snapshots that are being sent to or from this node
+ * @param maxVoters          as {@link RaftOptions#getMaxVoters()}
  */
 public record NodeVitals(NodeState state, long leaderlessMillis, long maxElectionTimeout, boolean caughtUp,
                          long leaderCommit, boolean diskStalled, long failedAt, String snapshotTrouble,
                          int openRequests, long openBytes, long uncommittedBytes, long refusedMessages,
-                         long appliedEntries, List<Follower> followers, List<SnapshotTransfer> transfers) {
+                         long appliedEntries, List<Follower> followers, List<SnapshotTransfer> transfers,
+                         int maxVoters) {
 
   /**
    * What a leader knows of another member.
@@ -63,6 +65,6 @@ public record NodeVitals(NodeState state, long leaderlessMillis, long maxElectio
   /** The health of a node that does not run. */
   public static NodeVitals notRunning(NodeState state) {
     return new NodeVitals(state, 0, 0, false, state.commitIndex(), false, 0, "", 0, 0, 0, 0, 0, List.of(),
-      List.of());
+      List.of(), 0);
   }
 }

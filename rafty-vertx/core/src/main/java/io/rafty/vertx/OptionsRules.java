@@ -44,6 +44,9 @@ final class OptionsRules {
 
   private static void limits(RaftOptions options) {
     range("priority", options.getPriority(), 0, 1000);
+    int voters = options.getMaxVoters();
+    range("maxVoters", voters, 0, 99);
+    require(voters == 0 || voters % 2 == 1, "maxVoters", voters, "an odd number, or 0");
     range("maxHops", options.getMaxHops(), 0, 16);
     range("maxCommandBytes", options.getMaxCommandBytes(), 1, 1 << 28);
     range("maxEntriesPerAppend", options.getMaxEntriesPerAppend(), 1, 1 << 20);

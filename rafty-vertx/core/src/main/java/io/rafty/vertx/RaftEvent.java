@@ -122,6 +122,28 @@ public sealed interface RaftEvent {
     }
   }
 
+  /**
+   * The node knows for certain that it is no longer a member. Reported once. A node that did not ask to leave finds out
+   * when it misses its leader, and reaches a member. It keeps running, but can join again only with an empty log.
+   */
+  record Removed(String nodeId) implements RaftEvent {
+    @Override
+    public JsonObject details() {
+      return new JsonObject();
+    }
+  }
+
+  /**
+   * The node has lost contact with the majority, or has it again. Contact is lost when the node has known no leader for
+   * {@link RaftOptions#getMaxElectionTimeout()}, which is longer than an election usually takes.
+   */
+  record Isolated(String nodeId, boolean isolated) implements RaftEvent {
+    @Override
+    public JsonObject details() {
+      return new JsonObject().put("isolated", isolated);
+    }
+  }
+
   /** The node has stopped, on request or because of a failure: of its disk, for example. */
   record Stopped(String nodeId, String why) implements RaftEvent {
     @Override

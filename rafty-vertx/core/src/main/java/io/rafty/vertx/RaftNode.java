@@ -63,9 +63,21 @@ public interface RaftNode extends ReplicatedMachine {
    * Stops the node, and closes the log and the connections. A leader first hands leadership over if another voter can
    * take it, which takes {@link RaftOptions#getMaxElectionTimeout()} at most. Open requests fail; later ones are
    * rejected with {@link RejectedException.Reason#STOPPED}. The server stays a member of its cluster: only {@link
-   * #remove} removes it.
+   * #leave} and {@link #remove} remove it.
    */
   Future<Void> stop();
+
+  /**
+   * Removes this server from its cluster, and then stops the node. Its vote passes to a learner, if one is up to date,
+   * and a leader hands over. Any number of members may leave at once; the last one that has the state only stops. A
+   * second call gets the result of the first.
+   *
+   * @param timeoutMillis after this time the node stops in any case
+   * @return completes when the node has stopped. Fails with {@link UnknownOutcomeException} if the removal was not
+   *     confirmed: call {@link #remove} on another server. Fails with {@link RejectedException.Reason#STOPPED} if the
+   *     node was not running
+   */
+  Future<Void> leave(long timeoutMillis);
 
   /**
    * Reports the end of the node, whatever the cause. An application that cannot work without its node should exit when

@@ -28,6 +28,7 @@ public final class RaftOptions {
   /** Of {@link #getTailBytes()}. */ public static final long DEFAULT_TAIL_BYTES = 16L << 20;
   /** Of {@link #getSegmentBytes()}. */ public static final int DEFAULT_SEGMENT_BYTES = 16 << 20;
   /** Of {@link #getPriority()}. */ public static final int DEFAULT_PRIORITY = 0;
+  /** Of {@link #getMaxVoters()}. */ public static final int DEFAULT_MAX_VOTERS = 0;
   /** Of {@link #isWitness()}. */ public static final boolean DEFAULT_WITNESS = false;
   /** Of {@link #isLeaseReads()}. */ public static final boolean DEFAULT_LEASE_READS = false;
   /** Of {@link #getMaxClockDrift()}. */ public static final double DEFAULT_MAX_CLOCK_DRIFT = 0.1;
@@ -54,6 +55,7 @@ public final class RaftOptions {
   private long tailBytes = DEFAULT_TAIL_BYTES;
   private int segmentBytes = DEFAULT_SEGMENT_BYTES;
   private int priority = DEFAULT_PRIORITY;
+  private int maxVoters = DEFAULT_MAX_VOTERS;
   private boolean witness = DEFAULT_WITNESS;
   private boolean leaseReads = DEFAULT_LEASE_READS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
@@ -90,7 +92,6 @@ public final class RaftOptions {
   public String getNodeId() {
     return nodeId;
   }
-
   /** Sets {@link #getNodeId()}. */
   public RaftOptions setNodeId(String nodeId) {
     this.nodeId = Objects.requireNonNull(nodeId);
@@ -101,7 +102,6 @@ public final class RaftOptions {
   public String getHost() {
     return host;
   }
-
   /** Sets {@link #getHost()}. */
   public RaftOptions setHost(String host) {
     this.host = Objects.requireNonNull(host);
@@ -112,7 +112,6 @@ public final class RaftOptions {
   public int getPort() {
     return port;
   }
-
   /** Sets {@link #getPort()}. */
   public RaftOptions setPort(int port) {
     this.port = port;
@@ -123,7 +122,6 @@ public final class RaftOptions {
   @GenIgnore public String getAddress() {
     return address.isEmpty() ? (host.contains(":") ? "[" + host + "]" : host) + ":" + port : address;
   }
-
   /** Sets {@link #getAddress()}. */
   @GenIgnore public RaftOptions setAddress(String address) {
     this.address = Objects.requireNonNull(address);
@@ -134,7 +132,6 @@ public final class RaftOptions {
   @GenIgnore public List<String> getPeers() {
     return peers;
   }
-
   /** Sets {@link #getPeers()}. */
   @GenIgnore public RaftOptions setPeers(List<String> peers) {
     this.peers = List.copyOf(peers);
@@ -145,7 +142,6 @@ public final class RaftOptions {
   public String getDataFolder() {
     return dataFolder;
   }
-
   /** Sets {@link #getDataFolder()}. */
   public RaftOptions setDataFolder(String dataFolder) {
     this.dataFolder = Objects.requireNonNull(dataFolder);
@@ -156,7 +152,6 @@ public final class RaftOptions {
   public long getMinElectionTimeout() {
     return minElectionTimeout;
   }
-
   /** Sets {@link #getMinElectionTimeout()}. */
   public RaftOptions setMinElectionTimeout(long minElectionTimeout) {
     this.minElectionTimeout = minElectionTimeout;
@@ -167,7 +162,6 @@ public final class RaftOptions {
   public long getMaxElectionTimeout() {
     return maxElectionTimeout;
   }
-
   /** Sets {@link #getMaxElectionTimeout()}. */
   public RaftOptions setMaxElectionTimeout(long maxElectionTimeout) {
     this.maxElectionTimeout = maxElectionTimeout;
@@ -178,7 +172,6 @@ public final class RaftOptions {
   public long getHeartbeatInterval() {
     return heartbeatInterval;
   }
-
   /** Sets {@link #getHeartbeatInterval()}. */
   public RaftOptions setHeartbeatInterval(long heartbeatInterval) {
     this.heartbeatInterval = heartbeatInterval;
@@ -192,7 +185,6 @@ public final class RaftOptions {
   public int getIdleSlowdown() {
     return idleSlowdown;
   }
-
   /** Sets {@link #getIdleSlowdown()}. */
   public RaftOptions setIdleSlowdown(int idleSlowdown) {
     this.idleSlowdown = idleSlowdown;
@@ -203,7 +195,6 @@ public final class RaftOptions {
   public long getRequestTimeout() {
     return requestTimeout;
   }
-
   /** Sets {@link #getRequestTimeout()}. */
   public RaftOptions setRequestTimeout(long requestTimeout) {
     this.requestTimeout = requestTimeout;
@@ -214,7 +205,6 @@ public final class RaftOptions {
   public int getMaxHops() {
     return maxHops;
   }
-
   /** Sets {@link #getMaxHops()}. */
   public RaftOptions setMaxHops(int maxHops) {
     this.maxHops = maxHops;
@@ -225,7 +215,6 @@ public final class RaftOptions {
   public int getMaxCommandBytes() {
     return maxCommandBytes;
   }
-
   /** Sets {@link #getMaxCommandBytes()}. */
   public RaftOptions setMaxCommandBytes(int maxCommandBytes) {
     this.maxCommandBytes = maxCommandBytes;
@@ -236,7 +225,6 @@ public final class RaftOptions {
   public int getMaxEntriesPerAppend() {
     return maxEntriesPerAppend;
   }
-
   /** Sets {@link #getMaxEntriesPerAppend()}. */
   public RaftOptions setMaxEntriesPerAppend(int maxEntriesPerAppend) {
     this.maxEntriesPerAppend = maxEntriesPerAppend;
@@ -247,7 +235,6 @@ public final class RaftOptions {
   public int getMaxBytesPerAppend() {
     return maxBytesPerAppend;
   }
-
   /** Sets {@link #getMaxBytesPerAppend()}. */
   public RaftOptions setMaxBytesPerAppend(int maxBytesPerAppend) {
     this.maxBytesPerAppend = maxBytesPerAppend;
@@ -258,7 +245,6 @@ public final class RaftOptions {
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;
   }
-
   /** Sets {@link #getMaxAppendsInFlight()}. */
   public RaftOptions setMaxAppendsInFlight(int maxAppendsInFlight) {
     this.maxAppendsInFlight = maxAppendsInFlight;
@@ -269,7 +255,6 @@ public final class RaftOptions {
   public int getMaxPendingRequests() {
     return maxPendingRequests;
   }
-
   /** Sets {@link #getMaxPendingRequests()}. */
   public RaftOptions setMaxPendingRequests(int maxPendingRequests) {
     this.maxPendingRequests = maxPendingRequests;
@@ -280,7 +265,6 @@ public final class RaftOptions {
   public long getMaxPendingBytes() {
     return maxPendingBytes;
   }
-
   /** Sets {@link #getMaxPendingBytes()}. */
   public RaftOptions setMaxPendingBytes(long maxPendingBytes) {
     this.maxPendingBytes = maxPendingBytes;
@@ -296,7 +280,6 @@ public final class RaftOptions {
   public long getTailBytes() {
     return tailBytes;
   }
-
   /** Sets {@link #getTailBytes()}. */
   public RaftOptions setTailBytes(long tailBytes) {
     this.tailBytes = tailBytes;
@@ -307,10 +290,23 @@ public final class RaftOptions {
   public int getPriority() {
     return priority;
   }
-
   /** Sets {@link #getPriority()}. */
   public RaftOptions setPriority(int priority) {
     this.priority = priority;
+    return this;
+  }
+
+  /**
+   * The most voters, for clusters whose servers come and go; odd, and the same on all servers. The leader then decides
+   * who votes: with 5, clusters of 1 to 6 members have 1, 2, 3, 3, 5 and 5 voters, and the vote of a member that is
+   * removed or silent passes to a learner. With 0, the number of voters is left to the operator.
+   */
+  public int getMaxVoters() {
+    return maxVoters;
+  }
+  /** Sets {@link #getMaxVoters()}. */
+  public RaftOptions setMaxVoters(int maxVoters) {
+    this.maxVoters = maxVoters;
     return this;
   }
 
@@ -318,7 +314,6 @@ public final class RaftOptions {
   public boolean isWitness() {
     return witness;
   }
-
   /** Sets {@link #isWitness()}. */
   public RaftOptions setWitness(boolean witness) {
     this.witness = witness;
@@ -329,7 +324,6 @@ public final class RaftOptions {
   public int getSegmentBytes() {
     return segmentBytes;
   }
-
   /** Sets {@link #getSegmentBytes()}. */
   public RaftOptions setSegmentBytes(int segmentBytes) {
     this.segmentBytes = segmentBytes;
@@ -344,7 +338,6 @@ public final class RaftOptions {
   public boolean isLeaseReads() {
     return leaseReads;
   }
-
   /** Sets {@link #isLeaseReads()}. */
   public RaftOptions setLeaseReads(boolean leaseReads) {
     this.leaseReads = leaseReads;
@@ -358,7 +351,6 @@ public final class RaftOptions {
   public double getMaxClockDrift() {
     return maxClockDrift;
   }
-
   /** Sets {@link #getMaxClockDrift()}. */
   public RaftOptions setMaxClockDrift(double maxClockDrift) {
     this.maxClockDrift = maxClockDrift;
@@ -369,7 +361,6 @@ public final class RaftOptions {
   public SnapshotOptions getSnapshots() {
     return snapshots;
   }
-
   /** Sets {@link #getSnapshots()}. */
   public RaftOptions setSnapshots(SnapshotOptions snapshots) {
     this.snapshots = Objects.requireNonNull(snapshots);
@@ -380,7 +371,6 @@ public final class RaftOptions {
   public long getSessionTimeout() {
     return sessionTimeout;
   }
-
   /** Sets {@link #getSessionTimeout()}. */
   public RaftOptions setSessionTimeout(long sessionTimeout) {
     this.sessionTimeout = sessionTimeout;
@@ -391,7 +381,6 @@ public final class RaftOptions {
   public SecurityOptions getSecurity() {
     return security;
   }
-
   /** Sets {@link #getSecurity()}. */
   public RaftOptions setSecurity(SecurityOptions security) {
     this.security = Objects.requireNonNull(security);

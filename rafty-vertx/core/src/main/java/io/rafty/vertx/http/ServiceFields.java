@@ -19,6 +19,9 @@ final class ServiceFields {
   /** The size of a member with empty texts: id, address, role, priority and incarnation. */
   private static final int MIN_MEMBER_BYTES = MIN_TEXT_BYTES + MIN_TEXT_BYTES + 1 + 4 + 8;
 
+  private static final int NEVER_VOTED = 1;
+  private static final int LEAVING = 2;
+  private static final List<Integer> JOIN_FLAGS = List.of(0, NEVER_VOTED, LEAVING, NEVER_VOTED | LEAVING);
   private static final List<CommandRequest.Kind> KINDS = List.of(CommandRequest.Kind.values());
   private static final List<CommandResponse.Outcome> OUTCOMES = List.of(CommandResponse.Outcome.values());
   private static final List<JoinResponse.Standing> STANDINGS = List.of(JoinResponse.Standing.values());
@@ -62,14 +65,21 @@ final class ServiceFields {
     out.count(message.priority());
     out.flag(message.witness());
     out.number(message.process());
-    out.flag(message.neverVoted());
+    out.octet((message.neverVoted() ? NEVER_VOTED : 0) | (message.leaving() ? LEAVING : 0));
     out.text(message.application());
   }
 
   static JoinRequest joinRequest(WireReader in) {
-    return new JoinRequest(in.text("clusterId"), in.server("server"), in.text("address"), peers(in),
-      in.count("priority"), in.flag("witness"), in.number("process"), in.flag("neverVoted"),
-      in.text("application"));
+    String clusterId = in.text("clusterId");
+    ServerId server = in.server("server");
+    String address = in.text("address");
+    List<String> peers = peers(in);
+    int priority = in.count("priority");
+    boolean witness = in.flag("witness");
+    long process = in.number("process");
+    int flags = in.choice("flags", JOIN_FLAGS);
+    return new JoinRequest(clusterId, server, address, peers, priority, witness, process, (flags & NEVER_VOTED) != 0,
+      in.text("application"), (flags & LEAVING) != 0);
   }
 
   static void write(WireWriter out, JoinResponse message) {

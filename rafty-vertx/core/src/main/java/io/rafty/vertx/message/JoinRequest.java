@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /**
  * A server announces itself: a new server wants to join a cluster, or found one with other new servers; a member
- * reports its new address.
+ * reports its new address, asks whether it still is one, or wants to leave.
  *
  * @param clusterId  the server's cluster, or {@link Configuration#NO_CLUSTER} if it is new
  * @param server     the server's id and incarnation
@@ -24,18 +24,20 @@ import java.util.Objects;
  * @param neverVoted true if the server has never had a vote, as far as its log shows. If its admission was never
  *                   committed, it may be admitted again
  * @param application as {@link StateMachine#application()}
+ * @param leaving    true if the server asks to be removed. The leader answers once that is committed
  */
 public record JoinRequest(String clusterId, ServerId server, String address, List<String> peers, int priority,
-                          boolean witness, long process, boolean neverVoted, String application) {
+                          boolean witness, long process, boolean neverVoted, String application, boolean leaving) {
 
   /** The request of a server with priority 0 that is not a witness. */
   public JoinRequest(String clusterId, ServerId server, String address, List<String> peers) {
-    this(clusterId, server, address, peers, 0, false, 0, false, "");
+    this(clusterId, server, address, peers, 0, false, 0, false, "", false);
   }
 
   /** This request, of a server that runs this application. */
   public JoinRequest withApplication(String ownApplication) {
-    return new JoinRequest(clusterId, server, address, peers, priority, witness, process, neverVoted, ownApplication);
+    return new JoinRequest(clusterId, server, address, peers, priority, witness, process, neverVoted, ownApplication,
+      leaving);
   }
 
   /**

@@ -127,7 +127,7 @@ final class Applier {
     if (ahead == 0 && index > appliedTo) {
       appliedTo = index;
       proposals.skippedTo(index);
-      core.applied(index);
+      core.appliedState().appliedTo(index);
     }
     reads.applied(appliedTo);
     if (ahead == 0) {
@@ -137,7 +137,7 @@ final class Applier {
   }
 
   private void load() {
-    Optional<List<LogEntry>> entries = core.inMemory(appliedTo + 1);
+    Optional<List<LogEntry>> entries = core.appliedState().inMemory(appliedTo + 1);
     if (entries.isPresent()) {
       loaded(entries.get());
     } else {
@@ -214,7 +214,7 @@ final class Applier {
 
   private void tellApplied() {
     if (appliedTo > core.lastApplied()) {
-      core.applied(appliedTo);
+      core.appliedState().appliedTo(appliedTo);
     }
   }
 
@@ -222,7 +222,7 @@ final class Applier {
     thread.back(result, buffer -> {
       failedMachine.applied(entry.index());
       reached(entry);
-      core.applied(appliedTo);
+      core.appliedState().appliedTo(appliedTo);
       advanced.run();
       answer(entry, buffer);
       continueBatch();

@@ -3,27 +3,31 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftEvent.ConfigurationChanged;
 import io.rafty.vertx.RaftEvent.ConnectionFailing;
 import io.rafty.vertx.RaftEvent.DiskStalled;
 import io.rafty.vertx.RaftEvent.FollowerBack;
 import io.rafty.vertx.RaftEvent.FollowerBehind;
 import io.rafty.vertx.RaftEvent.FollowerLost;
+import io.rafty.vertx.RaftEvent.Isolated;
 import io.rafty.vertx.RaftEvent.KeysFailing;
 import io.rafty.vertx.RaftEvent.LeaderChanged;
+import io.rafty.vertx.RaftEvent.Removed;
 import io.rafty.vertx.RaftEvent.RoleChanged;
 import io.rafty.vertx.RaftEvent.SnapshotStored;
 import io.rafty.vertx.RaftEvent.SnapshotsFailing;
 import io.rafty.vertx.RaftEvent.StateMachineFailed;
 import io.rafty.vertx.RaftEvent.Stopped;
-import io.rafty.vertx.RaftEvent;
 import io.vertx.core.Handler;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports what has happened to the node and its followers, by comparing their state with the previous one. */
 final class EventDetector {
@@ -33,11 +37,14 @@ final class EventDetector {
   }
 
   private final List<Handler<RaftEvent>> handlers = new CopyOnWriteArrayList<>();
-  private final Map<String, Mark> marks = new TreeMap<>();
+  private final Map<String, Mark> marks = new HashMap<>();
   private final Set<String> lost = new HashSet<>();
   private final Set<String> behind = new HashSet<>();
   private NodeState before;
   private boolean stalled;
+  private boolean removed;
+  private boolean isolated;
+  private long isolatedFrom = Long.MAX_VALUE;
   private String trouble = "";
   private String keysTrouble = "";
 
@@ -71,9 +78,34 @@ final class EventDetector {
       report(new LeaderChanged(state.id(), state.term(), state.leaderId()));
     }
     if (!state.configuration().equals(was.configuration())) {
-      know(state.configuration().everybody().stream().map(Member::id).toList());
+      know(state.configuration().everybody().stream().map(Member::id));
       report(new ConfigurationChanged(state.id(), state.configuration()));
     }
+  }
+
+  /**
+   * Reports whether the node is removed, or has known no leader for too long. Called after each turn.
+   *
+   * @param patience how long an election may take, in milliseconds
+   */
+  void contact(boolean nowRemoved, Env env, long patience) {
+    if (removed || !before.running()) {
+      return;
+    }
+    boolean leaderless = before.leaderId().isEmpty() && !before.configuration().members().isEmpty();
+    isolatedFrom = leaderless ? Math.min(isolatedFrom, env.now() + patience) : Long.MAX_VALUE;
+    if (nowRemoved) {
+      removed = true;
+      report(new Removed(before.id()));
+    } else if (isolated != (leaderless && env.now() >= isolatedFrom)) {
+      isolated = !isolated;
+      report(new Isolated(before.id(), isolated));
+    }
+  }
+
+  /** When {@link #contact} must be called next. */
+  long deadline() {
+    return removed || isolated ? Long.MAX_VALUE : isolatedFrom;
   }
 
   /** A snapshot is durable. */
@@ -117,12 +149,16 @@ final class EventDetector {
    * @param patience how long a follower may take to store what the log has, in milliseconds
    */
   void followers(List<NodeVitals.Follower> followers, long lastIndex, long now, long patience) {
-    know(followers.stream().map(NodeVitals.Follower::id).toList());
+    know(followers.stream().map(NodeVitals.Follower::id));
     followers.forEach(follower -> follower(follower, lastIndex, now, patience));
   }
 
   /** Forgets servers that are no longer members: one that comes back later starts afresh. */
-  private void know(List<String> ids) {
+  private void know(Stream<String> members) {
+    if (marks.isEmpty()) {
+      return;
+    }
+    Set<String> ids = members.collect(Collectors.toSet());
     marks.keySet().retainAll(ids);
     lost.retainAll(ids);
     behind.retainAll(ids);

@@ -65,6 +65,7 @@ public final class LocalNode implements RaftNode {
   /** Without a context, since it may be asked for after Vert.x was closed. */
   private final Promise<Void> ended = Promise.promise();
   private Optional<Future<Void>> stopped = Optional.empty();
+  private Optional<Future<Void>> left = Optional.empty();
   /** Completes when another node may use the log. */
   private Future<Void> released = Future.succeededFuture();
   private Future<Void> warm = Future.succeededFuture();
@@ -142,10 +143,21 @@ public final class LocalNode implements RaftNode {
   public Future<Void> stop() {
     return outlast(() -> {
       if (stopped.isEmpty()) {
-        Future<?> left = lifecycle == Lifecycle.RUNNING ? loop.orElseThrow().handOver() : Future.succeededFuture();
-        stopped = Optional.of(left.transform(end -> halt()));
+        Future<?> handedOver = lifecycle == Lifecycle.RUNNING ? loop.orElseThrow().farewell().handOver()
+          : Future.succeededFuture();
+        stopped = Optional.of(handedOver.transform(end -> halt()));
       }
       return stopped.get();
+    });
+  }
+
+  @Override
+  public Future<Void> leave(long timeoutMillis) {
+    return outlast(() -> {
+      if (left.isEmpty()) {
+        left = Optional.of(running(node -> node.farewell().leave(timeoutMillis)).eventually(this::halt));
+      }
+      return left.get();
     });
   }
 
@@ -181,7 +193,9 @@ public final class LocalNode implements RaftNode {
   private Future<Void> end(String why, Throwable cause) {
     loop.ifPresent(running -> running.abandon("node '" + options.getNodeId() + "': " + why));
     announcer.ended(why);
-    return release().onComplete(released -> started.tryFail(cause));
+    release().onComplete(done -> started.tryFail(cause));
+    loop.ifPresent(running -> running.farewell().abandon(why));
+    return released;
   }
 
   private Future<Void> release() {

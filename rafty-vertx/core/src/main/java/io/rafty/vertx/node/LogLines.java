@@ -1,5 +1,6 @@
 package io.rafty.vertx.node;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Printable;
@@ -9,14 +10,16 @@ import io.rafty.vertx.RaftEvent.ConnectionFailing;
 import io.rafty.vertx.RaftEvent.DiskStalled;
 import io.rafty.vertx.RaftEvent.FollowerBehind;
 import io.rafty.vertx.RaftEvent.FollowerLost;
-import io.rafty.vertx.RaftEvent.StateMachineFailed;
+import io.rafty.vertx.RaftEvent.Isolated;
 import io.rafty.vertx.RaftEvent.KeysFailing;
 import io.rafty.vertx.RaftEvent.LeaderChanged;
 import io.rafty.vertx.RaftEvent.RoleChanged;
 import io.rafty.vertx.RaftEvent.SnapshotsFailing;
+import io.rafty.vertx.RaftEvent.StateMachineFailed;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.node.Env.Level;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +32,8 @@ import java.util.stream.Collectors;
 public final class LogLines {
 
   private static final String NO_GROUP = "default";
+  /** With more members than this, learners are only counted. */
+  private static final int MOST_NAMED = 12;
 
   private final Env env;
   private final String nodeId;
@@ -59,15 +64,12 @@ public final class LogLines {
   }
 
   void happened(RaftEvent event) {
-    JsonObject details = event.details();
+    JsonObject details = event instanceof ConfigurationChanged changed ? members(changed.configuration())
+      : event.details();
     details.remove("term");
     if (event instanceof StateMachineFailed failed) {
       env.log(Level.ERROR, line("StateMachineFailed", details), Optional.of(failed.cause()));
       return;
-    }
-    if (event instanceof ConfigurationChanged changed) {
-      details = new JsonObject().put("members", changed.configuration().members().stream()
-        .map(LogLines::member).collect(Collectors.joining(" ")));
     }
     write(level(event), event.getClass().getSimpleName(), details);
   }
@@ -82,6 +84,7 @@ public final class LogLines {
       return Level.DEBUG;
     }
     boolean trouble = event instanceof FollowerLost || event instanceof FollowerBehind
+      || event instanceof Isolated contact && contact.isolated()
       || event instanceof DiskStalled disk && disk.stalled()
       || event instanceof SnapshotsFailing failing && !failing.why().isEmpty()
       || event instanceof ConnectionFailing connection && !connection.why().isEmpty()
@@ -116,6 +119,14 @@ public final class LogLines {
       line.append(' ').append(detail.getKey()).append('=').append(quoted(String.valueOf(detail.getValue())));
     }
     return line.toString();
+  }
+
+  private static JsonObject members(Configuration configuration) {
+    List<Member> all = configuration.members();
+    List<Member> named = all.stream().filter(member -> all.size() <= MOST_NAMED || member.role().votes()).toList();
+    JsonObject details = new JsonObject()
+      .put("members", named.stream().map(LogLines::member).collect(Collectors.joining(" ")));
+    return named.size() == all.size() ? details : details.put("learners", all.size() - named.size());
   }
 
   private static String member(Member member) {

@@ -63,6 +63,7 @@ final class NodeLoop {
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
   private final RequestTable operations;
   private final CatchUpTracker catchUp;
+  private final Farewell farewell;
   private long termOfLeader;
   private boolean turnPending;
   private long alarm = Long.MAX_VALUE;
@@ -86,6 +87,7 @@ final class NodeLoop {
     this.outbound = new Outbound(context, core, peerCache, instrumentation, this::input);
     this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm,
       busyLeaders);
+    this.farewell = new Farewell(context, core, routing, this::input);
     this.operations = new RequestTable(StateMachines.UNNAMED, env, thread, options, limits, routing);
     this.reads = new Reads(env, thread, options, limits, beginning.lastApplied(), routing::readIndex);
     this.snapshots = new Snapshots(context, core, outbound, beginning.snapshot(), announcer.events(), this::input);
@@ -291,6 +293,8 @@ final class NodeLoop {
       input();
     }
     publish();
+    announcer.events().contact(core.leaving().removed(), env, options.getMaxElectionTimeout());
+    farewell.turned();
     instrumentation.turned(this::vitals);
     rearm();
   }
@@ -325,6 +329,7 @@ final class NodeLoop {
   private void rearm() {
     long deadline = Math.min(Math.min(core.deadline(), discovery.deadline()),
       Math.min(Math.min(outbound.deadline(), reads.deadline()), proposals.deadline()));
+    deadline = Math.min(deadline, announcer.events().deadline());
     if (deadline < alarm) {
       timer.cancel();
       alarm = deadline;
@@ -343,6 +348,7 @@ final class NodeLoop {
     reads.expire(now);
     reads.again();
     snapshots.tick(now);
+    peerCache.closeStrangers(now, announcer.latest().configuration(), options);
     announcer.events().disks(core.diskStalled(), snapshots.trouble());
     announcer.events().followers(core.followers(), core.state().lastIndex(), now, options.getMaxElectionTimeout());
     catchUp.see(now, core.state());
@@ -364,24 +370,11 @@ final class NodeLoop {
     return new NodeVitals(state, catchUp.leaderlessMillis(env.now(), state), options.getMaxElectionTimeout(),
       catchUp.caughtUp(), catchUp.leaderCommit(state), core.diskStalled(), core.appliedState().failedAt(),
       snapshots.trouble(), Math.max(limits.open(), lingering()), limits.bytes(), core.uncommittedBytes(),
-      core.refused(), applier.appliedEntries(), core.followers(), snapshots.transfers());
+      core.refused(), applier.appliedEntries(), core.followers(), snapshots.transfers(), options.getMaxVoters());
   }
 
-  /**
-   * Hands leadership over before the node stops, if it is the leader and another server can take over. Takes one
-   * election timeout at most. Never completes within the current turn, because the rest of the turn needs a running
-   * node.
-   */
-  Future<?> handOver() {
-    Promise<Buffer> done = env.promise();
-    if (!core.isLeader()) {
-      env.execute(done::tryComplete);
-      return done.future();
-    }
-    Env.Timer patience = env.schedule(options.getMaxElectionTimeout(), done::tryComplete);
-    routing.perform(env.now(), CommandRequest.Kind.TRANSFER, Buffer.buffer(), 0,
-      (result, failure) -> env.execute(done::tryComplete));
-    return done.future().onComplete(end -> patience.cancel());
+  Farewell farewell() {
+    return farewell;
   }
 
   /** The node is about to stop: ends all open requests. */

@@ -1,5 +1,7 @@
 package io.rafty.vertx.node;
 
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -35,6 +37,7 @@ final class PeerCache {
   private final PeersProvider provider;
   private final BiConsumer<String, String> failing;
   private final Map<String, Connection> connections = new TreeMap<>();
+  private long nextCheck = Long.MIN_VALUE;
 
   /**
    * Creates an empty cache.
@@ -72,6 +75,18 @@ final class PeerCache {
     List<Connection> unused = connections.values().stream().filter(connection -> connection.lastUsed < time).toList();
     connections.values().removeAll(unused);
     unused.forEach(Connection::close);
+  }
+
+  /** Closes connections to servers that are not members, or no longer, once no call on them can be open. */
+  void closeStrangers(long now, Configuration configuration, RaftOptions options) {
+    if (now >= nextCheck) {
+      nextCheck = now + options.getMaxElectionTimeout();
+      long time = now - options.getRequestTimeout() - options.getMaxElectionTimeout();
+      Map<String, Connection> unused = new TreeMap<>(connections);
+      unused.values().removeIf(connection -> connection.lastUsed >= time);
+      configuration.everybody().forEach(member -> unused.remove(member.address()));
+      unused.keySet().forEach(address -> connections.remove(address).close());
+    }
   }
 
   /** Closes all connections. */

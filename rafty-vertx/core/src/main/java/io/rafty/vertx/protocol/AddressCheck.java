@@ -44,10 +44,11 @@ final class AddressCheck {
     if (address.equals(replica.options().getAddress())) {
       return false;
     }
-    if (replica.member(server).map(replica.membership()::addressOf).filter(address::equals).isPresent()) {
+    if (isMemberAt(server, address)) {
       return true;
     }
-    visits.values().removeIf(visit -> !replica.recent(visit.asked));
+    visits.entrySet().removeIf(each -> !replica.recent(each.getValue().asked)
+      || isMemberAt(each.getKey(), each.getValue().address));
     Visit visit = visits.get(server);
     if (visit == null && visits.size() >= MOST_AT_ONCE) {
       return false;
@@ -61,6 +62,16 @@ final class AddressCheck {
       replica.send(new Ready.SendJoin(address, replica.copyCheck().introduction(List.of())));
     }
     return replica.recent(visit.met);
+  }
+
+  private boolean isMemberAt(ServerId server, String address) {
+    return replica.member(server).map(replica.membership()::addressOf).filter(address::equals).isPresent();
+  }
+
+  /** True if the server has recently answered from that address. Asks nothing. */
+  boolean met(ServerId server, String address) {
+    Visit visit = visits.get(server);
+    return visit != null && visit.address.equals(address) && replica.recent(visit.met);
   }
 
   /** True if a server has not been found for so long that its address must be wrong. */

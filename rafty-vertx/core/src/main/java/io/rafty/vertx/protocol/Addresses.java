@@ -17,7 +17,7 @@ final class Addresses {
 
   /** True if both addresses lead to the same place. Hosts are compared without regard to case, paths are not. */
   static boolean same(String one, String other) {
-    return normal(one).equals(normal(other));
+    return one.equalsIgnoreCase(other) && normal(one).equals(normal(other));
   }
 
   /** A form that is equal for all addresses of one place, for comparisons only. Connections use the original. */

@@ -2,6 +2,7 @@ package io.rafty.vertx.protocol;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,12 +53,18 @@ public final class AppliedState {
   }
 
   /** Every entry up to {@code index} was applied, or skipped as decided. */
-  void appliedTo(long index) {
+  public void appliedTo(long index) {
     Invariant.check(index > lastApplied, "entries are applied in order", index, lastApplied);
     passedOver().stream().filter(skipped -> skipped > lastApplied && skipped <= index && !restored(skipped))
       .forEach(lacking::add);
     lastApplied = index;
     replica.membership().applied(index);
+    replica.checkInvariants();
+  }
+
+  /** Entries to apply, from {@code index} on, if they are in memory; otherwise they must be read from the log. */
+  public Optional<List<LogEntry>> inMemory(long index) {
+    return replica.log().inMemory(index) ? Optional.of(replica.log().slice(index)) : Optional.empty();
   }
 
   /** The last entry that may be applied: committed, durable here, and before any whose skipping is undecided. */

@@ -48,7 +48,7 @@ final class CopyCheck {
   JoinRequest introduction(List<String> peers) {
     return new JoinRequest(replica.clusterId(), replica.self(), replica.options().getAddress(), peers,
       replica.priority(), replica.options().isWitness(), process,
-      !met() && replica.membership().neverVoted(replica.self()), "");
+      !met() && replica.membership().neverVoted(replica.self()), "", replica.leaving().wanted());
   }
 
   /** The answer to a server with this server's identity: the server itself, or a copy. */

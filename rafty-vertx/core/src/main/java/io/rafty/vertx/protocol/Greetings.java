@@ -73,12 +73,22 @@ final class Greetings {
     if (stage == Stage.UNSENT && replica.fresh()) {
       joinClient.askBack(request);
     } else if (stage != Stage.NOT_BEGUN && request.clusterId().equals(replica.clusterId())) {
-      leadership.flatMap(leader -> leader.progress(request.server().name())).ifPresent(Progress::greeted);
+      leadership.flatMap(leader -> leader.followers().touch(request.server())).ifPresent(Progress::greeted);
       meet(request.server());
     }
   }
 
-  void answered(JoinResponse response) {
+  /** The election timeout is over. */
+  void missLeader() {
+    if (stage != Stage.NOT_BEGUN) {
+      joinClient.missLeader();
+    }
+  }
+
+  void answered(String address, JoinResponse response) {
+    if (stage != Stage.NOT_BEGUN) {
+      joinClient.followUp(address, response);
+    }
     if (response.leaderAddress().isEmpty() && response.configuration().clusterId().equals(replica.clusterId())) {
       meet(response.server());
     }

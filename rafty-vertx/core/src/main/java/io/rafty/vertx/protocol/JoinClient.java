@@ -1,7 +1,11 @@
 package io.rafty.vertx.protocol;
 
+import io.rafty.vertx.Member;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +13,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Introduces this server to others: a fresh server until it belongs to a cluster, and a member whose address has
- * changed until the log has the new one. It repeatedly asks all servers whose address it knows, so it needs no answer
- * in particular.
+ * Introduces this server to others: a fresh server until it belongs to a cluster, a member whose address has changed
+ * until the log has the new one, and one that leaves until it is out. It asks the servers that it knows again and
+ * again, so it needs no answer in particular.
  */
 final class JoinClient {
 
   private static final String REMOVED = "this server was removed from the cluster, or replaced: stop it";
+
+  /** A member asks the voters, and so many of the other servers in turn: in a large cluster, all may ask at once. */
+  private static final int OTHERS_ASKED = 4;
 
   private final Replica replica;
   private final Founding founding;
@@ -32,6 +39,13 @@ final class JoinClient {
   private long advisedAt = Progress.NEVER;
   private final TreeSet<String> asked = new TreeSet<>();
   private final TreeSet<String> askedBack = new TreeSet<>();
+  /** The voters that a leader has named. They are needed if that leader goes before this server has the log. */
+  private List<String> namedVoters = List.of();
+  private int othersTurn;
+  private long termAskedToLeave;
+  private String followUpAddress = "";
+  private long followUpAt = Long.MAX_VALUE;
+  private long followUpPause;
 
   JoinClient(Replica replica) {
     this.replica = replica;
@@ -95,12 +109,54 @@ final class JoinClient {
 
   /** True while this server must introduce itself. Without entries, its admission may still be truncated. */
   boolean needed() {
-    return replica.fresh() || replica.log().lastIndex() == 0 || lonely || moved();
+    return replica.fresh() || replica.log().lastIndex() == 0 || lonely || moved() || leaves();
+  }
+
+  private boolean leaves() {
+    return replica.leaving().wanted() && !replica.leaving().removed() && !replica.leaderId().equals(replica.selfId());
+  }
+
+  /** A server that leaves tells each new leader at once. Called once a turn. */
+  void askToLeave() {
+    if (leaves() && termAskedToLeave < replica.term() && !replica.copyCheck().possible()) {
+      replica.configuration().member(replica.leaderId()).ifPresent(leader -> {
+        termAskedToLeave = replica.term();
+        nextRound = replica.now() + replica.options().getHeartbeatInterval();
+        introduceTo(replica.membership().addressOf(leader));
+      });
+    }
+  }
+
+  private void introduceTo(String address) {
+    replica.send(new Ready.SendJoin(address, replica.copyCheck().introduction(peers())));
+  }
+
+  /**
+   * Asks again soon if the admission of this server is under way, which takes a few round trips. The pauses grow, until
+   * the usual rounds are as quick.
+   */
+  void followUp(String address, JoinResponse response) {
+    boolean underWay = switch (response.standing()) {
+      case NOT_LEADER, PENDING, ACCEPTED, ADDRESS_IN_USE -> replica.log().lastIndex() == 0;
+      default -> false;
+    };
+    if (underWay && followUpAt == Long.MAX_VALUE && followUpPause < replica.options().getHeartbeatInterval()) {
+      followUpAddress = response.leaderAddress().isEmpty() ? address : response.leaderAddress();
+      followUpAt = replica.now() + followUpPause;
+      followUpPause += followUpPause / 2 + 1;
+    }
+  }
+
+  /** The leader is silent, perhaps because this server was removed: the others would know. */
+  void missLeader() {
+    if (!needed() && knowsItself() && !replica.copyCheck().possible()) {
+      ask();
+    }
   }
 
   long deadline() {
-    return knowsItself() ? Math.min(needed() ? nextRound : Long.MAX_VALUE, replica.copyCheck().deadline())
-      : Long.MAX_VALUE;
+    long next = needed() ? Math.min(nextRound, followUpAt) : Long.MAX_VALUE;
+    return knowsItself() ? Math.min(next, replica.copyCheck().deadline()) : Long.MAX_VALUE;
   }
 
   /** True if this server's identity is durable. Before that, others must not learn of it: a crash would change it. */
@@ -122,13 +178,26 @@ final class JoinClient {
     if (replica.now() >= replica.copyCheck().deadline()) {
       replica.copyCheck().ask();
     }
+    if (replica.now() >= followUpAt) {
+      followUpAt = Long.MAX_VALUE;
+      if (needed() && !followUpAddress.equals(self())) {
+        introduceTo(followUpAddress);
+      }
+    }
     if (needed() && replica.now() >= nextRound) {
-      nextRound = replica.now() + replica.options().getHeartbeatInterval();
+      nextRound = replica.now() + interval();
       askedBack.clear();
       if (!replica.copyCheck().possible()) {
         introduce();
       }
     }
+  }
+
+  /** Learners that only miss their leader ask seldom: they may be many, and no election waits for them. */
+  private long interval() {
+    boolean patient = replica.log().lastIndex() > 0 && !replica.configuration().isVoter(replica.selfId()) && !moved()
+      && !leaves();
+    return patient ? replica.options().getMinElectionTimeout() : replica.options().getHeartbeatInterval();
   }
 
   private void introduce() {
@@ -141,12 +210,24 @@ final class JoinClient {
     }
   }
 
-  /** Introduces this server once to all whose address it knows. */
+  /** Introduces this server once to the servers that it knows. */
   void ask() {
     asked.clear();
-    asked.addAll(seeds);
     asked.add(leaderAddress);
-    replica.membership().others().forEach(member -> asked.add(replica.membership().addressOf(member)));
+    TreeSet<String> others = new TreeSet<>(seeds);
+    if (replica.member(replica.self()).isEmpty()) {
+      asked.addAll(namedVoters);
+    }
+    replica.membership().others().forEach(member ->
+      (replica.configuration().isVoter(member.id()) ? asked : others).add(replica.membership().addressOf(member)));
+    others.removeAll(asked);
+    List<String> inTurn = new ArrayList<>(others);
+    if (!replica.fresh() && inTurn.size() > OTHERS_ASKED) {
+      othersTurn += OTHERS_ASKED;
+      Collections.rotate(inTurn, othersTurn);
+      inTurn = inTurn.subList(0, OTHERS_ASKED);
+    }
+    asked.addAll(inTurn);
     asked.removeAll(List.of(self(), ""));
     JoinRequest request = replica.copyCheck().introduction(peers());
     asked.forEach(target -> replica.send(new Ready.SendJoin(target, request)));
@@ -160,7 +241,7 @@ final class JoinClient {
     for (String seed : seeds) {
       boolean news = Addresses.same(seed, request.address()) && !(request.fresh() && answers.containsKey(seed));
       if (news && knowsItself() && askedBack.add((request.fresh() ? "up " : "founded ") + seed)) {
-        replica.send(new Ready.SendJoin(seed, replica.copyCheck().introduction(peers())));
+        introduceTo(seed);
       }
     }
   }
@@ -174,7 +255,7 @@ final class JoinClient {
     if (replica.fresh()) {
       answeredFresh(address, response);
     } else if (response.configuration().clusterId().equals(replica.clusterId())) {
-      if (response.standing() == JoinResponse.Standing.FOREIGN) {
+      if (response.standing() == Standing.FOREIGN) {
         replica.leaveCluster();
       }
       switch (response.standing()) {
@@ -198,13 +279,21 @@ final class JoinClient {
   }
 
   private void answeredFresh(String address, JoinResponse response) {
+    if (response.standing() == Standing.PENDING || response.standing() == Standing.ACCEPTED) {
+      namedVoters = response.configuration().members().stream().filter(member -> member.role().votes())
+        .map(Member::address).toList();
+    }
     if (seeds.contains(address)) {
       answers.put(address, response);
       answeredAt.put(address, replica.now());
     }
     switch (response.standing()) {
       case FRESH, FOUNDED -> waiting(founding.together(peers(), answers, this::isRecent));
-      case ACCEPTED -> replica.joinCluster(response.configuration().clusterId(), response.term());
+      case ACCEPTED -> {
+        replica.joinCluster(response.configuration().clusterId(), response.term());
+        followUpAt = Long.MAX_VALUE;
+        followUpPause = 0;
+      }
       case NOT_LEADER -> waiting(response.leaderAddress().isEmpty()
         ? "discovered a cluster that has no leader now"
         : "asking the leader at " + response.leaderAddress() + " to add this server");

@@ -94,6 +94,18 @@ final class LeaderTasks {
     }
   }
 
+  /**
+   * The last act of a leader whose removal is committed. It has appended nothing since, so most voters have its whole
+   * log, and one of them can take over without a timeout.
+   */
+  void nameSuccessor(Leadership leader) {
+    preference.best(leader).filter(id -> leader.matchIndex(id) == replica.log().lastIndex()).ifPresent(successor -> {
+      leader.transfer(new Transfer(replica, successor));
+      leader.replicate();
+      replica.leaving().handingOver();
+    });
+  }
+
   /** Answers requests whose outcome is decided. Called at the end of each turn, on leaders and others. */
   void settle(Optional<Leadership> leadership) {
     if (replica.applied().failedAt() > 0) {
@@ -101,6 +113,7 @@ final class LeaderTasks {
     }
     reconfiguration.advance(leadership);
     skipping.advance(leadership);
+    changes.advance(leadership);
     handover.ifPresent(pending -> {
       boolean leads = leadership.isPresent() && replica.term() == pending.term();
       if (leads && !leadership.get().transferring()) {

@@ -9,23 +9,19 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** The leader's part of the protocol, for one term (Raft paper, sections 5.3 and 5.4; figure 2, "Leaders"). */
 final class Leadership {
 
-  /** A member is considered gone after so many election timeouts. This is longer than a restart takes. */
-  private static final int GONE_AFTER = 20;
-
   private final Replica replica;
   private final long began;
   private final long firstIndexOfTerm;
-  private final Map<String, Progress> followers = new TreeMap<>();
+  private final Followers followers;
   private final ReadIndex reads;
   private Optional<Transfer> transfer = Optional.empty();
   private long lastTick;
+  private boolean news;
   private final Quiescence quiescence;
   private final CommitNotice notice = new CommitNotice();
 
@@ -36,7 +32,8 @@ final class Leadership {
     this.lastTick = began;
     this.firstIndexOfTerm = replica.log().lastIndex() + 1;
     this.reads = new ReadIndex(replica, this::progress);
-    this.quiescence = new Quiescence(replica, followers.values());
+    this.followers = new Followers(replica);
+    this.quiescence = new Quiescence(replica, followers);
     followConfiguration();
     append(EntryType.NO_OP, Buffer.buffer());
   }
@@ -93,6 +90,7 @@ final class Leadership {
     LogEntry entry = new LogEntry(replica.log().lastIndex() + 1, replica.term(), type, data);
     replica.append(entry);
     quiescence.end();
+    followers.touchAll();
     notice.appended(replica.now());
     if (type == EntryType.CONFIGURATION) {
       followConfiguration();
@@ -119,9 +117,9 @@ final class Leadership {
     return transfer.isPresent();
   }
 
-  /** True while nothing may be appended, except what helps to change the leader: a witness leads only to hand over. */
+  /** True while nothing may be appended, except to change the leader. A witness or non-voter only hands over. */
   boolean yielding() {
-    return transferring() || replica.options().isWitness();
+    return transferring() || replica.options().isWitness() || !replica.configuration().isVoter(replica.selfId());
   }
 
   /** Time has passed. A transfer that took too long is given up, and requests are accepted again (section 3.10). */
@@ -142,45 +140,58 @@ final class Leadership {
   }
 
   Optional<Progress> progress(String id) {
-    return Optional.ofNullable(followers.get(id));
+    return followers.progress(id);
+  }
+
+  Followers followers() {
+    return followers;
+  }
+
+  /** True once after each commit or answer that a change of members may wait for. */
+  boolean takeNews() {
+    boolean any = news;
+    news = false;
+    return any;
   }
 
   /** True if a member is alive, or the leader is too new to tell. */
   boolean mayBeAlive(String id) {
-    return id.equals(replica.selfId()) || (followers.containsKey(id) && replica.recent(began)) || heardRecently(id);
+    return id.equals(replica.selfId()) || (progress(id).isPresent() && replica.recent(began)) || heardRecently(id);
   }
 
-  /** True if a member has been silent for so long that another one may take its place. */
-  boolean gone(String id) {
-    long silentSince = Math.max(began, progress(id).map(Progress::lastHeard).orElse(began)) + quiescence.allowance();
-    return !id.equals(replica.selfId())
-      && replica.now() - silentSince > GONE_AFTER * replica.options().getMaxElectionTimeout();
+  /** Milliseconds since a time, without those in which an idle leader expects no answers. */
+  long since(long time) {
+    return replica.now() - time - quiescence.allowance();
   }
 
   /** What this leader knows about the other members. */
   List<NodeVitals.Follower> describe() {
-    return followers.entrySet().stream().map(follower ->
-      follower.getValue().describe(follower.getKey(), mayBeAlive(follower.getKey()))).toList();
+    return followers.all().stream().map(follower ->
+      follower.describe(follower.server().name(), replica.recent(began) || heardRecently(follower))).toList();
   }
 
   boolean heardRecently(String id) {
-    return progress(id).filter(follower -> replica.recent(follower.lastHeard() + quiescence.allowance())).isPresent();
+    return progress(id).filter(this::heardRecently).isPresent();
+  }
+
+  private boolean heardRecently(Progress follower) {
+    return replica.recent(follower.lastHeard() + quiescence.allowance());
   }
 
   /** Check-quorum (dissertation, section 6.2): a leader that has lost contact with a quorum steps down. */
   boolean hasQuorum() {
-    return replica.recent(began) || Quorum.of(replica.configuration(),
+    return replica.recent(began) || Quorum.of(replica.membership().electorate(),
       id -> id.equals(replica.selfId()) || heardRecently(id));
   }
 
   /** A follower has answered. Answers from other terms, or from its earlier incarnations, are ignored. */
   void answered(Ready.SendAppend sent, AppendEntriesResponse response) {
     AppendEntries request = sent.message();
-    Progress follower = followers.get(request.to().name());
-    if (follower == null || !follower.server().equals(request.to())
-      || request.term() != replica.term() || response.term() != replica.term()) {
+    Progress follower = followers.touch(request.to()).orElse(null);
+    if (follower == null || request.term() != replica.term() || response.term() != replica.term()) {
       return;
     }
+    news |= follower.owesAnswer() || follower.levelAt() == Progress.NEVER;
     follower.heard(replica.now());
     follower.confirmed(sent.round());
     follower.timeoutFactor(request.timeoutFactor());
@@ -188,6 +199,7 @@ final class Leadership {
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
         && !awaitsSnapshot(follower, response.matchIndex())) {
         follower.matched(response.matchIndex());
+        follower.levelAt(follower.matchIndex() >= request.leaderCommit() ? sent.round().sentAt() : Progress.NEVER);
         advanceCommitIndex();
       }
     } else if (refusalMatters(follower, request)) {
@@ -218,8 +230,7 @@ final class Leadership {
 
   /** The progress of a follower that is to receive a snapshot from this leader; empty if it no longer is. */
   Optional<Progress> installing(Ready.Install install) {
-    return progress(install.to().name()).filter(follower -> install.term() == replica.term()
-      && follower.server().equals(install.to()) && follower.installing());
+    return followers.touch(install.to()).filter(follower -> install.term() == replica.term() && follower.installing());
   }
 
   /** The witnesses that have all entries up to {@code index}. */
@@ -232,21 +243,23 @@ final class Leadership {
 
   /** The lowest match index of all live followers that get entries. What they lack should not be compacted soon. */
   long laggard() {
-    long least = replica.log().lastIndex();
-    for (Map.Entry<String, Progress> follower : followers.entrySet()) {
-      if (heardRecently(follower.getKey()) && follower.getValue().matchIndex() >= replica.log().baseIndex()) {
-        least = Math.min(least, follower.getValue().matchIndex());
-      }
+    long least = Math.min(replica.log().lastIndex(), followers.slowestLearner());
+    for (Member voter : followers.voters()) {
+      least = Math.min(least, needsAfter(followers.of(voter)));
     }
     return least;
+  }
+
+  private long needsAfter(Progress follower) {
+    return heardRecently(follower) && follower.matchIndex() >= replica.log().baseIndex() ? follower.matchIndex()
+      : Long.MAX_VALUE;
   }
 
   /** A message was not answered. */
   void lost(Ready.SendAppend sent) {
     AppendEntries request = sent.message();
     if (request.term() == replica.term()) {
-      progress(request.to().name()).filter(follower -> follower.server().equals(request.to()))
-        .ifPresent(follower -> follower.lost(request.prevLogIndex() + 1));
+      followers.touch(request.to()).ifPresent(follower -> follower.lost(request.prevLogIndex() + 1));
     }
   }
 
@@ -255,8 +268,10 @@ final class Leadership {
    * it (figure 2; section 5.4.2). The leader counts its own log only as far as it is durable.
    */
   void advanceCommitIndex() {
-    long reached = Quorum.reached(replica.configuration(), this::matchIndex);
+    long reached = Quorum.reached(replica.membership().electorate(), this::matchIndex);
     if (reached > replica.commitIndex() && replica.log().termAt(reached) == replica.term()) {
+      news |= !established() || replica.membership().index() > replica.commitIndex();
+      followers.touchAll();
       replica.commitTo(reached);
       notice.committed(replica.now());
     }
@@ -269,14 +284,7 @@ final class Leadership {
   }
 
   private void followConfiguration() {
-    List<Member> others = replica.membership().others();
-    followers.keySet().retainAll(others.stream().map(Member::id).toList());
-    for (Member member : others) {
-      if (progress(member.id()).filter(known -> known.server().equals(member.serverId())).isEmpty()) {
-        followers.put(member.id(), new Progress(member.serverId(), replica.options().getMaxAppendsInFlight(),
-          replica.log().lastIndex() + 1, established()));
-      }
-    }
+    followers.follow(established());
     advanceCommitIndex();
   }
 
@@ -284,23 +292,33 @@ final class Leadership {
   void replicate() {
     long confirmation = reads.begin();
     quiescence.consider(replica.commitIndex() == replica.log().lastIndex() && transfer.isEmpty() && confirmation == 0);
-    for (Member member : replica.membership().others()) {
-      Progress follower = followers.get(member.id());
-      if (follower.nextIndex() <= replica.log().baseIndex() && !follower.installing()) {
-        // the log no longer has the next entry for the follower, so it gets a snapshot (section 7)
-        follower.beginInstall();
-        replica.install(installAt(member));
-      }
-      while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
-        stream(member, follower);
-      }
-      boolean due = replica.now() - follower.lastSent() >= quiescence.interval()
-        || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
-      boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
-      if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
-        send(member, follower, List.of());
-        follower.sentEmpty(reads.round());
-      }
+    for (Member voter : followers.voters()) {
+      serve(voter, followers.of(voter), confirmation, quiescence.interval());
+    }
+    // heartbeats that are due soon go along, or each learner would cause a sweep of its own
+    long interval = quiescence.interval() - (followers.timeIsUp() ? replica.options().getHeartbeatInterval() / 2 : 0);
+    for (Member learner : followers.dueLearners()) {
+      Progress follower = followers.of(learner);
+      serve(learner, follower, 0, interval);
+      followers.served(deadline(follower), needsAfter(follower));
+    }
+  }
+
+  private void serve(Member member, Progress follower, long confirmation, long interval) {
+    if (follower.nextIndex() <= replica.log().baseIndex() && !follower.installing()) {
+      // the log no longer has the next entry for the follower, so it gets a snapshot (section 7)
+      follower.beginInstall();
+      replica.install(installAt(member));
+    }
+    while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
+      stream(member, follower);
+    }
+    boolean due = replica.now() - follower.lastSent() >= interval || follower.mustBeCalled()
+      || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
+    boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
+    if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
+      send(member, follower, List.of());
+      follower.sentEmpty(reads.round());
     }
   }
 
@@ -319,7 +337,7 @@ final class Leadership {
 
   /** Entries were read from the disk. They are sent if the follower still needs exactly these. */
   void fetched(String id, long fromIndex, List<LogEntry> entries) {
-    Progress follower = followers.get(id);
+    Progress follower = progress(id).map(Progress::server).flatMap(followers::touch).orElse(null);
     if (follower == null || !follower.fetching()) {
       return;
     }
@@ -346,12 +364,15 @@ final class Leadership {
 
   /** When the next heartbeat or notice of a commit is due. */
   long deadline() {
-    long oldest = lastTick;
-    boolean untold = false;
-    for (Progress follower : followers.values()) {
-      oldest = Math.min(oldest, follower.lastSent());
-      untold |= follower.awaitsNotice(replica.commitIndex());
+    long deadline = Math.min(quiescence.nextAfter(lastTick), followers.nextSweep());
+    for (Member voter : followers.voters()) {
+      deadline = Math.min(deadline, deadline(followers.of(voter)));
     }
-    return Math.min(quiescence.nextAfter(oldest), untold ? notice.due() : Long.MAX_VALUE);
+    return deadline;
+  }
+
+  private long deadline(Progress follower) {
+    return Math.min(quiescence.nextAfter(follower.lastSent()),
+      follower.awaitsNotice(replica.commitIndex()) ? notice.due() : Long.MAX_VALUE);
   }
 }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 final class Membership {
 
-  private record Placed(long index, Configuration configuration, List<Member> others) {
+  private record Placed(long index, Configuration configuration, Configuration electorate, List<Member> others) {
   }
 
   private final String selfId;
@@ -47,6 +47,11 @@ final class Membership {
 
   Configuration current() {
     return placed.isEmpty() ? Configuration.NONE : latest().configuration();
+  }
+
+  /** The configuration in force without its learners, so that counting a quorum costs nothing for them. */
+  Configuration electorate() {
+    return placed.isEmpty() ? Configuration.NONE : latest().electorate();
   }
 
   /** The latest configuration up to entry {@code index}, if it is still known. */
@@ -114,7 +119,10 @@ final class Membership {
   }
 
   private void place(long index, Configuration configuration) {
-    placed.add(new Placed(index, configuration,
+    List<Member> voters = configuration.members().stream().filter(member -> member.role().votes()).toList();
+    Configuration electorate = voters.size() == configuration.members().size() ? configuration
+      : new Configuration(configuration.clusterId(), voters, configuration.outgoing(), List.of(), List.of());
+    placed.add(new Placed(index, configuration, electorate,
       configuration.everybody().stream().filter(member -> !member.id().equals(selfId)).toList()));
     metAt.entrySet().removeIf(met -> configuration.member(met.getKey())
       .filter(member -> !member.address().equals(met.getValue())).isEmpty());

@@ -10,9 +10,10 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.spi.EntryType;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -21,17 +22,37 @@ import java.util.function.Predicate;
  */
 final class MembershipChanges {
 
+  /** The most new servers that are remembered. The others ask again. */
+  private static final int MOST_APPLICANTS = 256;
+
+  private record Applicant(JoinRequest request, long askedAt) {
+  }
+
   private final Replica replica;
   private final AddressCheck addressCheck;
+  private final Promotion promotion;
+  private final Seats seats;
+  private final Departures departures;
+  private final Map<String, Applicant> applicants = new TreeMap<>();
   private boolean reserved;
+  private boolean news;
 
   MembershipChanges(Replica replica) {
     this.replica = replica;
     this.addressCheck = new AddressCheck(replica);
+    this.promotion = new Promotion(replica, this);
+    this.seats = new Seats(replica);
+    this.departures = new Departures(replica, seats);
+  }
+
+  Seats seats() {
+    return seats;
   }
 
   /** A server has answered an introduction, or a question whether it is at that address. */
   void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
+    news |= !applicants.isEmpty();
+    replica.leaving().answered(response);
     replica.copyCheck().answered(address, response);
     addressCheck.answered(address, response, staysElsewhere(response.server(), address, leadership)
       || passesForLeader(address, response, leadership));
@@ -61,16 +82,32 @@ final class MembershipChanges {
    * may have a newer leader that this one does not know. Any server may confirm that the other one is a member already.
    */
   void answer(long call, JoinRequest request, List<String> peers, Optional<Leadership> leadership) {
+    replica.leaving().introduced();
+    if (leadership.isPresent() && departures.hold(call, request)) {
+      news = true;
+      return;
+    }
     Standing standing = standing(request, leadership);
-    // After a recovery, the log may still list the members of the cluster from which this one was recovered.
-    Ready.JoinReply reply = new Ready.JoinReply(call, new JoinResponse(replica.self(), standing,
-      replica.configuration().of(replica.clusterId()), replica.term(), leaderAddress(), peers));
+    Ready.JoinReply reply = reply(call, standing, peers);
     switch (standing) {
       case FRESH, FOUNDED -> replica.replyWhenDurable(replica.log().lastIndex(), reply);
       case ACCEPTED -> leadership.ifPresentOrElse(leader -> leader.confirm(reply), () -> replica.reply(reply));
-      case NOT_LEADER, PENDING, FOREIGN, ID_IN_USE, ADDRESS_IN_USE, UNREACHABLE, OTHER_APPLICATION ->
-        replica.reply(reply);
+      case FOREIGN -> leadership.filter(leader -> mayHaveJoinedSince(request))
+        .ifPresentOrElse(leader -> leader.confirm(reply), () -> replica.reply(reply));
+      case NOT_LEADER, PENDING, ID_IN_USE, ADDRESS_IN_USE, UNREACHABLE, OTHER_APPLICATION -> replica.reply(reply);
     }
+  }
+
+  /** True if a newer leader may have added a server that this one does not know. */
+  private boolean mayHaveJoinedSince(JoinRequest request) {
+    return (request.fresh() || request.clusterId().equals(replica.clusterId()))
+      && !replica.wasRemoved(request.server());
+  }
+
+  private Ready.JoinReply reply(long call, Standing standing, List<String> peers) {
+    // After a recovery, the log may still list the members of the cluster from which this one was recovered.
+    return new Ready.JoinReply(call, new JoinResponse(replica.self(), standing,
+      replica.configuration().of(replica.clusterId()), replica.term(), leaderAddress(), peers));
   }
 
   private Standing standing(JoinRequest request, Optional<Leadership> leadership) {
@@ -89,12 +126,51 @@ final class MembershipChanges {
         addressCheck.found(request.server(), request.address());
       }
     }
+    if (replica.wasRemoved(request.server())) {
+      return Standing.FOREIGN;
+    }
     if (leadership.isEmpty()) {
       return request.fresh() && replica.belongs() && replica.member(request.server()).isPresent() ? alreadyIn()
         : Standing.NOT_LEADER;
     }
-    return changePending(leadership.get()) || !leadership.get().hasQuorum()
-      ? Standing.PENDING : letIn(request, leadership.get());
+    if (!leadership.get().hasQuorum()) {
+      return Standing.PENDING;
+    }
+    remember(request, leadership.get());
+    if (changePending(leadership.get())) {
+      return request.fresh() && replica.member(request.server()).isPresent()
+        && replica.committed().member(request.server()).isPresent() ? Standing.ACCEPTED : Standing.PENDING;
+    }
+    return letIn(request, leadership.get());
+  }
+
+  /** Checks the address of a new server even during another change, so that the next one can add all that wait. */
+  private void remember(JoinRequest request, Leadership leadership) {
+    applicants.remove(request.server().name());
+    if (isWelcome(request, leadership) && applicants.size() < MOST_APPLICANTS) {
+      applicants.put(request.server().name(), new Applicant(request, replica.now()));
+      addressCheck.found(request.server(), request.address());
+    }
+  }
+
+  private boolean isWelcome(JoinRequest request, Leadership leadership) {
+    return request.fresh() && !request.leaving() && replica.configuration().member(request.server().name()).isEmpty()
+      && !replica.configuration().removed().contains(request.server()) && reachable(request.address(), false)
+      && !inUse(request.address(), request.server().name(), leadership);
+  }
+
+  /** Adds all new servers that were found at their addresses. Learners change no quorum, so one entry is enough. */
+  private void admit(Leadership leadership) {
+    applicants.values().removeIf(each -> !replica.recent(each.askedAt()) || !isWelcome(each.request(), leadership));
+    Configuration next = replica.configuration();
+    for (Applicant applicant : applicants.values()) {
+      if (addressCheck.met(applicant.request().server(), applicant.request().address())) {
+        next = next.with(newcomer(applicant.request(), replica.log().lastIndex() + 1));
+      }
+    }
+    if (next != replica.configuration()) {
+      change(leadership, next);
+    }
   }
 
   /**
@@ -111,7 +187,7 @@ final class MembershipChanges {
     Member next;
     if (replica.member(request.server()).isPresent()) {
       next = described(known.get(), request.address(), request.priority(), request.witness());
-    } else if (replica.configuration().removed().contains(request.server())
+    } else if (replica.configuration().removed().contains(request.server()) || request.leaving()
       || !request.fresh() && !request.neverVoted()) {
       return Standing.FOREIGN;
     } else if (leadership.mayBeAlive(request.server().name())) {
@@ -153,10 +229,15 @@ final class MembershipChanges {
     return Addresses.meansHere(address) ? leaderHere : member || !leaderHere;
   }
 
-  /** True if another member at that address may be alive. A new server may take the address of one that is gone. */
+  /**
+   * True if another member at that address may be alive. A new server need not wait for a timeout if messages to that
+   * member fail: the check of the address will show who is there.
+   */
   private boolean inUse(String address, String id, Leadership leadership) {
+    boolean isNew = replica.configuration().member(id).isEmpty();
     return replica.configuration().everybody().stream().anyMatch(other -> !other.id().equals(id)
-      && Addresses.same(replica.membership().addressOf(other), address) && leadership.mayBeAlive(other.id()));
+      && Addresses.same(replica.membership().addressOf(other), address) && leadership.mayBeAlive(other.id())
+      && !(isNew && leadership.progress(other.id()).filter(Progress::failing).isPresent()));
   }
 
   /** A member with the address, priority and part that its server reports. Whether it votes is up to the leader. */
@@ -173,97 +254,35 @@ final class MembershipChanges {
 
   /** Makes changes without a request: records the leader's new address, and promotes learners that caught up. */
   void tend(Leadership leadership) {
-    if (busy(leadership)) {
+    news = true;
+    if (busy(leadership) || departures.any()) {
       return;
     }
     Optional<Member> moved = replica.moved().filter(this::mayBecome).filter(addressCheck::provedBy)
       .filter(self -> !inUse(self.address(), self.id(), leadership));
     if (moved.isPresent()) {
       change(leadership, replica.configuration().with(moved.get()));
-    } else {
-      promote(leadership);
+    } else if (!seats.managed()) {
+      promotion.next(leadership).ifPresent(next -> change(leadership, next));
     }
   }
 
-  /**
-   * Gives a vote to a learner that has caught up (dissertation, section 4.2.1). Since no operator has asked for this,
-   * servers that come and go must not cost the others their majority. The learner replaces a voter that is gone; if
-   * none is gone, it becomes an additional voter. If there are enough voters already, it replaces one that joined
-   * later, so that servers that are restarted do not lose their votes to temporary ones.
-   */
-  private void promote(Leadership leadership) {
-    Configuration now = replica.configuration();
-    List<Member> learners = now.members().stream()
-      .filter(member -> !member.role().votes() && leadership.heardRecently(member.id()))
-      .sorted(Comparator.comparing(Member::since)).toList();
-    for (Member learner : learners) {
-      Optional<Configuration> next = voter(leadership, other -> leadership.gone(other.id()))
-        .flatMap(gone -> inPlaceOf(gone, learner))
-        .or(() -> enlarged(learner, leadership))
-        .or(() -> voter(leadership, other -> other.since() > learner.since())
-          .flatMap(later -> inPlaceOf(later, learner))
-          .filter(after -> isQuorumWithout(learner, after.afterJoint(), leadership)));
-      if (next.isPresent() && leadership.progress(learner.id()).filter(this::caughtUp).isPresent()) {
-        change(leadership, next.get());
-        return;
-      }
+  /** Makes the changes that do not wait for a tick. Called once a turn, on leaders and others. */
+  void advance(Optional<Leadership> leadership) {
+    if (leadership.isEmpty()) {
+      applicants.clear();
+    } else if (!leadership.get().takeNews() && !news && !replica.leaving().wanted()) {
+      return;
     }
-    withLostVotersDemoted(leadership).ifPresent(next -> change(leadership, next));
-  }
-
-  /** Of the other voters that satisfy the condition, a silent one if there is one, and the one that joined last. */
-  private Optional<Member> voter(Leadership leadership, Predicate<Member> like) {
-    return replica.configuration().members().stream()
-      .filter(member -> member.role().votes() && !member.id().equals(replica.selfId())).filter(like)
-      .max(Comparator.comparing((Member member) -> !leadership.heardRecently(member.id()))
-        .thenComparingLong(member -> member.since()));
-  }
-
-  /** Replaces a voter, which stays as a learner. Two voters change at once, so old and new ones decide together. */
-  private Optional<Configuration> inPlaceOf(Member voter, Member learner) {
-    Configuration now = replica.configuration();
-    return Optional.of(now.jointWith(now.with(voter.as(MemberRole.of(false, voter.role().witnesses())))
-        .with(learner.as(learner.role().caughtUp())).members()))
-      .filter(next -> canStillLead(now, next));
-  }
-
-  /** Adds a voter, if the others are a quorum without it: it may be gone the next moment. One voter is enough. */
-  private Optional<Configuration> enlarged(Member learner, Leadership leadership) {
-    Configuration now = replica.configuration();
-    Configuration next = now.with(learner.as(learner.role().caughtUp()));
-    boolean safe = next.voters().size() == 2 || isQuorumWithout(learner, next, leadership);
-    return safe && !now.enoughVoters() ? Optional.of(next) : Optional.empty();
-  }
-
-  /** True if the live voters are a quorum even if the learner, now a voter, is gone the next moment. */
-  private boolean isQuorumWithout(Member learner, Configuration next, Leadership leadership) {
-    return Quorum.of(next, id -> id.equals(replica.selfId())
-      || !id.equals(learner.id()) && leadership.heardRecently(id));
-  }
-
-  /** True if at least two voters remain that have the state, or as many as there were. */
-  private static boolean canStillLead(Configuration now, Configuration next) {
-    long left = next.members().stream().filter(member -> member.role() == MemberRole.VOTER).count();
-    return left > 1 || left > 0 && left >= now.members().stream()
-      .filter(member -> member.role() == MemberRole.VOTER).count();
-  }
-
-  /**
-   * Removes votes of voters that are gone. With an even number of voters, the cluster tolerates no more failures than
-   * with one voter less; with an odd number of which two are gone, it tolerates more without both. So temporary servers
-   * leave no lasting cost, and a server that comes back regains its vote.
-   */
-  private Optional<Configuration> withLostVotersDemoted(Leadership leadership) {
-    Configuration now = replica.configuration();
-    int fewer = now.voters().size() % 2 == 0 ? 1 : 2;
-    List<Member> gone = now.members().stream()
-      .filter(other -> other.role().votes() && leadership.gone(other.id())).limit(fewer).toList();
-    Configuration next = now;
-    for (Member member : gone) {
-      next = next.with(member.as(MemberRole.of(false, member.role().witnesses())));
+    news = false;
+    if (departures.any()) {
+      departures.answer(leadership.isPresent(), (call, standing) -> replica.reply(reply(call, standing, List.of())));
     }
-    return gone.size() < fewer || !canStillLead(now, next) ? Optional.empty()
-      : Optional.of(fewer == 1 ? next : now.jointWith(next.members()));
+    leadership.filter(leader -> !changePending(leader) && leader.hasQuorum()).ifPresent(leader -> {
+      Optional<List<Member>> next = departures.any() ? departures.remaining(leader)
+        : seats.managed() && !reserved ? seats.improved(leader) : Optional.empty();
+      next.ifPresentOrElse(members -> changeTo(members, leader), () -> admit(leader));
+    });
   }
 
   boolean caughtUp(Progress learner) {
@@ -312,7 +331,8 @@ final class MembershipChanges {
 
   /** True if no other membership change may begin now. */
   boolean changePending(Leadership leadership) {
-    return leadership.transferring() || replica.configuration().joint() || unsettled(leadership);
+    return leadership.transferring() || replica.configuration().joint() || unsettled(leadership)
+      || leadership.removed();
   }
 
   /** True if a joint configuration is committed, so that the cluster can leave it (Raft paper, section 6). */
@@ -324,7 +344,18 @@ final class MembershipChanges {
     return !leadership.established() || replica.membership().index() > replica.commitIndex();
   }
 
+  /** Takes one step if any two majorities share a server (dissertation, section 4.1), and otherwise two. */
+  long changeTo(List<Member> members, Leadership leadership) {
+    Configuration joint = replica.configuration().jointWith(members);
+    List<String> before = joint.outgoingVoters();
+    List<String> after = joint.voters();
+    boolean oneStep = before.stream().filter(id -> !after.contains(id)).count()
+      + after.stream().filter(id -> !before.contains(id)).count() <= 1;
+    return change(leadership, oneStep ? joint.afterJoint() : joint);
+  }
+
   long change(Leadership leadership, Configuration configuration) {
+    seats.endRollCall();
     return leadership.append(EntryType.CONFIGURATION, configuration.after(replica.configuration()).toBuffer());
   }
 

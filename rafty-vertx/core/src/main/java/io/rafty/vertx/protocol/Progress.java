@@ -39,6 +39,10 @@ final class Progress {
   private Ready.Round confirmed = new Ready.Round(0, NEVER);
   private long roundStart = NEVER;
   private int timeoutFactor = 1;
+  private long added = NEVER;
+  private long levelAt = NEVER;
+  private long calledAt = NEVER;
+  private boolean failing;
 
   Progress(ServerId server, int window, long nextIndex, boolean probing) {
     this.server = server;
@@ -158,6 +162,7 @@ final class Progress {
 
   void heard(long now) {
     lastHeard = now;
+    failing = false;
   }
 
   /** How many times longer than usual the follower waits for its leader, by the last message it answered. */
@@ -171,6 +176,42 @@ final class Progress {
 
   long lastHeard() {
     return lastHeard;
+  }
+
+  /** From when on the leader could have heard from the follower. */
+  long added() {
+    return added;
+  }
+
+  void added(long now) {
+    added = now;
+  }
+
+  /** True if a message has failed since the last answer. */
+  boolean failing() {
+    return failing;
+  }
+
+  /** The follower is known to have everything that was committed at this time. */
+  long levelAt() {
+    return levelAt;
+  }
+
+  void levelAt(long time) {
+    levelAt = Math.max(levelAt, time);
+  }
+
+  /** The leader wants an answer to a message that was sent at this time or later. */
+  void call(long time) {
+    calledAt = time;
+  }
+
+  boolean mustBeCalled() {
+    return lastSent < calledAt;
+  }
+
+  boolean owesAnswer() {
+    return confirmed.sentAt() < calledAt;
   }
 
   /** The follower's log is durable up to {@code index}. */
@@ -199,6 +240,7 @@ final class Progress {
    */
   void lost(long firstIndex) {
     goBackTo(Math.min(nextIndex, firstIndex));
+    failing = true;
     awaitingProbe = true;
   }
 

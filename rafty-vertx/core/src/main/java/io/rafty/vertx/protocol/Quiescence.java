@@ -1,7 +1,5 @@
 package io.rafty.vertx.protocol;
 
-import java.util.Collection;
-
 /**
  * Lets an idle leader send heartbeats less often, while its followers wait correspondingly longer for it. The leader
  * first asks for this in ordinary heartbeats, and slows down when all followers have agreed. As soon as there is work,
@@ -14,12 +12,12 @@ final class Quiescence {
   private static final int TIMEOUTS = 3;
 
   private final Replica replica;
-  private final Collection<Progress> followers;
+  private final Followers followers;
   private final int slowdown;
   private long lastBusy;
   private boolean slow;
 
-  Quiescence(Replica replica, Collection<Progress> followers) {
+  Quiescence(Replica replica, Followers followers) {
     this.replica = replica;
     this.followers = followers;
     this.slowdown = Math.max(1, replica.options().getIdleSlowdown());
@@ -33,13 +31,13 @@ final class Quiescence {
    *                is down: when it comes back it looks for a leader, and that ends the idle state.
    */
   void consider(boolean nothing) {
-    if (slowdown == 1) {
+    if (slowdown == 1 || nothing && !followers.sweeps()) {
       return;
     }
-    if (!nothing || !followers.stream().allMatch(each -> level(each) || down(each))) {
+    if (!nothing || !followers.all().stream().allMatch(each -> level(each) || down(each))) {
       end();
     } else if (timeoutFactor() > 1) {
-      slow = followers.stream().allMatch(each -> each.timeoutFactor() > 1 || down(each));
+      slow = followers.all().stream().allMatch(each -> each.timeoutFactor() > 1 || down(each));
     }
   }
 
@@ -56,7 +54,8 @@ final class Quiescence {
     boolean rested = slow;
     lastBusy = replica.now();
     if (rested) {
-      followers.stream().filter(each -> !down(each)).forEach(each -> each.heard(replica.now()));
+      followers.touchAll();
+      followers.all().stream().filter(each -> !down(each)).forEach(each -> each.heard(replica.now()));
     }
     slow = false;
     return rested;

@@ -85,6 +85,7 @@ public final class RaftCore {
     } else if (electionTimer.lost()) {
       if (!electionTimer.asksInDoubt()) {
         replica.leaderId(Member.NO_ID);
+        greetings.missLeader();
       }
       if (replica.mayCampaign()) {
         election = Optional.of(Election.preVote(replica));
@@ -151,6 +152,11 @@ public final class RaftCore {
     return replica.applied();
   }
 
+  /** Whether this server wants to leave, and whether it is out. */
+  public Leaving leaving() {
+    return replica.leaving();
+  }
+
   /** A candidate asks for this server's vote. */
   public void receive(long now, long call, RequestVote request) {
     replica.now(now);
@@ -204,6 +210,7 @@ public final class RaftCore {
   /** A follower has answered. */
   public void answered(long now, Ready.SendAppend sent, AppendEntriesResponse response) {
     replica.now(now);
+    replica.leaving().settled(sent.message());
     if (screening.believes(sent.message().to(), response.term())) {
       leadership.ifPresent(leader -> leader.answered(sent, response));
     }
@@ -232,7 +239,7 @@ public final class RaftCore {
       follow(Member.NO_ID);
     }
     joinClient.answered(sent.address(), response);
-    greetings.answered(response);
+    greetings.answered(sent.address(), response);
     replica.checkInvariants();
   }
 
@@ -240,6 +247,7 @@ public final class RaftCore {
   public void lost(long now, Ready.Send sent) {
     replica.now(now);
     if (sent instanceof Ready.SendAppend append) {
+      replica.leaving().settled(append.message());
       leadership.ifPresent(leader -> leader.lost(append));
     } else if (sent instanceof Ready.SendJoin join) {
       replica.copyCheck().settled(join.address());
@@ -262,12 +270,6 @@ public final class RaftCore {
     replica.now(now);
     leadership.filter(leader -> fetch.term() == replica.term())
       .ifPresent(leader -> leader.fetched(fetch.to(), fetch.fromIndex(), entries));
-  }
-
-  /** The state machine has applied every entry up to {@code index}. */
-  public void applied(long index) {
-    replica.applied().appliedTo(index);
-    replica.checkInvariants();
   }
 
   /** Appends a command and returns its index. It is rejected if more than {@code most} bytes wait to be committed. */
@@ -297,8 +299,10 @@ public final class RaftCore {
   /** Returns what has to be done, each item once. Called once per turn. */
   public Ready drain() {
     if (leadership.filter(Leadership::removed).isPresent()) {
+      leaderTasks.nameSuccessor(leadership.get());
       follow(Member.NO_ID);
     }
+    joinClient.askToLeave();
     leaderTasks.settle(leadership);
     leadership.ifPresent(Leadership::replicate);
     return replica.drain(snapshots.laggard());
@@ -312,11 +316,6 @@ public final class RaftCore {
   /** The last entry that has been applied. */
   public long lastApplied() {
     return replica.applied().lastApplied();
-  }
-
-  /** Entries to apply, from {@code index} on, if they are in memory; otherwise they must be read from the log. */
-  public Optional<List<LogEntry>> inMemory(long index) {
-    return replica.log().inMemory(index) ? Optional.of(replica.log().slice(index)) : Optional.empty();
   }
 
   /** The leader's address; empty if the leader or its address is not known. */

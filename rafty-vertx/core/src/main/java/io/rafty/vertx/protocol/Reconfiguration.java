@@ -58,7 +58,7 @@ final class Reconfiguration {
     }
     checkMembers(change, leader);
     checkAddresses(change, leader);
-    changes.check(target(change), change.force(), change.add().keySet(), leader);
+    changes.check(target(change, leader), change.force(), change.add().keySet(), leader);
     plan = Optional.of(new Plan(call, change, replica.term(), replica.operationDeadline()));
     changes.reserve(true);
   }
@@ -180,25 +180,22 @@ final class Reconfiguration {
   }
 
   private void decide(Plan pending, Leadership leader) {
-    List<Member> target = target(pending.change);
+    List<Member> target = target(pending.change, leader);
     try {
       changes.check(target, pending.change.force(), List.of(), leader);
     } catch (RejectedException e) {
       pending.refusal = Optional.of(e);
       return;
     }
-    Configuration now = replica.configuration();
-    Configuration next = now.jointWith(target).afterJoint();
+    Configuration next = replica.configuration().jointWith(target).afterJoint();
     if (pending.change.force() || isAlive(next, pending, leader)) {
-      boolean oneStep = takesOneStep(now.voters(), next.voters());
-      pending.entry = changes.change(leader, oneStep ? next : now.jointWith(target));
+      pending.entry = changes.changeTo(target, leader);
     }
   }
 
-  /** True if any two majorities share a server, so that one step is enough (dissertation, section 4.1). */
-  private static boolean takesOneStep(List<String> before, List<String> after) {
-    return before.stream().filter(id -> !after.contains(id)).count()
-      + after.stream().filter(id -> !before.contains(id)).count() <= 1;
+  /** True if the votes of removed members pass to learners. An operator who adds or forces has chosen the voters. */
+  private boolean passesVotesOn(MembershipChange change) {
+    return changes.seats().managed() && change.add().isEmpty() && !change.force();
   }
 
   /**
@@ -206,6 +203,9 @@ final class Reconfiguration {
    * since, and the majority may depend on the very server that is to be removed.
    */
   private boolean isAlive(Configuration next, Plan pending, Leadership leader) {
+    if (passesVotesOn(pending.change)) {
+      return changes.seats().answerRollCall(next.members(), leader);
+    }
     if (pending.readySince == Progress.NEVER) {
       pending.readySince = replica.now();
     }
@@ -214,15 +214,16 @@ final class Reconfiguration {
   }
 
   /** The members after the change, with those that have not joined yet. */
-  private List<Member> target(MembershipChange change) {
+  private List<Member> target(MembershipChange change, Leadership leader) {
     Configuration members = replica.configuration();
     for (Map.Entry<String, String> added : change.add().entrySet()) {
       if (members.member(added.getKey()).isEmpty()) {
         members = members.with(new Member(added.getKey(), added.getValue(), MemberRole.LEARNER));
       }
     }
-    return members.members().stream().filter(member -> !change.remove().contains(member.id()))
+    List<Member> target = members.members().stream().filter(member -> !change.remove().contains(member.id()))
       .map(member -> change.add().containsKey(member.id()) ? member.as(member.role().caughtUp()).since(0) : member)
       .toList();
+    return passesVotesOn(change) ? changes.seats().among(target, leader).orElse(target) : target;
   }
 }

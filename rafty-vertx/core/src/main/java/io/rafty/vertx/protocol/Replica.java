@@ -29,6 +29,7 @@ final class Replica {
   private final Membership membership;
   private final AppliedState applied;
   private final CopyCheck copyCheck;
+  private final Leaving leaving;
   private final List<Ready.Send> sends = new ArrayList<>();
   private final List<Ready.Reply> replies = new ArrayList<>();
   private final List<Ready.Fetch> fetches = new ArrayList<>();
@@ -56,6 +57,7 @@ final class Replica {
     this.commitIndex = lastApplied;
     this.now = now;
     this.copyCheck = new CopyCheck(this, random.nextLong() >>> 1);
+    this.leaving = new Leaving(this, !recovered.hardState().server().equals(ServerId.NONE));
   }
 
   RaftOptions options() {
@@ -82,6 +84,10 @@ final class Replica {
     return copyCheck;
   }
 
+  Leaving leaving() {
+    return leaving;
+  }
+
   /** The priority is 0 while the state is unavailable: attempts to hand leadership here would delay requests. */
   int priority() {
     return applied.unavailable() ? 0 : options.getPriority();
@@ -102,7 +108,19 @@ final class Replica {
 
   /** The server as a member; empty if only another incarnation of it is one. */
   Optional<Member> member(ServerId server) {
-    return configuration().member(server.name()).filter(member -> member.serverId().equals(server));
+    return configuration().member(server);
+  }
+
+  /** The latest configuration that is known to be committed. */
+  Configuration committed() {
+    return membership.at(commitIndex);
+  }
+
+  /** True if the removal of a server is committed, and so final. */
+  boolean wasRemoved(ServerId server) {
+    Configuration committed = committed();
+    return committed.member(server).isEmpty() && committed.removed().contains(server)
+      && committed.clusterId().equals(clusterId());
   }
 
   String clusterId() {

@@ -92,7 +92,7 @@ public final class RaftHealth {
     } else if (state.configuration().member(state.id()).isEmpty()) {
       reasons.add("it is not a member of its cluster: it was removed, or has not been added yet");
     } else if (state.configuration().member(state.id()).filter(self -> !self.role().votes()).isPresent()
-      && !state.configuration().enoughVoters()) {
+      && !state.configuration().enoughVoters(vitals.maxVoters())) {
       reasons.add("it is a learner: it becomes a voter when it has caught up");
     }
     if (vitals.leaderlessMillis() > vitals.maxElectionTimeout()) {

@@ -84,12 +84,12 @@ final class Machine {
     RaftCore core = process.core();
     long last = core.state().lastIndex();
     long first = last + 1;
-    while (first > 1 && core.inMemory(first - 1).isPresent()) {
+    while (first > 1 && core.appliedState().inMemory(first - 1).isPresent()) {
       first--;
     }
     List<LogEntry> entries = new ArrayList<>(process.below((int) first));
     if (first <= last) {
-      entries.addAll(core.inMemory(first).orElseThrow());
+      entries.addAll(core.appliedState().inMemory(first).orElseThrow());
     }
     return entries.equals(old) ? old : entries;
   }

@@ -182,7 +182,7 @@ final class Process {
         core.fetched(now, fetch, disk.entries().subList((int) fetch.fromIndex() - 1, disk.entries().size()));
       }
       if (core.applicable() > core.lastApplied()) {
-        core.applied(core.applicable());
+        core.appliedState().appliedTo(core.applicable());
       }
     } while (!ready.fetches().isEmpty());
   }

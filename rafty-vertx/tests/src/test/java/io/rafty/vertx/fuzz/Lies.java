@@ -41,7 +41,7 @@ record Lies(Numbers numbers, Buffer state) {
       case 4 -> command(heard);
       case 5 -> new JoinRequest(heard.clusterId(), heard.leaderId(), numbers.flag(false) ? text() : "b",
         List.of(text()), numbers.random().nextInt(3), numbers.flag(false), numbers.random().nextLong(),
-        numbers.flag(false), numbers.flag(false) ? text() : "");
+        numbers.flag(false), numbers.flag(false) ? text() : "", false);
       default -> append(heard, members);
     };
   }
@@ -156,7 +156,7 @@ record Lies(Numbers numbers, Buffer state) {
     }
     JoinRequest join = (JoinRequest) request;
     return new JoinRequest(other, join.server(), join.address(), join.peers(), join.priority(), join.witness(),
-      join.process(), join.neverVoted(), join.application());
+      join.process(), join.neverVoted(), join.application(), false);
   }
 
   private String text() {

@@ -62,7 +62,7 @@ public final class Messages {
       new Sample<>(MessageKind.COMMAND_RESPONSE, new CommandResponse(one(CommandResponse.Outcome.values()), bytes(),
         one(RejectedException.Reason.values()), text(), text())),
       new Sample<>(MessageKind.JOIN_REQUEST, new JoinRequest(text(), member(), text(), names(),
-        random.nextInt(1001), random.nextBoolean(), number(), random.nextBoolean(), text())),
+        random.nextInt(1001), random.nextBoolean(), number(), random.nextBoolean(), text(), random.nextBoolean())),
       new Sample<>(MessageKind.JOIN_RESPONSE, new JoinResponse(member(),
         one(JoinResponse.Standing.values()), configuration(), number(), text(), names())),
       new Sample<>(MessageKind.INSTALL_SNAPSHOT, new InstallSnapshot(text(), server(), number(),

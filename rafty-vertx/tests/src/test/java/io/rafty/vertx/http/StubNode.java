@@ -191,6 +191,11 @@ final class StubNode implements RaftNode, RaftEndpoint {
   }
 
   @Override
+  public Future<Void> leave(long timeoutMillis) {
+    return stop();
+  }
+
+  @Override
   public Future<Void> stop() {
     throw new UnsupportedOperationException();
   }

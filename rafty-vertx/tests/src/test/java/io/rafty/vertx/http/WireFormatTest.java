@@ -64,7 +64,7 @@ class WireFormatTest {
     }
     all.put("JoinRequest", new Sample<>(MessageKind.JOIN_REQUEST,
       new JoinRequest("cluster", new ServerId("d", 1), "d:4", List.of("x:1", "y:2"), 9, true, 17, true,
-        "an application")));
+        "an application", false)));
     for (JoinResponse.Standing standing : JoinResponse.Standing.values()) {
       all.put("JoinResponse " + standing, new Sample<>(MessageKind.JOIN_RESPONSE,
         new JoinResponse(new ServerId("a", 1), standing, MEMBERS, 13, "a:1", List.of("z:3"))));

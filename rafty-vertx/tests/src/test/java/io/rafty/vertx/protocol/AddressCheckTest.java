@@ -121,7 +121,7 @@ class AddressCheckTest {
   @Test
   void aLiveMemberChangesItsPriorityWhereItIs() {
     leader.core().receive(leader.now(), ++calls,
-      new JoinRequest(CoreBench.CLUSTER, C, "at-c", List.of(), 7, false, 0, false, ""));
+      new JoinRequest(CoreBench.CLUSTER, C, "at-c", List.of(), 7, false, 0, false, "", false));
     assertEquals(7, leader.core().state().configuration().member("c").orElseThrow().priority());
   }
 

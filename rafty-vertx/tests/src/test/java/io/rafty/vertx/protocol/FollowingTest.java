@@ -89,7 +89,7 @@ class FollowingTest {
   void ofAMessageThatOverlapsItsSnapshotItStoresOnlyNewEntries() {
     CoreBench follower = CoreBench.of(THREE, 3, 1, 1, 3, 3);
     follower.append(3, "b", 4, 3, 4);
-    follower.core().applied(4);
+    follower.core().appliedState().appliedTo(4);
     follower.core().snapshots().compact(4);
     long late = follower.append(3, "b", 2, 1, 4, CoreBench.entry(3, 3), CoreBench.entry(4, 3), CoreBench.entry(5, 3));
     assertEquals(List.of(CoreBench.entry(5, 3)), follower.writing().orElseThrow().entries());

@@ -2,6 +2,7 @@ package io.rafty.vertx.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Member;
@@ -54,8 +55,8 @@ class JoiningTest {
 
   private Standing rejoin(String clusterId, boolean learner) {
     leader.core().receive(leader.now(), ++calls,
-      new JoinRequest(clusterId, D, "at-d", List.of("at-d"), 0, false, 1, learner, ""));
-    leader.turn();
+      new JoinRequest(clusterId, D, "at-d", List.of("at-d"), 0, false, 1, learner, "", false));
+    leader.turn().followedBy("b", "c");
     return answer(calls).standing();
   }
 
@@ -108,7 +109,10 @@ class JoiningTest {
   @Test
   void membersOfOtherClustersAndRemovedServersAreRejected() {
     assertEquals(Standing.FOREIGN, answer(introduce("c2", CoreBench.server("c"), "at-c")).standing());
-    assertEquals(Standing.FOREIGN, answer(introduce(CoreBench.CLUSTER, D, "at-d")).standing(), "d was removed");
+    long call = introduce(CoreBench.CLUSTER, D, "at-d");
+    assertThrows(AssertionError.class, () -> answer(call), "a newer leader may have added d");
+    leader.followedBy("b", "c");
+    assertEquals(Standing.FOREIGN, answer(call).standing(), "d was removed");
   }
 
   /** Every other server would look for it on its own machine. */

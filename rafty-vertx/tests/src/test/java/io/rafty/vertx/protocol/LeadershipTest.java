@@ -102,7 +102,7 @@ class LeadershipTest {
     leader.propose(COMMAND);
     leader.followedBy("b");
     assertEquals(2, leader.core().snapshots().laggard(), "c lacks entry 3");
-    leader.core().applied(2);
+    leader.core().appliedState().appliedTo(2);
     leader.core().snapshots().compact(2);
     assertEquals(2, leader.core().snapshots().laggard(), "c can get it from the log that begins after entry 2");
     leader.leads(TIMEOUT, "b");

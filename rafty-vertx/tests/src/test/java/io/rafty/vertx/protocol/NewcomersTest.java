@@ -29,7 +29,7 @@ class NewcomersTest {
 
   private void joins(String id, boolean witness) {
     ServerId server = CoreBench.server(id);
-    JoinRequest request = new JoinRequest("", server, "at-" + id, List.of("at-" + id), 0, witness, 0, true, "");
+    JoinRequest request = new JoinRequest("", server, "at-" + id, List.of("at-" + id), 0, witness, 0, true, "", false);
     alive.add(id);
     for (int ask = 0; ask < 5; ask++) {
       leader.core().receive(leader.now(), 9000, request);

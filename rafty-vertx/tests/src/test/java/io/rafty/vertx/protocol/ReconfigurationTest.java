@@ -236,7 +236,8 @@ class ReconfigurationTest {
     long call = alone.request(Kind.CHANGE,
       MembershipChange.NONE.adding("w", "at-w").removing("a").toJson().toBuffer());
     alone.sync();
-    JoinRequest request = new JoinRequest("", CoreBench.server("w"), "at-w", List.of("at-w"), 0, true, 1, false, "");
+    JoinRequest request = new JoinRequest("", CoreBench.server("w"), "at-w", List.of("at-w"), 0, true, 1, false, "",
+      false);
     alone.core().receive(alone.now(), 9000, request);
     alone.turn().answersAt("at-w", CoreBench.server("w"));
     alone.core().receive(alone.now(), 9001, request);

@@ -86,9 +86,9 @@ class ReplicaTest {
     CoreBench server = CoreBench.of(List.of("a", "b", "c"), 1, 1, 1);
     server.append(1, "b", 2, 1, 3, new LogEntry(3, 1, EntryType.CONFIGURATION, MEMBERS.toBuffer()));
     server.sync();
-    server.core().applied(2);
+    server.core().appliedState().appliedTo(2);
     assertEquals(1, server.core().snapshots().next().configurationIndex());
-    server.core().applied(3);
+    server.core().appliedState().appliedTo(3);
     assertEquals(new SnapshotMeta(3, 1, MEMBERS, 3), server.core().snapshots().next());
   }
 
@@ -98,12 +98,12 @@ class ReplicaTest {
     CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");
     long index = leader.propose(Buffer.buffer("x"));
     leader.followedBy("b");
-    leader.core().applied(index);
+    leader.core().appliedState().appliedTo(index);
     leader.turn();
-    assertTrue(leader.core().inMemory(index).isPresent(), "c lacks it");
+    assertTrue(leader.core().appliedState().inMemory(index).isPresent(), "c lacks it");
     leader.passToDeadline().followedBy("c");
     leader.turn();
-    assertFalse(leader.core().inMemory(index).isPresent());
+    assertFalse(leader.core().appliedState().inMemory(index).isPresent());
   }
 
   private static CoreBench as(Member self) {

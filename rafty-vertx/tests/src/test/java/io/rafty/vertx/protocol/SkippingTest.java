@@ -44,7 +44,7 @@ class SkippingTest {
   }
 
   private CoreBench leadsAndFails() {
-    server.elected().followedBy("b", "c").core().applied(2);
+    server.elected().followedBy("b", "c").core().appliedState().appliedTo(2);
     server.core().appliedState().fail(server.now(), "why");
     return server.turn();
   }
@@ -78,7 +78,7 @@ class SkippingTest {
 
   @Test
   void anEntryThatTheLeaderHasAppliedIsNotSkipped() {
-    server.elected().followedBy("b", "c").core().applied(3);
+    server.elected().followedBy("b", "c").core().appliedState().appliedTo(3);
     RejectedException refusal = refusal(skip(3));
     assertEquals(Reason.INVALID_CHANGE, refusal.reason());
     assertTrue(refusal.getMessage().contains("the command can be applied"), refusal::getMessage);
@@ -86,7 +86,7 @@ class SkippingTest {
 
   @Test
   void onlyTheEntryAtWhichTheLeaderHasFailedIsSkipped() {
-    server.elected().followedBy("b", "c").core().applied(2);
+    server.elected().followedBy("b", "c").core().appliedState().appliedTo(2);
     assertTrue(refusal(skip(3)).getMessage().contains("has failed at no entry"));
     server.core().appliedState().fail(server.now(), "why");
     assertTrue(refusal(skip(4)).getMessage().contains("has failed at entry 3"));
@@ -137,9 +137,9 @@ class SkippingTest {
     server.sync();
     assertEquals(5, server.core().applicable());
     assertEquals(List.of(3L), server.core().appliedState().passedOver());
-    server.core().applied(4);
+    server.core().appliedState().appliedTo(4);
     assertFalse(server.core().snapshots().possible(), "a snapshot up to 4 would not record the skip");
-    server.core().applied(5);
+    server.core().appliedState().appliedTo(5);
     assertTrue(server.core().snapshots().possible());
     assertEquals(SKIPPING, server.core().snapshots().next().configuration());
     assertEquals(Optional.empty(), server.core().appliedState().appliedThoughPassedOver());
@@ -159,7 +159,7 @@ class SkippingTest {
   @Test
   void aServerThatHadAppliedTheSkippedEntryHasADifferentState() {
     server.append(1, "b", 4, 1, 4);
-    server.core().applied(3);
+    server.core().appliedState().appliedTo(3);
     server.append(1, "b", 4, 1, 4, skipEntry(5));
     server.sync();
     assertEquals(4, server.core().applicable(), "it cannot undo what it has applied");
@@ -167,7 +167,7 @@ class SkippingTest {
     server.append(1, "b", 5, 1, 5);
     assertEquals(Optional.of(3L), server.core().appliedState().appliedThoughPassedOver());
     assertFalse(server.core().appliedState().restored(3));
-    server.core().applied(5);
+    server.core().appliedState().appliedTo(5);
     assertFalse(server.core().snapshots().possible(), "a snapshot up to 5 would claim that entry 3 was skipped");
   }
 
@@ -205,7 +205,7 @@ class SkippingTest {
   @Test
   void aBatchThatEndsWithTheSkippedEntryHasNotAppliedIt() {
     server.append(1, "b", 4, 1, 5, skipEntry(5));
-    server.sync().core().applied(3);
+    server.sync().core().appliedState().appliedTo(3);
     assertEquals(Optional.empty(), server.core().appliedState().appliedThoughPassedOver());
   }
 
@@ -240,7 +240,7 @@ class SkippingTest {
   void aNewLeaderSkipsNothingWhileAVoterThatHasNotAnsweredMayBeAlive() {
     CoreBench leader = CoreBench.with(UnaryOperator.identity(), List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1, 1, 1);
-    leader.elected().followedBy("w").core().applied(2);
+    leader.elected().followedBy("w").core().appliedState().appliedTo(2);
     leader.core().appliedState().fail(leader.now(), "why");
     leader.request(Kind.CHANGE, Skipping.wish(3));
     assertEquals(List.of(), leader.leads(TIMEOUT, "w").core().state().configuration().skipped());
@@ -274,7 +274,7 @@ class SkippingTest {
     LogEntry skip = new LogEntry(10, 2, EntryType.CONFIGURATION, members.skipping(List.of(3L)).toBuffer());
     core.receive(follower.now(), 8,
       new AppendEntries("c1", CoreBench.ME, 2, CoreBench.server("c"), 9, 1, List.of(skip), 10));
-    core.applied(9);
+    core.appliedState().appliedTo(9);
     assertEquals(Optional.of(3L), core.appliedState().appliedThoughPassedOver());
   }
 }

@@ -33,7 +33,7 @@ class SnapshotDeliveryTest {
       .collect(Collectors.toMap(Ready.SendAppend::to, message -> message));
     leader.stored(first.get("b"));
     for (long index = 1; index <= leader.core().applicable(); index++) {
-      leader.core().applied(index);
+      leader.core().appliedState().appliedTo(index);
     }
     leader.core().snapshots().compact(BASE);
     leader.answer(first.get("c"), new AppendEntriesResponse(leader.core().term(), false, 0, 0, HAD_BEFORE + 1));
@@ -117,7 +117,7 @@ class SnapshotDeliveryTest {
   @Test
   void aFollowerThatLacksOnlyTheLastCompactedEntryGetsTheSnapshotToo() {
     CoreBench other = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b");
-    other.core().applied(2);
+    other.core().appliedState().appliedTo(2);
     other.core().snapshots().compact(2);
     other.answer(other.passToDeadline().appendsTo("c").get(0), new AppendEntriesResponse(2, false, 0, 0, 2));
     assertEquals(List.of(new Ready.Install(CoreBench.server("c"), "at-c", 2)), other.installs());
@@ -128,7 +128,7 @@ class SnapshotDeliveryTest {
     CoreBench other = CoreBench.with(options -> options, List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("v", MemberRole.WITNESS, 0),
       CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1).elected().followedBy("b", "w");
-    other.core().applied(2);
+    other.core().appliedState().appliedTo(2);
     SnapshotProtocol snapshots = other.core().snapshots();
     assertEquals(List.of(new Ready.Install(CoreBench.server("w"), "at-w", 2)), snapshots.witnesses(snapshots.next()));
   }

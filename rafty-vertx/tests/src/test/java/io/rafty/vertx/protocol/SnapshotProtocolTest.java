@@ -48,9 +48,9 @@ class SnapshotProtocolTest {
     assertEquals(9, follower.core().state().lastIndex());
     follower.core().receive(follower.now(), 77, new AppendEntries(CoreBench.CLUSTER, CoreBench.ME, 4,
       CoreBench.server("b"), 9, 4, List.of(CoreBench.entry(10, 4)), 10));
-    assertEquals(List.of(CoreBench.entry(10, 4)), follower.core().inMemory(10).orElseThrow());
+    assertEquals(List.of(CoreBench.entry(10, 4)), follower.core().appliedState().inMemory(10).orElseThrow());
     assertEquals(10, follower.core().state().commitIndex());
-    assertTrue(follower.core().inMemory(3).isEmpty());
+    assertTrue(follower.core().appliedState().inMemory(3).isEmpty());
   }
 
   /** The leader would not send it again, and a crash could leave neither a valid log nor a valid snapshot. */
@@ -146,7 +146,7 @@ class SnapshotProtocolTest {
   void aCompactedLogKnowsWhereItBeginsAndAllowsAnotherSnapshot() {
     CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 3, 1, 2, 2, 3);
     follower.append(3, "b", 4, 3, 3);
-    follower.core().applied(3);
+    follower.core().appliedState().appliedTo(3);
     SnapshotProtocol snapshots = follower.core().snapshots();
     snapshots.compact(3);
     assertEquals(3, snapshots.baseIndex());

@@ -78,6 +78,11 @@ final class ClientPlants {
     }
 
     @Override
+    public Future<Void> leave(long timeoutMillis) {
+      return node.leave(timeoutMillis);
+    }
+
+    @Override
     public Future<Void> stop() {
       return node.stop();
     }

@@ -24,11 +24,11 @@ final class FoundMutations {
         .by(LateSnapshots::inARow),
       edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/Snapshots",
         " && core.lastApplied() > compaction.newest()", "", "durability", "fail stop").by(LateSnapshots::known),
-      edit("A leader that is always busy looks after nothing", FOUND, "protocol/Leadership", "long oldest = lastTick;",
-        "long oldest = replica.now();", "liveness").by(Troubles::crowds),
+      edit("A leader that is always busy looks after nothing", FOUND, "protocol/Leadership", "nextAfter(lastTick)",
+        "nextAfter(replica.now())", "liveness").by(Troubles::crowds),
       edit("A node that has stopped says that it runs", FOUND, "node/Announcer", "if (over) {",
         "if (over && !state.running()) {", "true events"),
-      edit("A follower that loses its disk meanwhile gets no snapshot again", FOUND, "protocol/Leadership",
+      edit("A follower that loses its disk meanwhile gets no snapshot again", FOUND, "protocol/Followers",
         "known.server().equals(member.serverId())", "known.installing() || known.server().equals(member.serverId())",
         "liveness"));
   }

@@ -37,9 +37,9 @@ final class MembershipMutations {
         "    placed.removeIf(each -> each.index() >= index);\n", "",
         "one change at a time").byScenario("configuration-cut-off"),
       edits("Acknowledgements from before a lost disk count", "Dissertation 11.7.2", List.of(
-        new Edit("protocol/Leadership", "known.server().equals(member.serverId())", "known.matchIndex() >= 0"),
-        new Edit("protocol/Leadership", "follower == null || !follower.server().equals(request.to())",
-          "follower == null")), "liveness", "committed entries").byScenario("flipped-bit"),
+        new Edit("protocol/Followers", "known.server().equals(member.serverId())", "known.matchIndex() >= 0"),
+        new Edit("protocol/Followers", ".filter(each -> each.server().equals(server))", "")),
+        "liveness", "committed entries").byScenario("flipped-bit"),
       edit("A server that has lost its disk keeps its vote", "Dissertation 4.1, 11.7.2", "protocol/MembershipChanges",
         "MemberRole.of(false, request.witness())", "MemberRole.of(true, request.witness())", "one change at a time"),
       edits("A message of another cluster is believed", "Guarantees", List.of(
@@ -54,9 +54,9 @@ final class MembershipMutations {
       edit("The new voters take over before both sets have agreed", "Section 6", "protocol/MembershipChanges",
         "!leadership.transferring() && !unsettled(leadership)", "!leadership.transferring()", "one change at a time")
         .by(OperatorScripts::joint),
-      edit("A learner counts for quorums", "Dissertation 4.2.1", "protocol/Quorum",
-        "long reached = majorityReached(configuration.voters(), index);",
-        "long reached = majorityReached(configuration.members().stream().map(member -> member.id()).toList(), index);",
+      edit("A learner counts for quorums", "Dissertation 4.2.1", "protocol/Membership",
+        "configuration.clusterId(), voters,", "configuration.clusterId(), configuration.members().stream()"
+          + ".map(member -> member.as(member.role().caughtUp())).toList(),",
         "committed entries").by(OperatorScripts::learners),
       edit("A leader that hands over goes on taking requests", "Dissertation 3.10", "protocol/Leadership",
         "    if (yielding()) {", "    if (uncommittedBytes() < 0) {", "liveness").by(OperatorScripts::transfer),
@@ -75,10 +75,10 @@ final class MembershipMutations {
   /** Planted bugs with servers that join unasked. */
   static List<Mutation> visitors() {
     return List.of(
-      edit("Whoever joins unasked gets one more vote", "Dissertation 4.2.1", "protocol/MembershipChanges",
+      edit("Whoever joins unasked gets one more vote", "Dissertation 4.2.1", "protocol/Promotion",
         "return safe && !now.enoughVoters() ? Optional.of(next) : Optional.empty();", "return Optional.of(next);",
         "liveness").byScenario("three-visitors"),
-      edit("Whoever is restarted leaves its vote to a visitor", "Dissertation 4.2.1", "protocol/MembershipChanges",
+      edit("Whoever is restarted leaves its vote to a visitor", "Dissertation 4.2.1", "protocol/Promotion",
         "voter(leadership, other -> other.since() > learner.since())", "voter(leadership, other -> false)", "liveness")
         .byScenario("restart-beside-a-visitor"));
   }

@@ -15,7 +15,8 @@ class MutationTest {
   static final Hunt HUNT = new Hunt("_mutations.adoc", Integer.getInteger("rafty.sim.mutation.seeds", 100),
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
-      ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all())
+      ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
+      TurnoverMutations.all())
       .flatMap(List::stream).toList());
 
   @Test
@@ -43,6 +44,7 @@ class MutationTest {
     LateSnapshots.inARow(seed, none);
     HalfSnapshots.ofTwoLeaders(seed, none);
     Troubles.crowds(seed, none);
+    TurnoverMutations.besideADeath(seed, none);
     ReadScript.run(seed, none);
     SnapshotScript.conflict(seed, none);
     SnapshotScript.doubled(seed, none);

@@ -1,0 +1,72 @@
+package io.rafty.vertx.node;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.protocol.RaftCore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+
+/** What a node does for its cluster before it stops, within a time limit. */
+final class Farewell {
+
+  private final Env env;
+  private final RaftOptions options;
+  private final RaftCore core;
+  private final LeaderRouting routing;
+  private final Runnable input;
+  private final Promise<Void> left;
+
+  Farewell(NodeContext context, RaftCore core, LeaderRouting routing, Runnable input) {
+    this.env = context.env();
+    this.options = context.options();
+    this.core = core;
+    this.routing = routing;
+    this.input = input;
+    this.left = env.promise();
+  }
+
+  /**
+   * Hands leadership over before the node stops, if it is the leader and another server can take over. Takes one
+   * election timeout at most. Never completes within the current turn, because the rest of the turn needs a running
+   * node.
+   */
+  Future<?> handOver() {
+    Promise<Buffer> done = env.promise();
+    if (!core.isLeader()) {
+      env.execute(done::tryComplete);
+      return done.future();
+    }
+    Env.Timer patience = env.schedule(options.getMaxElectionTimeout(), done::tryComplete);
+    routing.perform(env.now(), CommandRequest.Kind.TRANSFER, Buffer.buffer(), 0,
+      (result, failure) -> env.execute(done::tryComplete));
+    return done.future().onComplete(end -> patience.cancel());
+  }
+
+  /** Has this server removed. Never completes within the current turn either. */
+  Future<Void> leave(long timeoutMillis) {
+    Env.Timer patience = env.schedule(timeoutMillis, () -> abandon("no leader has confirmed it within " + timeoutMillis
+      + " ms"));
+    core.leaving().begin(env.now());
+    input.run();
+    return left.future().andThen(end -> patience.cancel());
+  }
+
+  /** A turn is over. */
+  void turned() {
+    if (core.leaving().over()) {
+      env.execute(left::tryComplete);
+    }
+  }
+
+  /** Ends the wait for the removal. */
+  void abandon(String why) {
+    if (core.leaving().removed()) {
+      left.tryComplete();
+    } else {
+      left.tryFail(new UnknownOutcomeException("server '" + options.getNodeId() + "' has stopped, and its removal is"
+        + " uncertain: " + why + ". If it is still a member, remove it on another server"));
+    }
+  }
+}

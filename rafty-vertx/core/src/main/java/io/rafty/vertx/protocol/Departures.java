@@ -1,0 +1,77 @@
+package io.rafty.vertx.protocol;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * The leader's part when servers leave. It removes all that have asked in one step, and answers them when that is
+ * committed: until then their votes may be needed, and afterwards there may be no server left that they could ask.
+ *
+ * <p>A leader that leaves removes itself before it hands over. So each change of leader makes the cluster smaller, and
+ * leadership cannot circle among servers that all want to go.
+ */
+final class Departures {
+
+  /** The most requests that wait. The others are told to ask again. */
+  private static final int MOST_WAITING = 4096;
+
+  private record Waiting(long call, ServerId server, long since) {
+  }
+
+  private final Replica replica;
+  private final Seats seats;
+  private final List<Waiting> waiting = new ArrayList<>();
+
+  Departures(Replica replica, Seats seats) {
+    this.replica = replica;
+    this.seats = seats;
+  }
+
+  /** True if this request is answered later. A copy of a member, at another address, cannot make the member leave. */
+  boolean hold(long call, JoinRequest request) {
+    ServerId server = request.server();
+    return request.leaving() && (request.fresh() || request.clusterId().equals(replica.clusterId()))
+      && !server.equals(replica.self()) && waiting.size() < MOST_WAITING
+      && replica.member(server).or(() -> replica.committed().member(server))
+        .filter(member -> replica.membership().addressOf(member).equals(request.address())).isPresent()
+      && waiting.add(new Waiting(call, server, replica.now()));
+  }
+
+  /** True if a server wants to leave. */
+  boolean any() {
+    return !waiting.isEmpty() || replica.leaving().wanted();
+  }
+
+  /** Answers the requests that are decided, or have waited long enough. */
+  void answer(boolean leads, BiConsumer<Long, Standing> reply) {
+    waiting.removeIf(each -> {
+      boolean removed = replica.wasRemoved(each.server());
+      boolean over = removed || !leads || !replica.recent(each.since());
+      if (over) {
+        reply.accept(each.call(), removed ? Standing.FOREIGN : leads ? Standing.PENDING : Standing.NOT_LEADER);
+      }
+      return over;
+    });
+  }
+
+  /** The members that stay, once they can do without the others. The leader stays until it has a successor. */
+  Optional<List<Member>> remaining(Leadership leader) {
+    Set<ServerId> leavers = waiting.stream().map(Waiting::server).distinct().limit(Configuration.MOST_REMOVED - 1)
+      .collect(Collectors.toSet());
+    List<Member> members = replica.configuration().members();
+    List<Member> stay = members.stream().filter(member -> !leavers.contains(member.serverId())).toList();
+    List<Member> heirs = stay.stream().filter(member -> !member.id().equals(replica.selfId())).toList();
+    return Optional.of(heirs).filter(all -> replica.leaving().wanted())
+      .flatMap(all -> seats.amongSurvivors(all, leader)).or(() -> seats.amongSurvivors(stay, leader))
+      .filter(next -> next.size() < members.size() && seats.answerRollCall(next, leader));
+  }
+}
