@@ -34,6 +34,11 @@
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-cluster</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-ops</artifactId>
       <version>${project.version}</version>
     </dependency>

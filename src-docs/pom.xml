@@ -34,6 +34,11 @@
     </dependency>
     <dependency>
       <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-cluster</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-ops</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -74,7 +79,7 @@
               <goal>javadoc-no-fork</goal>
             </goals>
             <configuration>
-              <sourcepath>${library}/core/src/main/java;${library}/client/src/main/java;${library}/shared/src/main/java;${library}/ops/src/main/java</sourcepath>
+              <sourcepath>${library}/core/src/main/java;${library}/client/src/main/java;${library}/shared/src/main/java;${library}/cluster/src/main/java;${library}/ops/src/main/java</sourcepath>
               <doctitle>rafty-vertx</doctitle>
               <windowtitle>rafty-vertx API</windowtitle>
               <header><![CDATA[<a href="{@docRoot}/../index.html">Manual</a>]]></header>
@@ -89,6 +94,10 @@
                 <group>
                   <title>Client and shared data</title>
                   <packages>io.rafty.vertx.client:io.rafty.vertx.shared</packages>
+                </group>
+                <group>
+                  <title>Vert.x cluster manager</title>
+                  <packages>io.rafty.vertx.cluster</packages>
                 </group>
                 <group>
                   <title>Monitoring</title>

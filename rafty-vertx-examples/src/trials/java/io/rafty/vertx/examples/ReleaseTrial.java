@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +34,8 @@ class ReleaseTrial {
 
   private static final Map<String, String> MODULE_NAMES = Map.of("rafty-vertx", "io.rafty.vertx",
     "rafty-vertx-client", "io.rafty.vertx.client", "rafty-vertx-shared", "io.rafty.vertx.shared",
-    "rafty-vertx-ops", "io.rafty.vertx.ops", "rafty-vertx-tests", "io.rafty.vertx.tests");
+    "rafty-vertx-cluster", "io.rafty.vertx.cluster", "rafty-vertx-ops", "io.rafty.vertx.ops",
+    "rafty-vertx-tests", "io.rafty.vertx.tests");
   private static final List<String> POMS = List.of("rafty-vertx-bom", "rafty-vertx-library", "rafty-vertx-parent");
 
   @TempDir
