@@ -25,6 +25,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
@@ -114,6 +115,17 @@ class RaftSharedDataTest {
     String why = assertThrows(SharedDataException.class, () -> await(shared.get(0).getLockWithTimeout("l", 50)))
       .getMessage();
     assertTrue(why.contains("majority") && !why.contains("held"), why);
+  }
+
+  @Test
+  void anyKeyIsListedAndWatched() throws InterruptedException {
+    Codec<Integer> numbers = Codec.of(number -> Buffer.buffer().appendInt(number), bytes -> bytes.getInt(0));
+    RaftMap<Integer, String> map = await(shared.get(0).getAsyncMap("m", numbers, Codec.text()));
+    BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
+    map.watchAll(await(map.state()).revision(), change -> told.add(change.key()));
+    List.of(255, 1, 254).forEach(key -> await(map.put(key, "v")));
+    assertEquals(List.of(1, 254, 255), List.copyOf(await(map.keys())));
+    assertEquals(List.of(255, 1, 254), List.of(told.take(), told.take(), told.take()));
   }
 
   @Test
@@ -269,9 +281,10 @@ class RaftSharedDataTest {
     await(other.put("b", "1"));
     await(map.clear());
     assertEquals(0, await(other.size()));
-    for (Future<?> wrong : List.of(map.put("", "v"), map.put("k", "v", 0), map.put("k", "v", -1),
+    for (Future<?> wrong : List.of(map.put("k", "v", 0), map.put("k", "v", -1),
       map.put("k", "v".repeat(SharedDataOptions.DEFAULT_MAX_VALUE_BYTES + 1)),
-      map.put("k".repeat(SharedDataOptions.DEFAULT_MAX_KEY_BYTES + 1), "v"), map.get("k".repeat(Limits.KEY_BYTES + 1)))) {
+      map.put("k".repeat(SharedDataOptions.DEFAULT_MAX_KEY_BYTES + 1), "v"),
+      map.get("k".repeat(Limits.KEY_BYTES + 1)))) {
       assertThrows(IllegalArgumentException.class, () -> await(wrong));
     }
   }
@@ -370,7 +383,8 @@ class RaftSharedDataTest {
       .setTickMillis(2).toJson();
     assertEquals(json, new SharedDataOptions(json).toJson());
     assertEquals(2000, new SharedDataOptions(new JsonObject().put("leaseMillis", "2s")).getLeaseMillis());
-    assertEquals("unknown option 'lease'; known: leaseMillis, lockTimeout, maxClockDrift, tickMillis",
+    assertEquals("unknown option 'lease'; known: holderName, leaseMillis, lockTimeout, maxBytes, maxClockDrift,"
+      + " maxItems, maxKeyBytes, maxValueBytes, maxWaiting, tickMillis",
       assertThrows(IllegalArgumentException.class, () -> new SharedDataOptions(new JsonObject().put("lease", 1)))
         .getMessage());
     for (SharedDataOptions wrong : List.of(new SharedDataOptions().setLeaseMillis(99),

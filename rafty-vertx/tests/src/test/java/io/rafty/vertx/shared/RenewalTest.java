@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 class RenewalTest {
 
   private static final int MOST = 10;
+  private static final SharedDataOptions NAMED = new SharedDataOptions().setHolderName("a");
 
   /** How long a read takes under load: longer than a server waits before it reads again. */
   private static final long READ_MILLIS = 1_100;
@@ -153,7 +154,7 @@ class RenewalTest {
     long other = apply(leader, clock, new Command.Open(3_600_000)).number();
     apply(leader, clock, new Command.Acquire(new ClaimId(other, 1, "lock/l"), 1, Buffer.buffer()));
     Locks locks = new Locks(access(clock, follower(clock, leader, SharedStateMachine.create(),
-      new ArrayList<>())), new SharedDataOptions());
+      new ArrayList<>())), NAMED);
     locks.watchCopy();
     Future<FencedLock> waiting = locks.lock("l", 3_600_000);
     clock.pass(60_000);
@@ -168,7 +169,7 @@ class RenewalTest {
     PassingTime clock = new PassingTime();
     SharedStateMachine state = SharedStateMachine.create();
     List<Buffer> commands = new ArrayList<>();
-    Locks locks = new Locks(access(clock, follower(clock, state, state, commands)), new SharedDataOptions());
+    Locks locks = new Locks(access(clock, follower(clock, state, state, commands)), NAMED);
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     List<Future<FencedLock>> waiting = new ArrayList<>();
@@ -187,7 +188,7 @@ class RenewalTest {
     PassingTime clock = new PassingTime();
     List<Buffer> commands = new ArrayList<>();
     Locks locks = new Locks(access(clock, follower(clock, SharedStateMachine.create(),
-      SharedStateMachine.create(), commands)), new SharedDataOptions());
+      SharedStateMachine.create(), commands)), NAMED);
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     List<Future<FencedLock>> waiting = new ArrayList<>();
@@ -245,7 +246,7 @@ class RenewalTest {
         }
         default -> throw new UnsupportedOperationException(method.getName());
       });
-    Locks locks = new Locks(access(clock, node), new SharedDataOptions());
+    Locks locks = new Locks(access(clock, node), NAMED);
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     Future<FencedLock> waiting = locks.lock("l", 3_600_000);
