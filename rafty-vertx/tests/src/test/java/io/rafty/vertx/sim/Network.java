@@ -22,7 +22,7 @@ public final class Network {
   private final Map<String, Long> slow = new HashMap<>();
   private Weather weather = Weather.CALM;
 
-  Network(World world, RandomGenerator random) {
+  public Network(World world, RandomGenerator random) {
     this.world = world;
     this.random = random;
   }
@@ -63,7 +63,7 @@ public final class Network {
   }
 
   /** Delivers a message at most once, as a connection does. */
-  void sendOnce(String from, String to, Runnable arrival) {
+  public void sendOnce(String from, String to, Runnable arrival) {
     deliver(from, to, 1, arrival);
   }
 
@@ -80,7 +80,7 @@ public final class Network {
     for (int copy = 0; copy < copies; copy++) {
       if (random.nextDouble() >= weather.loss()) {
         world.after(delay(from, to), () -> {
-          if (!cut.contains(from + ">" + to)) {
+          if (cut.isEmpty() || !cut.contains(from + ">" + to)) {
             arrival.run();
           }
         });
@@ -93,6 +93,6 @@ public final class Network {
     if (random.nextDouble() < weather.slowTail()) {
       delay *= 1 + random.nextLong(200);
     }
-    return delay + slow.getOrDefault(from + ">" + to, 0L);
+    return slow.isEmpty() ? delay : delay + slow.getOrDefault(from + ">" + to, 0L);
   }
 }

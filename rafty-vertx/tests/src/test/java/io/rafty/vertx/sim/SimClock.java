@@ -7,7 +7,7 @@ import java.util.List;
  * The clock of a machine. It runs faster or slower than the world's clock, and stops while a virtual machine is
  * suspended: processes on the machine cannot detect the suspension.
  */
-final class SimClock {
+public final class SimClock {
 
   private final World world;
   private final double rate;
@@ -16,7 +16,7 @@ final class SimClock {
   private long stoppedAt;
   private boolean stopped;
 
-  SimClock(World world, double rate) {
+  public SimClock(World world, double rate) {
     this.world = world;
     this.rate = rate;
   }

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * The environment of one process: its thread, its clock, which may be fast or slow, and its random numbers. The process
  * can be paused and killed.
  */
-final class SimEnv implements Env {
+public final class SimEnv implements Env {
 
   private final World world;
   private final RandomGenerator random;
@@ -23,9 +23,10 @@ final class SimEnv implements Env {
   private boolean paused;
   private boolean dead;
 
-  SimEnv(SimCluster cluster, RandomGenerator random, SimClock clock, Runnable afterTask, Consumer<Throwable> fatal) {
-    this.world = cluster.world();
-    this.greets = cluster.greets();
+  public SimEnv(World world, boolean greets, RandomGenerator random, SimClock clock, Runnable afterTask,
+                Consumer<Throwable> fatal) {
+    this.world = world;
+    this.greets = greets;
     this.random = random;
     this.clock = clock;
     this.afterTask = afterTask;
@@ -82,7 +83,8 @@ final class SimEnv implements Env {
     fatal.accept(cause);
   }
 
-  private void run(Runnable task) {
+  /** Runs a task now, or when the process resumes. */
+  public void run(Runnable task) {
     if (dead) {
       return;
     }
@@ -99,22 +101,22 @@ final class SimEnv implements Env {
     afterTask.run();
   }
 
-  void pause() {
+  public void pause() {
     paused = true;
   }
 
-  void resume() {
+  public void resume() {
     paused = false;
     while (!waiting.isEmpty() && !dead && !paused) {
       run(waiting.remove());
     }
   }
 
-  boolean paused() {
+  public boolean paused() {
     return paused;
   }
 
-  void die() {
+  public void die() {
     dead = true;
     waiting.clear();
   }

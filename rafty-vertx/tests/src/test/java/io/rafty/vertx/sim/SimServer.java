@@ -211,7 +211,8 @@ public final class SimServer {
     lives++;
     running = true;
     RandomGenerator random = cluster.world().split("life " + id + " " + lives);
-    env = new SimEnv(cluster, random, clock, () -> cluster.judges().changed(this), this::nodeFailed);
+    env = new SimEnv(cluster.world(), cluster.greets(), random, clock, () -> cluster.judges().changed(this),
+      this::nodeFailed);
     machine = cluster.newMachine();
     Plant plant = cluster.plant();
     Log log = plant.log(id, plant.nodes().log(plant.disk(id, disks.log()), options.getSegmentBytes()));

@@ -21,6 +21,9 @@ final class MutantLoader extends ClassLoader {
 
   private static final String ON_TOP = "io.rafty.vertx.shared.";
 
+  /** The cluster manager is loaded again together with its simulation, and with nothing else. */
+  private static final String MANAGER = "io.rafty.vertx.cluster.";
+
   private final Map<String, byte[]> mutated;
   /**
    * No lower package depends on the top one. If only that one is mutated, the others are not loaded again, and stay
@@ -54,6 +57,9 @@ final class MutantLoader extends ClassLoader {
 
   /** Types that both class loaders use must be loaded only once. */
   private boolean isOwn(String name) {
+    if (mutated.keySet().stream().anyMatch(changed -> changed.startsWith(MANAGER))) {
+      return name.startsWith(MANAGER);
+    }
     boolean shared = name.startsWith(Env.class.getName()) || name.startsWith(Disk.class.getName())
       || SEEN_BY_CLIENTS.matcher(name).matches();
     return name.startsWith(PlainNodes.class.getName())

@@ -1,0 +1,208 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.NodeState;
+import io.vertx.core.Future;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Registers and looks up consumers, and judges every list that a node is given.
+ *
+ * <p>One allowance: while a node knows no leader, a lookup may be out of date if it finds some consumer. If it finds
+ * none, it may wait until the node is isolated.
+ */
+final class Consumers {
+
+  static final List<String> ADDRESSES = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+
+  private static final long NEVER = Long.MAX_VALUE;
+  /** One round trip, after one that may be in flight, with room to spare; a heartbeat would take 100 ms. */
+  private static final long ROUND_TRIPS = 5;
+  private static final long LONGEST_LOOKUP = Fleet.NODE_TIMEOUT / 2 + 500;
+
+  /** Its times are steps of {@link #clock}; the first is its sequence number. */
+  static final class Consumer {
+    private final SimNode node;
+    private final String address;
+    private final RegistrationInfo info;
+    private final int removalsOfNode;
+    private long removing = NEVER;
+    /** When, and by which cluster, the latest call was acknowledged. */
+    private long acknowledged = NEVER;
+    private String cluster = "";
+    private int openCalls;
+
+    private Consumer(SimNode node, String address, RegistrationInfo info, int removalsOfNode) {
+      this.node = node;
+      this.address = address;
+      this.info = info;
+      this.removalsOfNode = removalsOfNode;
+    }
+
+    private boolean existsFor(SimNode asker) {
+      return removing == NEVER && (node == asker || !info.localOnly());
+    }
+
+    @Override
+    public String toString() {
+      return "consumer " + info.seq() + " of " + node + " at '" + address + "'";
+    }
+  }
+
+  private final Fleet fleet;
+  private final Map<String, List<Consumer>> byAddress = new TreeMap<>();
+  private long clock;
+
+  Consumers(Fleet fleet) {
+    this.fleet = fleet;
+    ADDRESSES.forEach(address -> byAddress.put(address, new ArrayList<>()));
+  }
+
+  void use(SimNode node) {
+    String address = fleet.any(ADDRESSES);
+    switch (fleet.random.nextInt(6)) {
+      case 0, 1 -> add(node, address, fleet.random.nextInt(8) == 0);
+      case 2 -> byAddress.get(address).stream().filter(each -> each.node == node).toList().forEach(this::remove);
+      case 3 -> {
+        Consumer brief = add(node, address, false);
+        fleet.world.after(fleet.random.nextInt(2) * 300, () -> node.run(() -> remove(brief)));
+      }
+      default -> lookUp(node, address);
+    }
+  }
+
+  Consumer add(SimNode node, String address, boolean localOnly) {
+    Consumer consumer = new Consumer(node, address, new RegistrationInfo(node.id, ++clock, localOnly),
+      fleet.rosters.removals(node));
+    byAddress.get(address).add(consumer);
+    consumer.openCalls++;
+    node.manager.addRegistration(address, consumer.info).onSuccess(added -> {
+      consumer.openCalls--;
+      if (consumer.removing == NEVER && !localOnly) {
+        acknowledged(consumer);
+        checkSelectorsSoon(consumer);
+      }
+    });
+    return consumer;
+  }
+
+  void remove(Consumer consumer) {
+    if (consumer.removing == NEVER) {
+      BooleanSupplier connected = consumer.node.staysConnected();
+      consumer.removing = ++clock;
+      consumer.acknowledged = NEVER;
+      consumer.openCalls++;
+      consumer.node.manager.removeRegistration(consumer.address, consumer.info).onSuccess(removed -> {
+        consumer.openCalls--;
+        if (connected.getAsBoolean()) {
+          acknowledged(consumer);
+        }
+      });
+    }
+  }
+
+  /** Another node sends at once, when its replica is most likely behind. */
+  private void acknowledged(Consumer consumer) {
+    consumer.acknowledged = ++clock;
+    consumer.cluster = consumer.node.replica().cluster();
+    SimNode sender = fleet.any(fleet.nodes());
+    if (sender.joined()) {
+      sender.host.env().execute(() -> lookUp(sender, consumer.address));
+    }
+  }
+
+  private void checkSelectorsSoon(Consumer consumer) {
+    long term = fleet.voters.term();
+    Optional<SimNode> leader = fleet.leader(Directory.GROUP).filter(any -> fleet.gentle());
+    fleet.after(ROUND_TRIPS, () -> {
+      if (leader.filter(same -> same.alive() && !same.leaving()).isPresent() && fleet.voters.term() == term
+        && isDue(consumer)) {
+        fleet.staying().stream().filter(node -> node.wantsUpdatesFor(consumer.address)).forEach(node ->
+          fleet.check(node.selectors.get(consumer.address).contains(consumer.info), Guarantee.CONSUMER_FOUND,
+            () -> "the selector of " + node + " lacks " + consumer));
+      }
+    });
+  }
+
+  private boolean isDue(Consumer consumer) {
+    return consumer.removing == NEVER && consumer.removalsOfNode == fleet.rosters.removals(consumer.node);
+  }
+
+  /** A first send. */
+  Future<List<RegistrationInfo>> lookUp(SimNode node, String address) {
+    long asked = ++clock;
+    BooleanSupplier connected = node.staysConnected();
+    return node.inTime("a lookup", LONGEST_LOOKUP, node.manager.registrations(address)).onSuccess(found -> {
+      node.registrationsChanged(address, found);
+      if (!connected.getAsBoolean()) {
+        fleet.coverage.count("lookup without a majority");
+      } else if (!found.isEmpty() && node.host.state(Directory.GROUP).flatMap(NodeState::leaderId).isEmpty()) {
+        fleet.coverage.count("lookup during an election");
+      } else {
+        fleet.coverage.count("lookup");
+        byAddress.get(address).stream()
+          .filter(each -> each.acknowledged < asked && each.cluster.equals(node.replica().cluster())).forEach(each -> {
+            boolean there = found.contains(each.info);
+            fleet.check(there || !isDue(each), Guarantee.CONSUMER_FOUND, () -> node + " does not find " + each);
+            fleet.check(!there || each.removing == NEVER, Guarantee.OWN_ORDER, () -> node + " finds removed " + each);
+          });
+      }
+    });
+  }
+
+  /** A list with a consumer shows all that its node has done before; and all that the asking node has done. */
+  void checkList(SimNode node, String address, List<RegistrationInfo> found) {
+    if (node.leaving()) {
+      return;
+    }
+    checkListed(node, found);
+    Map<String, Long> latest = new HashMap<>();
+    BitSet listed = new BitSet();
+    for (RegistrationInfo info : found) {
+      latest.merge(info.nodeId(), info.seq(), Math::max);
+      listed.set((int) info.seq());
+    }
+    for (Consumer each : byAddress.get(address)) {
+      long shown = each.node == node ? NEVER : latest.getOrDefault(each.node.id, 0L);
+      boolean there = listed.get((int) each.info.seq());
+      if (there ? each.removing < shown : each.existsFor(node) && each.info.seq() < shown) {
+        fleet.broken(Guarantee.OWN_ORDER, node + (there ? " still has " : " lacks ") + each + " in " + listed);
+      }
+    }
+  }
+
+  void checkListed(SimNode node, List<RegistrationInfo> found) {
+    if (node.connected() && !found.isEmpty()) {
+      List<String> listed = node.replica().listed();
+      found.forEach(info -> fleet.check(info.nodeId().equals(node.id) || listed.contains(info.nodeId()),
+        Guarantee.NO_STALE_CONSUMER, () -> node + " has a consumer of " + info.nodeId() + ", which is gone"));
+    }
+  }
+
+  /** A complaint, unless the node and its selectors have exactly the consumers of these nodes. */
+  Optional<String> difference(SimNode node, Set<SimNode> owners) {
+    return ADDRESSES.stream().flatMap(address -> {
+      List<Long> expected = byAddress.get(address).stream()
+        .filter(each -> each.existsFor(node) && owners.contains(each.node)).map(each -> each.info.seq()).toList();
+      return Stream.of(node.manager.view().registrations(address), node.selectors.get(address))
+        .filter(Objects::nonNull).map(found -> found.stream().map(RegistrationInfo::seq).sorted().toList())
+        .filter(found -> !found.equals(expected))
+        .map(found -> node + " has the consumers " + found + " at '" + address + "' instead of " + expected);
+    }).findFirst();
+  }
+
+  Optional<String> openCall() {
+    return byAddress.values().stream().flatMap(List::stream).filter(each -> each.openCalls > 0 && each.node.alive())
+      .findFirst().map(each -> "a call for " + each + " has not succeeded");
+  }
+}

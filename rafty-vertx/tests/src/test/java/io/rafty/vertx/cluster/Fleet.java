@@ -1,0 +1,265 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.sim.Coverage;
+import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.sim.Network.Weather;
+import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.sim.World;
+import io.vertx.core.Future;
+import io.vertx.core.impl.future.FutureBase;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Simulated Vert.x nodes with their network and DNS, the faults that they can suffer, and their judges. */
+final class Fleet {
+
+  static final long NODE_TIMEOUT = RaftClusterOptions.DEFAULT_NODE_TIMEOUT;
+  /** Keeps messages in order, as a connection does. */
+  static final Weather CLEAR = new Weather(0, 0, 250, 250, 0);
+
+  final World world;
+  final RandomGenerator random;
+  final Network network;
+  final Coverage coverage = new Coverage();
+  final RaftClusterOptions options = new RaftClusterOptions().setDns("app").setJoinTimeout(600_000);
+  final Rosters rosters = new Rosters(this);
+  final Consumers consumers = new Consumers(this);
+  final LocksAndCounters data = new LocksAndCounters(this);
+  final Voters voters = new Voters(this);
+
+  /** The live nodes by address, the oldest first. */
+  private final Map<String, SimNode> nodes = new LinkedHashMap<>();
+  private final Set<String> used = new HashSet<>();
+  private final Set<String> switchedOff = new HashSet<>();
+  private final Map<String, Storage> folders = new HashMap<>();
+  private final List<Violation> violations = new ArrayList<>();
+  private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
+  private long dnsDelay = 1;
+  private boolean shortLogs;
+  private boolean gentle;
+  private boolean busy;
+  private int started;
+
+  Fleet(long seed) {
+    world = new World(seed);
+    random = world.split();
+    network = new Network(world, world.split());
+    network.weather(CLEAR);
+  }
+
+  long now() {
+    return world.millis();
+  }
+
+  List<SimNode> nodes() {
+    return List.copyOf(nodes.values());
+  }
+
+  /** The nodes that have not begun to leave. */
+  List<SimNode> staying() {
+    return nodes.values().stream().filter(node -> !node.leaving()).toList();
+  }
+
+  Optional<SimNode> at(String address) {
+    return Optional.ofNullable(nodes.get(address));
+  }
+
+  Optional<SimNode> leader(String group) {
+    return nodes.values().stream().filter(node -> node.host.state(group).filter(NodeState::isLeader).isPresent())
+      .max(Comparator.comparing(node -> node.host.state(group).orElseThrow().term()));
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  List<SimNode> some(int count) {
+    List<SimNode> rest = new ArrayList<>(staying());
+    return Stream.generate(() -> rest.remove(random.nextInt(rest.size()))).limit(Math.min(count, rest.size())).toList();
+  }
+
+  /** Starts nodes at the same moment, at new addresses. */
+  List<SimNode> start(int count) {
+    return Stream.generate(() -> "h" + random.nextInt(100, 1000) + ":" + options.getPort()).filter(used::add)
+      .limit(count).map(this::startAt).toList();
+  }
+
+  SimNode startAt(String address) {
+    SimNode node = new SimNode(this, "n" + ++started, address);
+    nodes.put(address, node);
+    switchedOff.remove(address);
+    world.tell(node + " starts at " + address);
+    node.join();
+    return node;
+  }
+
+  /** Kills the process or, by chance, its machine, which then does not even refuse connections. */
+  void kill(SimNode node) {
+    happens("killed", node);
+    end(node);
+    if (random.nextBoolean()) {
+      switchedOff.add(node.address);
+    }
+  }
+
+  void end(SimNode node) {
+    nodes.remove(node.address);
+    node.host.env().die();
+    folder(node.address).log().close();
+    folder(node.address).snapshots().close();
+    rosters.ended(node);
+  }
+
+  boolean refuses(String address) {
+    return !switchedOff.contains(address);
+  }
+
+  Storage folder(String address) {
+    return folders.computeIfAbsent(address, empty -> Storage.inMemory());
+  }
+
+  /** Cuts these nodes off from all others. */
+  void isolate(List<SimNode> side) {
+    happens("cut off", side);
+    nodes().stream().filter(other -> !side.contains(other)).forEach(other -> side.forEach(node -> {
+      drop(node, other);
+      drop(other, node);
+    }));
+  }
+
+  /** Drops all packets in one direction. */
+  void drop(SimNode from, SimNode to) {
+    block(from, to);
+    network.cut(from.address, to.answersAt);
+  }
+
+  /** As a firewall does: drops the requests in one direction, but not the answers. */
+  void block(SimNode from, SimNode to) {
+    network.cut(from.address, to.address);
+  }
+
+  void dns(long delay, Function<SimNode, Future<List<String>>> answers) {
+    dnsDelay = delay;
+    wrongDns = Optional.of(answers);
+  }
+
+  long dnsDelay() {
+    return dnsDelay;
+  }
+
+  Future<List<String>> lookUp(SimNode asker) {
+    return wrongDns.map(dns -> dns.apply(asker)).orElseGet(() -> addresses(nodes()));
+  }
+
+  static Future<List<String>> addresses(List<SimNode> nodes) {
+    return Future.succeededFuture(nodes.stream().map(node -> node.address).toList());
+  }
+
+  void heal() {
+    world.tell("network and DNS are well");
+    network.heal();
+    network.weather(CLEAR);
+    wrongDns = Optional.empty();
+    dnsDelay = 1;
+  }
+
+  /** With short logs, snapshots are frequent. */
+  void shortLogs(boolean on) {
+    shortLogs = on;
+  }
+
+  boolean hasShortLogs() {
+    return shortLogs;
+  }
+
+  /** Promises the judges that nodes only come, go, and die a node timeout apart. They demand more in return. */
+  void beGentle() {
+    gentle = true;
+  }
+
+  boolean gentle() {
+    return gentle;
+  }
+
+  /** Lets the applications work at random, until {@link #settle()}. */
+  void work() {
+    busy = true;
+  }
+
+  boolean busy() {
+    return busy;
+  }
+
+  /** Ends faults and work, and demands a whole cluster. */
+  void settle() {
+    heal();
+    busy = false;
+    new Peace(this).demand();
+  }
+
+  void after(long millis, Runnable task) {
+    world.after(millis * 1000, task);
+  }
+
+  void run(long millis) {
+    long end = world.micros() + millis * 1000;
+    // A Future without a context would swallow what its handlers throw.
+    FutureBase.exceptionHandler(Thread.currentThread(),
+      cause -> broken(Guarantee.NO_FAILURE, "a handler has thrown " + cause).initCause(cause));
+    try {
+      do {
+        if (!violations.isEmpty()) {
+          throw violations.get(0);
+        }
+      } while (world.step(end));
+    } finally {
+      FutureBase.exceptionHandler(Thread.currentThread(), null);
+    }
+  }
+
+  /** Runs until there is no complaint. */
+  void await(Guarantee guarantee, long millis, Supplier<Optional<String>> complaint) {
+    long begin = now();
+    for (Optional<String> open = complaint.get(); open.isPresent(); open = complaint.get()) {
+      if (now() - begin > millis) {
+        throw broken(guarantee, "after " + millis + " ms, " + open.get());
+      }
+      run(Math.min(200, 5 + (now() - begin) / 4));
+    }
+  }
+
+  void awaitJoins() {
+    await(Guarantee.HEALS, 4 * NODE_TIMEOUT,
+      () -> staying().stream().filter(node -> !node.joined()).findFirst().map(node -> node + " has not joined"));
+  }
+
+  void happens(String what, Object subject) {
+    coverage.count(what);
+    world.tell(subject + ": " + what);
+  }
+
+  /** Ends the run after this step. Judges do not throw, since the code under test might catch that. */
+  Violation broken(Guarantee guarantee, String what) {
+    Violation violation = new Violation(guarantee.name(), what + ", at " + now() + " ms");
+    violations.add(violation);
+    return violation;
+  }
+
+  void check(boolean holds, Guarantee guarantee, Supplier<String> what) {
+    if (!holds) {
+      broken(guarantee, what.get());
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.sim.Coverage;
+import io.rafty.vertx.sim.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Runs seeds of the cluster manager's simulation. */
+public final class FleetSeeds {
+
+  private FleetSeeds() {
+  }
+
+  /** Arguments: ordeals with commas between them, or {@code all}; the first seed; the number of seeds. */
+  public static void main(String[] args) {
+    System.out.println(run(args[0], Long.parseLong(args[1]), Long.parseLong(args[2])));
+  }
+
+  /** Prints each failure, and throws at the end. A single seed that fails also prints its story. */
+  static Coverage run(String ordeals, long from, long seeds) {
+    Coverage coverage = new Coverage();
+    List<String> failures = new ArrayList<>();
+    for (Ordeal ordeal : ordeals.equals("all") ? List.of(Ordeal.values())
+      : Stream.of(ordeals.split(",")).map(Ordeal::valueOf).toList()) {
+      for (long seed = from; seed < from + seeds; seed++) {
+        Fleet fleet = new Fleet(seed);
+        if (seeds == 1) {
+          fleet.world.tellEverything();
+        }
+        try {
+          ordeal.run(fleet);
+          fleet.coverage.count("passed: " + ordeal);
+        } catch (Violation | RuntimeException e) {
+          failures.add(report(ordeal, fleet, e));
+        }
+        coverage = coverage.plus(fleet.coverage);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw new AssertionError(failures.size() + " runs have failed, the first: " + failures.get(0));
+    }
+    return coverage;
+  }
+
+  private static String report(Ordeal ordeal, Fleet fleet, Throwable failure) {
+    if (fleet.world.detailed()) {
+      System.out.println(fleet.world.story(Integer.MAX_VALUE));
+      fleet.nodes().forEach(node -> Voters.GROUPS.forEach(group -> node.host.state(group)
+        .ifPresent(state -> System.out.println("in the end, " + group + " " + Voters.describe(state)))));
+      failure.printStackTrace(System.out);
+    }
+    String text = ordeal + " " + fleet.world.seed() + ": " + failure.getMessage() + "\n  replay: ./mvnw -B -f"
+      + " rafty-vertx test -Dtest=FleetTrial -Drafty.fleet.ordeals=" + ordeal + " -Drafty.fleet.from="
+      + fleet.world.seed() + " -Drafty.fleet.seeds=1";
+    System.out.println(text);
+    return text;
+  }
+
+  /** The first guarantee that these seeds break, and the seed; for planted bugs. */
+  public static Optional<String> firstBroken(String ordeal, long from, long seeds) {
+    for (long seed = from; seed < from + seeds; seed++) {
+      try {
+        Ordeal.valueOf(ordeal).run(new Fleet(seed));
+      } catch (Violation violation) {
+        return Optional.of(violation.invariant() + " in seed " + seed);
+      }
+    }
+    return Optional.empty();
+  }
+}

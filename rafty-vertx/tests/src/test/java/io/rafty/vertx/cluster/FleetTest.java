@@ -1,0 +1,155 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The cluster manager in the simulator. The judges of the {@link Fleet} watch over the stories, too. */
+class FleetTest {
+
+  private final Fleet fleet = new Fleet(1);
+
+  @ParameterizedTest
+  @EnumSource
+  void theGuaranteesHoldUnderRandomFaults(Ordeal ordeal) {
+    FleetSeeds.run(ordeal.name(), 1, ordeal == Ordeal.CROWD ? 1 : 2);
+  }
+
+  @Test
+  void theSameSeedGivesTheSameRun() {
+    Fleet again = new Fleet(1);
+    Ordeal.CARNAGE.run(fleet);
+    Ordeal.CARNAGE.run(again);
+    assertEquals(fleet.world.digest(), again.world.digest());
+  }
+
+  @Test
+  void aNodeJoinsAndLeavesWithoutWaitingForATimeout() {
+    clusterOf(3);
+    SimNode guest = fleet.start(1).get(0);
+    fleet.run(100);
+    assertTrue(guest.joined());
+
+    guest.leave();
+    fleet.run(50);
+    assertFalse(guest.alive());
+    fleet.nodes().forEach(node -> assertFalse(node.told.contains(guest.id)));
+  }
+
+  @Test
+  void aNodeThatStoodStillReturnsWithItsConsumers() {
+    List<SimNode> nodes = clusterOf(3);
+    nodes.get(2).freeze(8000);
+    fleet.run(7000);
+    assertEquals(Set.of("n1", "n2"), receivers(nodes.get(0)));
+
+    fleet.run(3000);
+    assertEquals(Set.of("n1", "n2", "n3"), receivers(nodes.get(0)));
+  }
+
+  @Test
+  void aMinorityKeepsItsEventBusAndNothingElse() {
+    List<SimNode> nodes = clusterOf(5);
+    fleet.isolate(nodes.subList(0, 2));
+    fleet.run(2 * NODE_TIMEOUT);
+    assertEquals(Set.of("n1", "n2"), receivers(nodes.get(0)));
+    assertEquals(Set.of("n3", "n4", "n5"), receivers(nodes.get(4)));
+    assertHasNoMajority(nodes.get(0));
+    assertTrue(nodes.get(4).await(fleet.data::count).succeeded());
+
+    fleet.settle();
+  }
+
+  @Test
+  void theSurvivorOfTwoWaitsUntilTheOtherIsRestarted() {
+    List<SimNode> nodes = clusterOf(2);
+    long count = count(nodes.get(1));
+    fleet.kill(nodes.get(1));
+    fleet.run(6 * NODE_TIMEOUT);
+    assertEquals(Set.of("n1"), receivers(nodes.get(0)));
+    assertHasNoMajority(nodes.get(0));
+
+    SimNode restarted = fleet.startAt(nodes.get(1).address);
+    fleet.awaitJoins();
+    assertEquals(count + 1, count(restarted));
+  }
+
+  @Test
+  void newNodesDoNotFoundAClusterBesideOneThatWaits() {
+    List<SimNode> nodes = clusterOf(5);
+    nodes.subList(2, 5).forEach(fleet::kill);
+    List<SimNode> newcomers = fleet.start(3);
+    fleet.run(6 * NODE_TIMEOUT);
+    assertTrue(newcomers.stream().noneMatch(SimNode::joined));
+    assertEquals(Set.of("n1", "n2"), receivers(nodes.get(0)));
+
+    nodes.subList(0, 2).forEach(SimNode::leave);
+    fleet.settle();
+  }
+
+  @Test
+  void survivorsThatMayContinueKeepTheirDataAlsoFromASnapshot() {
+    fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+    fleet.shortLogs(true);
+    List<SimNode> nodes = clusterOf(5);
+    fleet.work();
+    fleet.run(2 * NODE_TIMEOUT);
+    fleet.settle();
+    long count = count(nodes.get(0));
+    long restored = fleet.coverage.of("snapshot restored");
+
+    nodes.subList(2, 5).forEach(fleet::kill);
+    fleet.run(3 * NODE_TIMEOUT);
+    assertEquals(count + 1, count(nodes.get(1)));
+    assertTrue(fleet.coverage.of("snapshot restored") > restored);
+    fleet.settle();
+  }
+
+  @Test
+  void ofTwoClustersFoundedByMistakeTheOlderOneStays() {
+    fleet.dns(1, asker -> Fleet.addresses(List.of(asker)));
+    SimNode older = fleet.start(1).get(0);
+    fleet.awaitJoins();
+    SimNode younger = fleet.start(1).get(0);
+    fleet.awaitJoins();
+    assertEquals(List.of(1L, 2L, 1L), List.of(count(older), count(older), count(younger)));
+
+    fleet.heal();
+    fleet.run(2 * NODE_TIMEOUT);
+    assertEquals(3, count(younger));
+    fleet.settle();
+  }
+
+  /** Each node has a consumer at the same address. */
+  private List<SimNode> clusterOf(int size) {
+    List<SimNode> nodes = fleet.start(size);
+    fleet.awaitJoins();
+    nodes.forEach(node -> node.run(() -> fleet.consumers.add(node, "a", false)));
+    fleet.settle();
+    return nodes;
+  }
+
+  private Set<String> receivers(SimNode sender) {
+    return sender.await(node -> fleet.consumers.lookUp(node, "a")).result().stream().map(RegistrationInfo::nodeId)
+      .collect(Collectors.toSet());
+  }
+
+  private long count(SimNode node) {
+    return node.await(fleet.data::count).await();
+  }
+
+  private void assertHasNoMajority(SimNode node) {
+    assertEquals(ClusterException.Reason.NO_MAJORITY,
+      assertInstanceOf(ClusterException.class, node.await(fleet.data::count).cause()).reason());
+  }
+}

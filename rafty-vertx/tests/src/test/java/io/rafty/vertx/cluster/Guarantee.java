@@ -1,0 +1,27 @@
+package io.rafty.vertx.cluster;
+
+/** What the simulation of the cluster manager checks. The first six are the guarantees in the manual. */
+enum Guarantee {
+  /** All nodes see the same joins and leaves in the same order, each with the nodes at that event. */
+  SAME_EVENTS,
+  /** A node that has left, or was declared dead, has no registration anywhere. */
+  NO_STALE_CONSUMER,
+  /** Once a registration has succeeded, first sends find it; selectors have it a round trip later. */
+  CONSUMER_FOUND,
+  /** A lock has one holder, with a growing token; a counter counts each success once. */
+  LOCKS_AND_COUNTERS,
+  /** The registrations of a node come and go in the order in which it has made them. */
+  OWN_ORDER,
+  /** Without a majority, the event bus works between the nodes that reach each other. */
+  BUS_WITHOUT_MAJORITY,
+  /** A running node knows that it is isolated before the others take it for dead. */
+  ISOLATED_FIRST,
+  /** Three to five voters, and no loss of the majority, while deaths are a node timeout apart. */
+  MAJORITY,
+  /** Leaving, lookups and the removal of the dead are bounded in time. */
+  IN_TIME,
+  /** After the faults there is one cluster, of exactly the live nodes and their consumers. */
+  HEALS,
+  /** No Raft node stops itself, and no handler throws. */
+  NO_FAILURE
+}

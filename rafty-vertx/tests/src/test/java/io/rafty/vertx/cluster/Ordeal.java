@@ -1,0 +1,214 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+
+import io.rafty.vertx.NodeState;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The kinds of random runs. Each ends in {@link Peace}. */
+enum Ordeal {
+
+  /** A hundred nodes come, go and die; leaders and voters far more often than their share. */
+  CROWD {
+    @Override
+    void inflict(Fleet fleet) {
+      // The second group doubles the cost of a run.
+      fleet.data.unusedUntil(fleet.world.seed() % 4 == 0 ? 0 : Long.MAX_VALUE);
+      begin(fleet, 5);
+      fleet.beGentle();
+      while (fleet.nodes().size() < 100) {
+        fleet.start(Math.min(100 - fleet.nodes().size(), fleet.random.nextInt(10, 60)));
+        fleet.run(fleet.random.nextInt(300));
+      }
+      churn(fleet, 3, 8);
+    }
+  },
+
+  /** The same with few nodes, for longer. */
+  CHURN {
+    @Override
+    void inflict(Fleet fleet) {
+      begin(fleet, fleet.random.nextInt(7, 10));
+      fleet.beGentle();
+      churn(fleet, 6, 2);
+    }
+  },
+
+  /** All start at about the same time, and must found one cluster; then most leave at once, while others start. */
+  RUSH {
+    @Override
+    void inflict(Fleet fleet) {
+      for (int round = 0; round < 3; round++) {
+        for (int node = fleet.random.nextInt(1, 8); node > 0; node--) {
+          fleet.start(1);
+          fleet.run(moment(fleet, 3000));
+        }
+        fleet.awaitJoins();
+        fleet.run(moment(fleet, 2000));
+        fleet.some(Math.max(0, fleet.staying().size() - fleet.random.nextInt(1, 3))).forEach(node -> {
+          node.leave();
+          fleet.run(moment(fleet, 8));
+        });
+      }
+      fleet.settle();
+      fleet.check(fleet.rosters.founded() == 1, Guarantee.HEALS, () -> "several clusters were founded");
+      fleet.nodes().forEach(SimNode::leave);
+      fleet.await(Guarantee.IN_TIME, 1000, () -> fleet.nodes().stream().findAny().map(node -> node + " has not left"));
+    }
+  },
+
+  /** DNS shows each node only a part of the others, so that several clusters are founded. */
+  MERGER {
+    @Override
+    void inflict(Fleet fleet) {
+      int parts = fleet.random.nextInt(2, 4);
+      fleet.data.unusedUntil(fleet.random.nextInt(12_000));
+      fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream()
+        .filter(node -> (node.address.hashCode() - asker.address.hashCode()) % parts == 0).toList()));
+      fleet.start(fleet.random.nextInt(2, 9));
+      fleet.run(fleet.random.nextInt(1500, 8000));
+      fleet.heal();
+      new Storm(fleet, victim -> false).rage(fleet.random.nextInt(6));
+    }
+  },
+
+  /** All faults, but no death that takes the majority for good. */
+  STORM {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.unusedUntil(moment(fleet, 30_000));
+      fleet.start(fleet.random.nextInt(1, 10));
+      fleet.run(fleet.random.nextInt(5000));
+      new Storm(fleet, fleet.voters::canSpare).rage(20);
+    }
+  },
+
+  /** All faults and any deaths, under {@code CONTINUE}. */
+  CARNAGE {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+      fleet.start(fleet.random.nextInt(1, 10));
+      fleet.run(fleet.random.nextInt(5000));
+      new Storm(fleet, victim -> fleet.staying().size() > 1).rage(20);
+    }
+  },
+
+  /** One long cut, in which each side must keep its event bus. */
+  SPLIT {
+    @Override
+    void inflict(Fleet fleet) {
+      begin(fleet, fleet.random.nextInt(2, 10));
+      fleet.run(moment(fleet, 5000));
+      fleet.settle();
+      List<SimNode> side = fleet.some(fleet.random.nextInt(1, fleet.nodes().size()));
+      fleet.isolate(side);
+      Map<Boolean, Set<SimNode>> sides = fleet.nodes().stream()
+        .collect(Collectors.partitioningBy(side::contains, Collectors.toSet()));
+      fleet.await(Guarantee.BUS_WITHOUT_MAJORITY, 2 * NODE_TIMEOUT, () -> fleet.nodes().stream()
+        .flatMap(node -> fleet.consumers.difference(node, sides.get(side.contains(node))).stream()).findFirst());
+      fleet.work();
+      fleet.run(moment(fleet, 15_000));
+    }
+  },
+
+  /** Two nodes, of which one is restarted at its address again and again. */
+  PAIR {
+    @Override
+    void inflict(Fleet fleet) {
+      begin(fleet, 2);
+      for (int round = 0; round < 3; round++) {
+        fleet.run(moment(fleet, 5000));
+        SimNode victim = fleet.any(fleet.nodes());
+        fleet.kill(victim);
+        fleet.run(moment(fleet, 12_000));
+        fleet.startAt(victim.address);
+        fleet.awaitJoins();
+      }
+    }
+  },
+
+  /** With data folders: restarts of one node or all, after which the counter continues. */
+  FOLDERS {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.options.setDataFolder("data");
+      begin(fleet, fleet.random.nextInt(1, 7));
+      for (int round = 0; round < 3; round++) {
+        fleet.run(moment(fleet, 5000));
+        List<SimNode> victims = fleet.random.nextBoolean() ? fleet.nodes() : fleet.some(1);
+        victims.forEach(fleet.random.nextBoolean() ? fleet::kill : SimNode::leave);
+        fleet.await(Guarantee.IN_TIME, 2 * NODE_TIMEOUT,
+          () -> victims.stream().filter(SimNode::alive).findAny().map(node -> node + " has not left"));
+        for (SimNode victim : victims) {
+          fleet.run(moment(fleet, 8000));
+          fleet.startAt(victim.address);
+        }
+        begin(fleet, 0);
+      }
+    }
+  };
+
+  abstract void inflict(Fleet fleet);
+
+  void run(Fleet fleet) {
+    fleet.shortLogs(fleet.random.nextInt(this == CROWD ? 8 : 2) == 0);
+    fleet.work();
+    inflict(fleet);
+    fleet.settle();
+  }
+
+  private static void begin(Fleet fleet, int nodes) {
+    fleet.start(nodes);
+    fleet.settle();
+    fleet.work();
+  }
+
+  /** Races need short pauses, timeouts long ones. */
+  static long moment(Fleet fleet, int longest) {
+    return fleet.random.nextInt(fleet.any(List.of(Math.min(4, longest), Math.min(200, longest), longest, longest)));
+  }
+
+  /** Deaths are exactly a node timeout apart. Just before and after each, other nodes are replaced. */
+  private static void churn(Fleet fleet, int deaths, int mostAtOnce) {
+    for (int death = 0; death < deaths; death++) {
+      long next = fleet.now() + NODE_TIMEOUT;
+      SimNode dead = victim(fleet);
+      fleet.kill(dead);
+      fleet.run(moment(fleet, 2000));
+      if (fleet.random.nextBoolean()) {
+        fleet.startAt(dead.address);
+      } else {
+        fleet.start(1);
+      }
+      replace(fleet, mostAtOnce);
+      if (death < deaths - 1) {
+        fleet.run(next - fleet.now() - moment(fleet, 1000));
+        replace(fleet, mostAtOnce);
+        fleet.run(next - fleet.now());
+      }
+    }
+  }
+
+  private static void replace(Fleet fleet, int mostAtOnce) {
+    int count = fleet.random.nextInt(mostAtOnce + 1);
+    for (int node = 0; node < count && fleet.staying().stream().filter(SimNode::joined).count() > 4; node++) {
+      victim(fleet).leave();
+      fleet.start(1);
+    }
+  }
+
+  /** A leader, a voter, or any node. */
+  static SimNode victim(Fleet fleet) {
+    String group = fleet.data.inUse() ? fleet.any(Voters.GROUPS) : Directory.GROUP;
+    Predicate<NodeState> wanted = fleet.any(List.of(NodeState::isLeader,
+      state -> state.configuration().isVoter(state.id()), state -> false));
+    List<SimNode> chosen = fleet.staying().stream().filter(node -> node.host.state(group).filter(wanted).isPresent())
+      .toList();
+    return fleet.any(chosen.isEmpty() ? fleet.staying() : chosen);
+  }
+}

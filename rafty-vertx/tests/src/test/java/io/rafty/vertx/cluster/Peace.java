@@ -1,0 +1,73 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.shared.FencedLock;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What must hold after the faults: one cluster of exactly the live nodes, in which everything works. */
+final class Peace {
+
+  private static final long PATIENCE = 12 * Fleet.NODE_TIMEOUT;
+
+  private final Fleet fleet;
+
+  Peace(Fleet fleet) {
+    this.fleet = fleet;
+  }
+
+  void demand() {
+    fleet.await(Guarantee.HEALS, PATIENCE, this::complaint);
+    if (!fleet.gentle()) {
+      // A message that was held up by a fault may still cause an election.
+      fleet.run(Fleet.NODE_TIMEOUT / 2);
+      fleet.await(Guarantee.HEALS, PATIENCE, this::complaint);
+    }
+    for (SimNode node : fleet.some(2)) {
+      SimNode other = fleet.any(fleet.nodes());
+      fleet.check(other.info().equals(succeeds(node, asker -> asker.manager.nodeInfo(other.id))), Guarantee.HEALS,
+        () -> node + " has a wrong address of " + other);
+      if (fleet.data.inUse()) {
+        succeeds(node, fleet.data::count);
+        succeeds(node, asker -> fleet.data.lock(asker, 4 * Fleet.NODE_TIMEOUT).compose(FencedLock::unlock));
+      }
+    }
+    fleet.await(Guarantee.HEALS, Fleet.NODE_TIMEOUT, this::complaint);
+    fleet.run(0);
+  }
+
+  private <T> T succeeds(SimNode node, Function<SimNode, Future<T>> work) {
+    Future<T> result = node.await(work);
+    if (result.failed()) {
+      throw fleet.broken(Guarantee.HEALS, "a call of " + node + " fails in peace: " + result.cause());
+    }
+    return result.result();
+  }
+
+  private Optional<String> complaint() {
+    Set<SimNode> live = Set.copyOf(fleet.nodes());
+    Set<String> ids = live.stream().map(node -> node.id).collect(Collectors.toCollection(TreeSet::new));
+    return first(node -> complaint(node, ids))
+      .or(() -> fleet.voters.difference(Directory.GROUP)).or(() -> fleet.voters.difference(DataGroup.NAME))
+      .or(fleet.consumers::openCall).or(() -> first(node -> fleet.consumers.difference(node, live)))
+      .or(() -> first(node -> Optional.of(node.manager.overview().trouble()).filter(trouble -> !trouble.isEmpty())
+        .map(trouble -> node + " is not ready: " + trouble)));
+  }
+
+  private Optional<String> complaint(SimNode node, Set<String> live) {
+    if (!node.joined() || !node.connected() || !node.awakeSince(fleet.now())) {
+      return Optional.of(node + " is not in the cluster: " + node.manager.overview().trouble());
+    }
+    List<String> listed = node.manager.view().now().nodes();
+    return node.told.equals(live) && Set.copyOf(listed).equals(live) ? Optional.empty()
+      : Optional.of(node + " lists " + listed + " and was told of " + node.told + ", but " + live + " are alive");
+  }
+
+  private Optional<String> first(Function<SimNode, Optional<String>> complaint) {
+    return fleet.nodes().stream().map(complaint).flatMap(Optional::stream).findFirst();
+  }
+}

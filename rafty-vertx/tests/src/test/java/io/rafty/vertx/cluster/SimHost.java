@@ -1,0 +1,176 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.sim.SimClock;
+import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.RaftEndpoint;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** One process on a simulated machine. */
+final class SimHost implements Host {
+
+  private final Fleet fleet;
+  private final SimNode owner;
+  private final SimEnv env;
+  private final long clockError;
+  private final Map<String, RaftNode> served = new HashMap<>();
+
+  SimHost(Fleet fleet, SimNode owner, Runnable afterTask) {
+    RandomGenerator random = fleet.world.split();
+    this.fleet = fleet;
+    this.owner = owner;
+    this.clockError = random.nextLong(1000);
+    this.env = new SimEnv(fleet.world, true, random, new SimClock(fleet.world, random.nextDouble(0.99, 1.01)),
+      afterTask, cause -> fleet.broken(Guarantee.NO_FAILURE, owner + " has failed: " + cause).initCause(cause));
+  }
+
+  @Override
+  public SimEnv env() {
+    return env;
+  }
+
+  @Override
+  public long wallClock() {
+    return fleet.now() + clockError;
+  }
+
+  @Override
+  public int port() {
+    return RaftClusterOptions.DEFAULT_PORT;
+  }
+
+  @Override
+  public void log(Env.Level level, String line) {
+    fleet.world.tell(owner + ": " + line);
+  }
+
+  @Override
+  public Future<List<String>> discover() {
+    return Future.future(found -> env.schedule(fleet.dnsDelay(), () -> fleet.lookUp(owner).onComplete(found)));
+  }
+
+  @Override
+  public Future<Presence> ask(String address) {
+    return call(address, there -> Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
+  }
+
+  private <A> Future<A> call(String address, Function<SimNode, Future<A>> handler) {
+    Promise<A> answer = Promise.promise();
+    Handler<AsyncResult<A>> reply = result -> fleet.network.sendOnce(address, owner.answersAt,
+      () -> env.run(() -> answer.handle(result)));
+    fleet.network.sendOnce(owner.address, address, () -> fleet.at(address).ifPresentOrElse(
+      there -> there.run(() -> handler.apply(there).onComplete(reply)), () -> {
+        if (fleet.refuses(address)) {
+          reply.handle(Future.failedFuture("connection refused by " + address));
+        }
+      }));
+    return answer.future();
+  }
+
+  @Override
+  public RaftNode serve(String group, RaftOptions options, Storage storage, StateMachines machines,
+                        Supplier<List<String>> seeds) {
+    if (fleet.hasShortLogs()) {
+      options.setSnapshots(new SnapshotOptions().setLogBytes(4096).setChunkBytes(1024));
+    }
+    RaftNode node = LocalNode.create(env, options, storage.log(), storage.snapshots(),
+      group.equals(Directory.GROUP) ? owner.watch(machines) : machines, new PeersProvider() {
+        @Override
+        public Future<List<String>> addresses() {
+          return Future.succeededFuture(seeds.get());
+        }
+
+        @Override
+        public Peer connect(String address) {
+          return new Connection(group, address.split("/")[0]);
+        }
+      });
+    served.put(group, node);
+    return node.onChange(state -> fleet.voters.changed(group, state));
+  }
+
+  /** The Raft node that runs in a group. */
+  Optional<NodeState> state(String group) {
+    return Optional.ofNullable(served.get(group)).map(RaftNode::state).filter(NodeState::running);
+  }
+
+  @Override
+  public Storage dataFolder() {
+    return fleet.folder(owner.address);
+  }
+
+  /** Passes messages as they are: other simulations cover the codec. */
+  private final class Connection implements Peer {
+
+    private final String group;
+    private final String address;
+
+    Connection(String group, String address) {
+      this.group = group;
+      this.address = address;
+    }
+
+    private <A> Future<A> send(Function<RaftEndpoint, Future<A>> handler) {
+      return call(address, there -> Optional.ofNullable(there.host.served.get(group)).map(RaftNode::endpoint)
+        .map(handler).orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address)));
+    }
+
+    @Override
+    public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
+      return send(there -> there.appendEntries(request));
+    }
+
+    @Override
+    public Future<RequestVoteResponse> requestVote(RequestVote request) {
+      return send(there -> there.requestVote(request));
+    }
+
+    @Override
+    public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
+      return send(there -> there.installSnapshot(request));
+    }
+
+    @Override
+    public Future<CommandResponse> command(CommandRequest request) {
+      return send(there -> there.command(request));
+    }
+
+    @Override
+    public Future<JoinResponse> join(JoinRequest request) {
+      return send(there -> there.join(request));
+    }
+
+    @Override
+    public Future<Void> close() {
+      return Future.succeededFuture();
+    }
+  }
+}

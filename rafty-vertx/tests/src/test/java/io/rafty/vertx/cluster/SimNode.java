@@ -1,0 +1,193 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.StateMachines;
+import io.vertx.core.Future;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** A simulated Vert.x instance: uses its cluster manager as Vert.x does, and shows the judges what it is told. */
+final class SimNode implements View.Observer {
+
+  final String id;
+  final String address;
+  /** The name in the network to which answers go, so that they can be cut apart from requests. */
+  final String answersAt;
+  final SimHost host;
+  final ClusterNode manager;
+  /** By address, as the event bus caches them. */
+  final Map<String, List<RegistrationInfo>> selectors = new TreeMap<>();
+  /** The nodes according to the events. */
+  final Set<String> told = new TreeSet<>();
+
+  private final Fleet fleet;
+  private Rosters.Reader replica;
+  private boolean joined;
+  private boolean leaving;
+  private boolean connected;
+  private int isolations;
+  private long thawsAt = Long.MIN_VALUE;
+
+  SimNode(Fleet fleet, String id, String address) {
+    this.fleet = fleet;
+    this.id = id;
+    this.address = address;
+    this.answersAt = "answers for " + address;
+    this.host = new SimHost(fleet, this, this::afterTask);
+    this.manager = new ClusterNode(id, host, new RaftClusterOptions(fleet.options), this);
+  }
+
+  StateMachines watch(StateMachines machines) {
+    replica = fleet.rosters.new Reader(this, (Directory) machines.byName().get(StateMachines.UNNAMED));
+    StateMachines watched = StateMachines.of(replica);
+    for (String name : machines.byName().keySet()) {
+      watched = name.equals(StateMachines.UNNAMED) ? watched : watched.with(name, machines.byName().get(name));
+    }
+    return watched;
+  }
+
+  /** The latest replica of the directory. */
+  Rosters.Reader replica() {
+    return replica;
+  }
+
+  void run(Runnable task) {
+    host.env().run(task);
+  }
+
+  /** Does work on this node's thread, and lets time pass until it has ended. */
+  <T> Future<T> await(Function<SimNode, Future<T>> work) {
+    Future<T> result = Future.future(done -> run(() -> work.apply(this).onComplete(done)));
+    fleet.await(Guarantee.IN_TIME, 8 * Fleet.NODE_TIMEOUT,
+      () -> Optional.of("a call of " + id + " has not ended").filter(open -> !result.isComplete()));
+    return result;
+  }
+
+  void join() {
+    run(() -> manager.join().compose(in -> manager.describe(info())).onComplete(end -> {
+      fleet.check(end.succeeded() || leaving, Guarantee.HEALS, () -> id + " cannot join: " + end.cause());
+      joined = end.succeeded();
+      host.env().execute(this::work);
+    }));
+  }
+
+  NodeInfo info() {
+    return new NodeInfo(id, 1, null);
+  }
+
+  /** The load of the whole fleet does not grow with its size. */
+  private void work() {
+    if (leaving) {
+      return;
+    }
+    host.env().schedule(1 + fleet.random.nextInt(100 * fleet.nodes().size()), this::work);
+    if (fleet.busy() && fleet.random.nextInt(4) == 0) {
+      fleet.data.use(this);
+    } else if (fleet.busy()) {
+      fleet.consumers.use(this);
+    }
+  }
+
+  void leave() {
+    fleet.happens("leaves", this);
+    leaving = true;
+    run(() -> inTime("leaving", fleet.options.getLeaveTimeout(), manager.leave()).onComplete(left -> {
+      fleet.world.tell(id + " has left");
+      fleet.end(this);
+    }));
+  }
+
+  <T> Future<T> inTime(String what, long millis, Future<T> work) {
+    long begin = fleet.now();
+    host.atMost(millis + 1, work).onComplete(over -> fleet.check(work.isComplete() || !awakeSince(begin),
+      Guarantee.IN_TIME, () -> what + " takes " + id + " more than " + millis + " ms"));
+    return work;
+  }
+
+  void freeze(long millis) {
+    if (!host.env().paused()) {
+      fleet.happens("frozen", id + ", for " + millis + " ms");
+      thawsAt = fleet.now() + millis;
+      host.env().pause();
+      fleet.after(millis, host.env()::resume);
+    }
+  }
+
+  boolean awakeSince(long time) {
+    return thawsAt < time;
+  }
+
+  boolean alive() {
+    return fleet.at(address).equals(Optional.of(this));
+  }
+
+  boolean joined() {
+    return joined;
+  }
+
+  boolean leaving() {
+    return leaving;
+  }
+
+  /** True from the end of the task in which the node has joined or returned, until it reports its isolation. */
+  boolean connected() {
+    return connected && !leaving;
+  }
+
+  /** Tells later whether the node has been connected all the time from now on. */
+  BooleanSupplier staysConnected() {
+    int before = connected() ? isolations : -1;
+    return () -> connected() && isolations == before;
+  }
+
+  private void afterTask() {
+    if (!connected && !leaving && manager.view().connected()) {
+      connected = true;
+      if (isolations == 0) {
+        told.addAll(manager.view().now().nodes());
+      }
+      replica.connected();
+    }
+  }
+
+  @Override
+  public void nodeChanged(String nodeId, boolean added, View.Moment after) {
+    if (leaving) {
+      return;
+    }
+    fleet.check(added ? told.add(nodeId) : told.remove(nodeId), Guarantee.SAME_EVENTS,
+      () -> id + " hears twice that " + nodeId + (added ? " has joined" : " has left"));
+    if (nodeId.equals(id) && !added) {
+      connected = false;
+      isolations++;
+      fleet.coverage.count("isolated");
+      fleet.check(!fleet.gentle(), Guarantee.MAJORITY, () -> id + " is isolated");
+    } else if (connected) {
+      replica.reported(after.nodes());
+      selectors.values().forEach(all -> fleet.consumers.checkListed(this, all));
+    }
+  }
+
+  @Override
+  public boolean wantsUpdatesFor(String busAddress) {
+    return selectors.containsKey(busAddress);
+  }
+
+  @Override
+  public void registrationsChanged(String busAddress, List<RegistrationInfo> all) {
+    selectors.put(busAddress, all);
+    fleet.consumers.checkList(this, busAddress, all);
+  }
+
+  @Override
+  public String toString() {
+    return id;
+  }
+}

@@ -1,0 +1,81 @@
+package io.rafty.vertx.cluster;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Judges who votes, and knows which deaths a cluster can survive. */
+final class Voters {
+
+  static final List<String> GROUPS = List.of(Directory.GROUP, DataGroup.NAME);
+
+  private final Fleet fleet;
+  private long term;
+
+  Voters(Fleet fleet) {
+    this.fleet = fleet;
+  }
+
+  /** The latest term in which the directory has had a leader. */
+  long term() {
+    return term;
+  }
+
+  void changed(String group, NodeState state) {
+    if (state.isLeader() || fleet.world.detailed()) {
+      fleet.world.tell(group + " " + describe(state));
+    }
+    if (state.isLeader()) {
+      term = group.equals(Directory.GROUP) ? Math.max(term, state.term()) : term;
+      int voters = state.configuration().voters().size();
+      fleet.check(voters <= 5 && (voters >= 3 || !fleet.gentle()), Guarantee.MAJORITY, () -> describe(state));
+    }
+  }
+
+  static String describe(NodeState state) {
+    Configuration members = state.configuration();
+    return state.id() + " is " + state.role() + " in term " + state.term() + " of " + members.clusterId() + " at "
+      + state.commitIndex() + "/" + state.lastIndex() + "; of " + members.members().size() + " vote " + members.voters()
+      + (members.joint() ? " and " + members.outgoingVoters() : "") + " " + state.note();
+  }
+
+  /** The latest configuration of each group has a majority of running voters. */
+  void checkMajority() {
+    for (String group : GROUPS) {
+      List<NodeState> running = states(group, fleet.nodes());
+      running.stream().max(Comparator.comparing(NodeState::term).thenComparing(NodeState::lastIndex)).ifPresent(last ->
+        fleet.check(canElect(last, running), Guarantee.MAJORITY, () -> "too few are left: " + describe(last)));
+    }
+  }
+
+  /** True if every configuration that a node knows keeps a majority without this one and those that are leaving. */
+  boolean canSpare(SimNode victim) {
+    List<SimNode> rest = fleet.staying().stream().filter(node -> node != victim).toList();
+    return !rest.isEmpty() && GROUPS.stream().allMatch(group -> states(group, fleet.nodes()).stream()
+      .allMatch(state -> canElect(state, states(group, rest))));
+  }
+
+  private static List<NodeState> states(String group, List<SimNode> nodes) {
+    return nodes.stream().flatMap(node -> node.host.state(group).stream()).toList();
+  }
+
+  private static boolean canElect(NodeState state, List<NodeState> running) {
+    return Stream.of(state.configuration().voters(), state.configuration().outgoingVoters()).allMatch(voters ->
+      voters.isEmpty() || 2 * running.stream().filter(each -> voters.contains(each.id())).count() > voters.size());
+  }
+
+  /** A complaint, unless exactly the live nodes are members, and 1, 2, 3, 3 or 5 of them vote. */
+  Optional<String> difference(String group) {
+    int nodes = fleet.nodes().size();
+    List<NodeState> running = states(group, fleet.nodes());
+    List<String> ids = running.stream().map(NodeState::id).sorted().toList();
+    return running.stream().filter(state -> ids.size() != nodes || state.leaderId().isEmpty()
+      || state.configuration().voters().size() != (nodes == 4 ? 3 : Math.min(5, nodes))
+      || !state.configuration().everybody().stream().map(Member::id).toList().equals(ids)).findFirst()
+      .map(state -> "group '" + group + "' runs on " + ids + " of " + nodes + " nodes, and " + describe(state));
+  }
+}

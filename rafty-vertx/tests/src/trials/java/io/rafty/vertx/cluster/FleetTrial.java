@@ -1,0 +1,19 @@
+package io.rafty.vertx.cluster;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Runs {@code -Drafty.fleet.seeds=N} seeds, from {@code -Drafty.fleet.from=S} on, of each {@link Ordeal} or of {@code
+ * -Drafty.fleet.ordeals=CROWD,STORM}.
+ */
+class FleetTrial {
+
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.DAYS)
+  void noSeedBreaksAGuarantee() {
+    System.out.println(FleetSeeds.run(System.getProperty("rafty.fleet.ordeals", "all"),
+      Long.getLong("rafty.fleet.from", 0), Long.getLong("rafty.fleet.seeds", 1000)));
+  }
+}
