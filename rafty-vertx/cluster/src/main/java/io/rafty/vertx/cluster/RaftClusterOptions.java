@@ -12,7 +12,9 @@ import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.codegen.annotations.GenIgnore;
 import io.vertx.codegen.json.annotations.JsonGen;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,6 +87,7 @@ public final class RaftClusterOptions {
     JsonObject json = new JsonObject();
     RaftClusterOptionsConverter.toJson(other, json);
     RaftClusterOptionsConverter.fromJson(json, this);
+    peers = other.peers;
     sharedData = new SharedDataOptions(other.sharedData);
     security = new SecurityOptions(other.security);
   }
@@ -99,6 +102,7 @@ public final class RaftClusterOptions {
     String choice = checked.getString("onLostMajority", "WAIT");
     require(choice.matches("WAIT|CONTINUE"), "onLostMajority", "'" + choice + "'", "WAIT or CONTINUE");
     RaftClusterOptionsConverter.fromJson(checked, this);
+    peers = checked.containsKey("peers") ? new Fields(checked).texts("peers") : List.of();
     sharedData = new SharedDataOptions(checked.getJsonObject("sharedData", new JsonObject()));
     security = new SecurityOptions(checked.getJsonObject("security", new JsonObject()));
   }
@@ -107,7 +111,8 @@ public final class RaftClusterOptions {
   public JsonObject toJson() {
     JsonObject json = new JsonObject();
     RaftClusterOptionsConverter.toJson(this, json);
-    return json.put("sharedData", sharedData.toJson()).put("security", security.toJson());
+    return json.put("peers", new JsonArray(new ArrayList<>(peers))).put("sharedData", sharedData.toJson())
+      .put("security", security.toJson());
   }
 
   /** Checks all options. An {@link IllegalArgumentException} names the wrong one, and what is allowed. */
@@ -177,11 +182,13 @@ public final class RaftClusterOptions {
   /**
    * Addresses of nodes, {@code host:port} each, instead of a DNS name. Other nodes can join while one of these runs.
    */
+  @GenIgnore
   public List<String> getPeers() {
     return peers;
   }
 
   /** Sets {@link #getPeers()}. */
+  @GenIgnore
   public RaftClusterOptions setPeers(List<String> peers) {
     this.peers = List.copyOf(peers);
     return this;
