@@ -5,9 +5,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Delays questions to the view until the replica has all that was acknowledged before them. Questions that arrive while
@@ -15,13 +17,13 @@ import java.util.stream.Stream;
  */
 final class Lookups {
 
-  private record Question(Supplier<Boolean> found, Promise<Void> answer) {
+  private record Question(long number, Supplier<Boolean> found, Promise<Void> answer) {
   }
 
   private final Env env;
   private final Supplier<Optional<Replica<Directory>>> replica;
-  private List<Question> confirming = new ArrayList<>();
-  private List<Question> waiting = new ArrayList<>();
+  private List<Question> open = new ArrayList<>();
+  private long asked;
 
   /** {@code replica} is empty while the node is isolated. */
   Lookups(Self self, Supplier<Optional<Replica<Directory>>> replica) {
@@ -39,39 +41,38 @@ final class Lookups {
     if (replica.get().isEmpty()) {
       return Future.succeededFuture();
     }
-    Question question = new Question(found, Promise.promise());
-    waiting.add(question);
-    confirm();
+    Question question = new Question(++asked, found, Promise.promise());
+    open.add(question);
+    if (open.size() == 1) {
+      confirm();
+    }
     return question.answer.future();
   }
 
   private void confirm() {
-    replica.get().filter(own -> confirming.isEmpty() && !waiting.isEmpty()).ifPresent(own -> {
-      List<Question> questions = waiting;
-      confirming = questions;
-      waiting = new ArrayList<>();
-      own.confirm().onComplete(end -> env.execute(() -> {
-        if (confirming == questions) {
-          confirming = new ArrayList<>();
-          if (end.succeeded()) {
-            questions.forEach(question -> question.answer.tryComplete());
-            confirm();
-          } else {
-            waiting.addAll(0, questions);
-          }
-        }
-      }));
-    });
+    long last = asked;
+    replica.get().filter(own -> !open.isEmpty()).ifPresent(own -> own.confirm().onSuccess(current -> env.execute(() -> {
+      if (replica.get().equals(Optional.of(own))) {
+        answer(question -> question.number <= last);
+      }
+    })));
   }
 
+  private void answer(Predicate<Question> due) {
+    Map<Boolean, List<Question>> questions = open.stream().collect(Collectors.partitioningBy(due));
+    open = new ArrayList<>(questions.get(false));
+    if (!questions.get(true).isEmpty()) {
+      confirm();
+      questions.get(true).forEach(question -> question.answer.complete());
+    }
+  }
+
+  /** Asks again at each tick: Raft would wait a whole node timeout for a lost answer. */
   void tick() {
-    List<Question> open = Stream.concat(confirming.stream(), waiting.stream()).toList();
     if (replica.get().isEmpty()) {
-      confirming = new ArrayList<>();
-      waiting.clear();
-      open.forEach(question -> question.answer.tryComplete());
+      answer(question -> true);
     } else if (replica.get().get().node().state().leaderId().isEmpty()) {
-      open.stream().filter(question -> question.found.get()).forEach(question -> question.answer.tryComplete());
+      answer(question -> question.found.get());
     }
     confirm();
   }
