@@ -208,12 +208,20 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
     return new Configuration(clusterId, members, outgoing, all, removed);
   }
 
+  /** This configuration with servers listed as removed that never were members, so that they cannot join later. */
+  public Configuration barring(List<ServerId> servers) {
+    List<ServerId> all = new ArrayList<>(removed);
+    all.addAll(servers);
+    return new Configuration(clusterId, members, outgoing, skipped, all);
+  }
+
   /**
    * This configuration as the successor of {@code before}: it lists as removed those servers that were members there
    * and are not members here. Members that leave through a joint configuration are listed from its beginning.
    */
   public Configuration after(Configuration before) {
     List<ServerId> gone = new ArrayList<>(before.removed);
+    gone.addAll(removed);
     before.everybody().stream().map(Member::serverId).forEach(gone::add);
     Set<ServerId> here = members.stream().map(Member::serverId).collect(Collectors.toSet());
     List<ServerId> all = gone.stream().filter(server -> !here.contains(server)).distinct().toList();

@@ -112,7 +112,8 @@ public interface RaftNode extends ReplicatedMachine {
 
   /**
    * Removes a member permanently. Only an operator decides this; a server that is down stays a member (dissertation,
-   * section 4.1). May be called on any server. A leader that removes itself steps down once the change is committed.
+   * section 4.1). May be called on any server. A leader that removes itself hands over once the change is committed.
+   * With {@link RaftOptions#getMaxVoters()}, the same change passes the vote to a learner that is up to date.
    *
    * @return as {@link #changeMembers}
    */
@@ -186,7 +187,7 @@ public interface RaftNode extends ReplicatedMachine {
    * <ul>
    * <li>{@code state}: {@link NodeState#toJson()}
    * <li>{@code caughtUp}, {@code leaderCommit}, {@code diskStalled}, {@code snapshotTrouble}, {@code openRequests},
-   * {@code failedAt}, {@code followers} and {@code transfers}: its {@link NodeVitals}
+   * {@code failedAt}, {@code maxVoters}, {@code followers} and {@code transfers}: its {@link NodeVitals}
    * <li>{@code version}: its {@link RaftyVersion}
    * <li>{@code disk}: {@code logBytes}, {@code snapshotBytes}, {@code freeBytes} and {@code totalBytes}, each if known
    * <li>{@code traffic}: the {@code requests} that callers have made to it, of which a sample of {@code timed}

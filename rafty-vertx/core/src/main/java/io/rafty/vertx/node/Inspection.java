@@ -80,6 +80,7 @@ final class Inspection {
       .put("traffic", traffic.toJson(env.now()))
       .put("disk", new JsonObject())
       .put("failedAt", vitals.failedAt())
+      .put("maxVoters", vitals.maxVoters())
       .put("caughtUp", vitals.caughtUp())
       .put("leaderCommit", vitals.leaderCommit())
       .put("diskStalled", vitals.diskStalled())

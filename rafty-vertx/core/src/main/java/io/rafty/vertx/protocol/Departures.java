@@ -41,8 +41,7 @@ final class Departures {
     ServerId server = request.server();
     return request.leaving() && (request.fresh() || request.clusterId().equals(replica.clusterId()))
       && !server.equals(replica.self()) && waiting.size() < MOST_WAITING
-      && replica.member(server).or(() -> replica.committed().member(server))
-        .filter(member -> replica.membership().addressOf(member).equals(request.address())).isPresent()
+      && replica.member(server).map(replica.membership()::addressOf).map(request.address()::equals).orElse(true)
       && waiting.add(new Waiting(call, server, replica.now()));
   }
 
@@ -61,6 +60,12 @@ final class Departures {
       }
       return over;
     });
+  }
+
+  /** Servers that leave while they join. The log must name them, or a late copy of their request could admit them. */
+  List<ServerId> neverAdmitted() {
+    return waiting.stream().map(Waiting::server).filter(server -> replica.member(server).isEmpty()).distinct()
+      .limit(Configuration.MOST_REMOVED).toList();
   }
 
   /** The members that stay, once they can do without the others. The leader stays until it has a successor. */

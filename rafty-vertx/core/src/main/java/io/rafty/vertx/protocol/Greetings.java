@@ -20,6 +20,8 @@ import java.util.TreeSet;
  * <p>Only the time of a pre-vote changes, on which safety does not depend. If a greeting is lost, the timeout ends the
  * wait. With leases it always does: a server may have made a promise just before it stopped. A witness waits too:
  * it should lead only if no other server can, and the first entry does not say that it is one.
+ *
+ * <p>A server that greets also hurries its admission, and asks the others as soon as it misses its leader.
  */
 final class Greetings {
 

@@ -39,7 +39,7 @@ public final class Leaving {
   void answered(JoinResponse response) {
     Configuration theirs = response.configuration();
     told |= response.standing() == Standing.FOREIGN && theirs.member(replica.self()).isEmpty()
-      && !replica.copyCheck().met() && (replica.fresh() ? wanted || theirs.removed().contains(replica.self())
+      && !replica.copyCheck().met() && (replica.fresh() ? theirs.removed().contains(replica.self())
         : theirs.clusterId().equals(replica.clusterId()));
   }
 

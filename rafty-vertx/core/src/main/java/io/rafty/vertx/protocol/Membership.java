@@ -7,6 +7,7 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ final class Membership {
   private final String selfId;
   private final List<Placed> placed = new ArrayList<>();
   private final Map<String, String> metAt = new TreeMap<>();
+  private final Map<LogEntry, Configuration> readInTurn = new IdentityHashMap<>();
 
   /**
    * Reads the configurations of a recovered log.
@@ -112,9 +114,20 @@ final class Membership {
     }
   }
 
+  /** Parses an entry once, although it is first screened and then appended: with many members, that takes long. */
+  Configuration read(LogEntry entry) {
+    return readInTurn.computeIfAbsent(entry, unread -> Configuration.fromBuffer(unread.data()));
+  }
+
+  void turnEnded() {
+    if (!readInTurn.isEmpty()) {
+      readInTurn.clear();
+    }
+  }
+
   void appended(LogEntry entry) {
     if (entry.type() == EntryType.CONFIGURATION) {
-      place(entry.index(), Configuration.fromBuffer(entry.data()));
+      place(entry.index(), read(entry));
     }
   }
 

@@ -133,7 +133,7 @@ final class MembershipChanges {
       return request.fresh() && replica.belongs() && replica.member(request.server()).isPresent() ? alreadyIn()
         : Standing.NOT_LEADER;
     }
-    if (!leadership.get().hasQuorum()) {
+    if (!leadership.get().hasQuorum() || request.leaving() && replica.member(request.server()).isEmpty()) {
       return Standing.PENDING;
     }
     remember(request, leadership.get());
@@ -154,7 +154,7 @@ final class MembershipChanges {
   }
 
   private boolean isWelcome(JoinRequest request, Leadership leadership) {
-    return request.fresh() && !request.leaving() && replica.configuration().member(request.server().name()).isEmpty()
+    return request.fresh() && replica.configuration().member(request.server().name()).isEmpty()
       && !replica.configuration().removed().contains(request.server()) && reachable(request.address(), false)
       && !inUse(request.address(), request.server().name(), leadership);
   }
@@ -187,7 +187,7 @@ final class MembershipChanges {
     Member next;
     if (replica.member(request.server()).isPresent()) {
       next = described(known.get(), request.address(), request.priority(), request.witness());
-    } else if (replica.configuration().removed().contains(request.server()) || request.leaving()
+    } else if (replica.configuration().removed().contains(request.server())
       || !request.fresh() && !request.neverVoted()) {
       return Standing.FOREIGN;
     } else if (leadership.mayBeAlive(request.server().name())) {
@@ -279,6 +279,11 @@ final class MembershipChanges {
       departures.answer(leadership.isPresent(), (call, standing) -> replica.reply(reply(call, standing, List.of())));
     }
     leadership.filter(leader -> !changePending(leader) && leader.hasQuorum()).ifPresent(leader -> {
+      List<ServerId> strangers = departures.neverAdmitted();
+      if (!strangers.isEmpty()) {
+        change(leader, replica.configuration().barring(strangers));
+        return;
+      }
       Optional<List<Member>> next = departures.any() ? departures.remaining(leader)
         : seats.managed() && !reserved ? seats.improved(leader) : Optional.empty();
       next.ifPresentOrElse(members -> changeTo(members, leader), () -> admit(leader));

@@ -342,6 +342,7 @@ final class Replica {
     replies.clear();
     fetches.clear();
     installs.clear();
+    membership.turnEnded();
     log.trim(commitIndex, Math.min(applied.lastApplied(), laggard));
     return ready;
   }

@@ -1,6 +1,5 @@
 package io.rafty.vertx.protocol;
 
-import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
@@ -220,9 +219,9 @@ final class Screening {
   }
 
   /** True if the entry has members. After a recovery, they may be those of the old cluster. */
-  private static boolean hasMembers(LogEntry entry) {
+  private boolean hasMembers(LogEntry entry) {
     try {
-      return !Configuration.fromBuffer(entry.data()).members().isEmpty();
+      return !replica.membership().read(entry).members().isEmpty();
     } catch (IllegalArgumentException e) {
       return false;
     }

@@ -77,7 +77,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   /** True if there is nothing to wait for. A learner that is not a spare is about to get its vote. */
   private static boolean settled(List<JsonObject> servers, Configuration members) {
     return !members.joint() && servers.stream().allMatch(server -> is(server, ServerStatus.Condition.WELL)
-      || is(server, ServerStatus.Condition.STANDBY) && members.enoughVoters());
+      || is(server, ServerStatus.Condition.STANDBY)
+        && members.enoughVoters(part(server, "report").getInteger("maxVoters", 0)));
   }
 
   private static boolean is(JsonObject server, ServerStatus.Condition condition) {

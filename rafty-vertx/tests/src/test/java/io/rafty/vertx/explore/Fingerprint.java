@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * <li><b>The order of answers that wait for the same write</b>: they are sent together, into a network without order.
  * <li><b>Which entries are in memory</b>: the others are read from the disk at once, and the whole log is included.
  * <li><b>The pace of commits</b>: no scope has enough of them to delay a notice to the followers.
+ * <li><b>Parsed entries</b>, a cache; and <b>when a learner was up to date</b>: no scope sets maxVoters, or leaves.
  * <li><b>Options, priorities, notes for people, and random generators</b>, which are always the same or have no effect.
  * </ul>
  */
@@ -32,7 +33,7 @@ final class Fingerprint {
   static final long EPOCH = 1L << 60;
 
   private static final Set<String> LEFT_OUT = Set.of("RaftOptions", "LogTail", "Preference", "JoinClient.note",
-    "Writes.startedAt", "CommitNotice");
+    "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.Postmortem;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
@@ -105,6 +108,19 @@ class PeerCacheTest {
     cache.closeUnusedSince(50);
     assertSame(used, cache.at("used", 101), "created long ago, but used since");
     assertNotSame(unused, cache.at("unused", 101));
+  }
+
+  @Test
+  void theConnectionToAFormerMemberIsClosedOnceItsCallsAreOver() {
+    RaftOptions options = new RaftOptions();
+    Configuration members = new Configuration("c", List.of(new Member("a", "stays", MemberRole.VOTER)));
+    PeerCache cache = new PeerCache(closed, (address, why) -> { });
+    cache.at("stays", 0);
+    cache.at("gone", 0);
+    cache.closeStrangers(options.getRequestTimeout(), members, options);
+    assertEquals(List.of(), List.copyOf(asked));
+    cache.closeStrangers(2 * options.getRequestTimeout(), members, options);
+    assertEquals(List.of("close gone"), List.copyOf(asked));
   }
 
   @Test

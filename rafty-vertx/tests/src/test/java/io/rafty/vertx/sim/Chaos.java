@@ -84,6 +84,7 @@ final class Chaos {
       .with(mix.partitions(), breaks::partition)
       .with(mix.partitions(), breaks::cutOneWay)
       .with(mix.partitions(), breaks::slowLink)
+      .with((mix.partitions() + 1) / 2, breaks::congestion)
       .with(mix.partitions(), breaks::reset)
       .with(mix.crashes(), breaks::crash)
       .with(mix.kills(), breaks::kill)

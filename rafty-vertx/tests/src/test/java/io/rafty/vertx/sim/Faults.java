@@ -70,6 +70,18 @@ final class Faults {
     }));
   }
 
+  /** Messages to the leader are stuck until it is replaced: commands arrive long after they were sent again. */
+  void congestion(Fault fault) {
+    cluster.leader().ifPresent(leader -> {
+      cluster.coverage().count("congested leaders");
+      long micros = fault.random().nextLong(2_000_000, 5_000_000);
+      chaos.tell(fault, leader, "links to " + leader.id() + " slow by " + micros / 1000 + " ms");
+      cluster.servers().forEach(from -> cluster.network().slow(from.id(), leader.id(), micros));
+      chaos.endLater(fault, "fast", 3_000,
+        () -> cluster.servers().forEach(from -> cluster.network().slow(from.id(), leader.id(), 0)));
+    });
+  }
+
   /** The other servers notice the broken connection at once; the next message opens a new one. */
   void reset(Fault fault) {
     victim(fault).ifPresent(from -> {

@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.sim.fault.Fault;
@@ -71,11 +72,26 @@ final class Operators {
         List<String> voters = leader.state().configuration().voters();
         String member = voters.get(fault.random().nextInt(voters.size()));
         chaos.tell(fault, asked, asked.id() + " is asked to remove " + member);
+        if (fault.random().nextBoolean()) {
+          deafenAtNextChange(fault, leader);
+        }
         change(asked, MembershipChange.NONE.removing(member)).onSuccess(done -> {
           cluster.coverage().count("members removed");
           cluster.world().tell(member + " is removed");
         });
       }));
+  }
+
+  /** The others get the next configuration, but the leader never learns that, and steps down. */
+  private void deafenAtNextChange(Fault fault, SimServer leader) {
+    long until = Math.min(cluster.world().millis() + 500, SimRun.FAULTS_MILLIS);
+    leader.node().onEvent(event -> {
+      if (event instanceof RaftEvent.ConfigurationChanged && cluster.world().millis() < until) {
+        cluster.coverage().count("leaders cut off in a change");
+        cluster.servers().forEach(from -> cluster.network().cut(from.id(), leader.id()));
+        chaos.endLater(fault, "healed", 8_000, cluster::heal);
+      }
+    });
   }
 
   private Future<Configuration> change(SimServer asked, MembershipChange change) {

@@ -36,6 +36,7 @@ public final class Turnover {
       .limits(options -> options.setMaxVoters(5).setSessionTimeout(600_000).setLeaseReads(seed % 4 == 3)
         .setSnapshots(new SnapshotOptions().setLogBytes(seed % 3 == 2 ? 5_000 : 0)));
     random = cluster.world().split("turnover");
+    cluster.network().weather(new Network.Weather(0, 0, 200, 200, 0));
     start(add(List.of()));
     awaitVoters(ROUND_TRIPS);
     join(size - 1);
@@ -93,7 +94,7 @@ public final class Turnover {
     }
     switch (random.nextInt(10)) {
       case 0, 1, 2 -> start(add(List.of(stays.address(), server.address())));
-      case 3, 4 -> Stream.of(server, any()).filter(each -> each != stays && each.running())
+      case 3, 4 -> Stream.of(server, any()).filter(each -> each != stays && each.running() && each.state().running())
         .forEach(each -> leave(each, 3 * TIMEOUT));
       case 5 -> cluster.isolate(server.id());
       case 6 -> {
@@ -133,8 +134,14 @@ public final class Turnover {
     return Stream.generate(this::any).distinct().limit(count).toList();
   }
 
+  /** Links differ in speed, but keep the order of messages as connections do: a gap is mended only by a heartbeat. */
   private SimServer add(List<String> peers) {
-    return cluster.add("s" + cluster.servers().size(), peers);
+    String id = "s" + cluster.servers().size();
+    for (SimServer other : members) {
+      cluster.network().slow(id, other.id(), random.nextInt(600));
+      cluster.network().slow(other.id(), id, random.nextInt(600));
+    }
+    return cluster.add(id, peers);
   }
 
   private SimServer start(SimServer server) {

@@ -113,6 +113,16 @@ class HttpClusterTest {
       .allMatch(number -> applied.get(number).equals(List.of(commands))));
   }
 
+  /** Each closes its port as soon as it is out, so the last answers must be on their way by then. */
+  @Test
+  void allServersLeaveAtOnce() {
+    startAll();
+    post(0, "first");
+    awaitApplied("first");
+    await(Future.all(servers.keySet().stream().map(number -> servers.get(number).node().leave(Waiting.HANGS)
+      .compose(left -> vertx.undeploy(deployments.get(number)))).toList()));
+  }
+
   @Test
   void commandsPostedToAnyServerAreInEveryLogAndEveryStateMachine() {
     startAll();
