@@ -69,8 +69,7 @@ final class LostMajority {
       return Optional.empty();
     }
     List<Member> missing = members.everybody().stream().filter(member -> !answers.test(member.id())).toList();
-    // Each of two voters has every committed entry, and the other one is certainly gone: nothing is lost.
-    if (members.everybody().size() == 2 && members.isVoter(own.id()) && wasRestarted(missing.get(0), roll)) {
+    if (isSoleHeir(own, roll)) {
       return Optional.of("the only other node was restarted");
     }
     if (!lasts()) {
@@ -86,6 +85,17 @@ final class LostMajority {
     }
     return Optional.of("the nodes at " + addresses + " do not answer, and option 'onLostMajority' is CONTINUE")
       .filter(why -> continues && fellows.stream().allMatch(seat -> BY_LOG.compare(seat, own.seat(group)) < 0));
+  }
+
+  /**
+   * Each of two voters has every committed entry, so nothing is lost if the other one is certainly gone. With a third
+   * member, it may have passed votes on first; but not if a leader has since found another server at its address.
+   */
+  private boolean isSoleHeir(Replica<?> own, RollCall roll) {
+    Configuration members = own.configuration();
+    return !members.joint() && members.voters().size() == 2 && members.isVoter(own.id())
+      && members.members().stream().filter(other -> other.role().votes() && !other.id().equals(own.id()))
+        .allMatch(other -> other.address().isEmpty() || members.members().size() == 2 && wasRestarted(other, roll));
   }
 
   /** True if another process has taken the member's address, and belongs to no cluster. */

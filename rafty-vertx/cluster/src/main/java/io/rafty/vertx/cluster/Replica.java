@@ -49,6 +49,7 @@ final class Replica<M extends StateMachine> {
   private final RaftNode node;
   private final M machine;
   private final Storage storage;
+  private ClusterId cluster = ClusterId.parse(Configuration.NO_CLUSTER);
   private long confirmedAt;
   private boolean established;
 
@@ -87,7 +88,10 @@ final class Replica<M extends StateMachine> {
   }
 
   ClusterId cluster() {
-    return ClusterId.parse(configuration().clusterId());
+    if (!cluster.text().equals(configuration().clusterId())) {
+      cluster = ClusterId.parse(configuration().clusterId());
+    }
+    return cluster;
   }
 
   /** Succeeds when the state machine has all that was acknowledged before this call. */

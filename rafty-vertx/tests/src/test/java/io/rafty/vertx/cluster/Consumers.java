@@ -122,11 +122,9 @@ final class Consumers {
   }
 
   private void checkSelectorsSoon(Consumer consumer) {
-    long term = fleet.voters.term();
-    Optional<SimNode> leader = fleet.leader(Directory.GROUP).filter(any -> fleet.gentle());
+    BooleanSupplier led = fleet.voters.staysLed();
     fleet.after(ROUND_TRIPS, () -> {
-      if (leader.filter(same -> same.alive() && !same.leaving()).isPresent() && fleet.voters.term() == term
-        && isDue(consumer)) {
+      if (fleet.gentle() && led.getAsBoolean() && isDue(consumer)) {
         fleet.staying().stream().filter(node -> node.wantsUpdatesFor(consumer.address)).forEach(node ->
           fleet.check(node.selectors.get(consumer.address).contains(consumer.info), Guarantee.CONSUMER_FOUND,
             () -> "the selector of " + node + " lacks " + consumer));

@@ -59,8 +59,8 @@ public final class FleetSeeds {
   }
 
   /** The first guarantee that these seeds break, and the seed; for planted bugs. */
-  public static Optional<String> firstBroken(String ordeal, long from, long seeds) {
-    for (long seed = from; seed < from + seeds; seed++) {
+  public static Optional<String> firstBroken(String ordeal, long seeds) {
+    for (long seed = 0; seed < seeds; seed++) {
       try {
         Ordeal.valueOf(ordeal).run(new Fleet(seed));
       } catch (Violation violation) {

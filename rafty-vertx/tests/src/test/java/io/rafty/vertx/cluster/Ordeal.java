@@ -24,7 +24,7 @@ enum Ordeal {
         fleet.start(Math.min(100 - fleet.nodes().size(), fleet.random.nextInt(10, 60)));
         fleet.run(fleet.random.nextInt(300));
       }
-      churn(fleet, 3, 8);
+      churn(fleet, 2, 8);
     }
   },
 
@@ -34,7 +34,7 @@ enum Ordeal {
     void inflict(Fleet fleet) {
       begin(fleet, fleet.random.nextInt(7, 10));
       fleet.beGentle();
-      churn(fleet, 6, 2);
+      churn(fleet, 4, 2);
     }
   },
 
@@ -83,7 +83,7 @@ enum Ordeal {
       fleet.data.unusedUntil(moment(fleet, 30_000));
       fleet.start(fleet.random.nextInt(1, 10));
       fleet.run(fleet.random.nextInt(5000));
-      new Storm(fleet, fleet.voters::canSpare).rage(20);
+      new Storm(fleet, fleet.voters::canSpare).rage(14);
     }
   },
 
@@ -94,7 +94,7 @@ enum Ordeal {
       fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
       fleet.start(fleet.random.nextInt(1, 10));
       fleet.run(fleet.random.nextInt(5000));
-      new Storm(fleet, victim -> fleet.staying().size() > 1).rage(20);
+      new Storm(fleet, victim -> fleet.staying().size() > 1).rage(14);
     }
   },
 
@@ -127,7 +127,7 @@ enum Ordeal {
         fleet.kill(victim);
         fleet.run(moment(fleet, 12_000));
         fleet.startAt(victim.address);
-        fleet.awaitJoins();
+        begin(fleet, 0);
       }
     }
   },

@@ -11,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Records the lists of nodes that each log has had, and judges node events by them.
@@ -48,14 +49,12 @@ final class Rosters {
 
   /** Each new leader gives a silent node the full node timeout. */
   void ended(SimNode gone) {
-    long term = fleet.voters.term();
-    boolean led = fleet.leader(Directory.GROUP).isPresent();
+    BooleanSupplier led = fleet.voters.staysLed();
     if (fleet.gentle()) {
       fleet.voters.checkMajority();
       fleet.after(Fleet.NODE_TIMEOUT * 11 / 10, () -> fleet.staying().stream()
         .filter(node -> node.told.contains(gone.id)).findFirst().ifPresent(node -> {
-          fleet.check(!led || fleet.voters.term() != term || fleet.leader(Directory.GROUP).isEmpty(),
-            Guarantee.IN_TIME, () -> node + " still lists " + gone);
+          fleet.check(!led.getAsBoolean(), Guarantee.IN_TIME, () -> node + " still lists " + gone);
           ended(gone);
         }));
     }
@@ -99,10 +98,10 @@ final class Rosters {
         () -> node + " was told of " + node.told + ", but the log has " + listed());
     }
 
-    void reported(List<String> nodes) {
+    void reported(String nodeId, List<String> nodes) {
       Map.Entry<Long, List<String>> next = history().byIndex.higherEntry(reported);
       if (next != null && next.getValue().equals(nodes) && node.told.size() == nodes.size()
-        && node.told.containsAll(nodes)) {
+        && node.told.contains(nodeId) == nodes.contains(nodeId)) {
         reported = next.getKey();
       } else {
         fleet.broken(Guarantee.SAME_EVENTS, node + " was told of " + node.told + " and sees " + nodes

@@ -87,7 +87,7 @@ final class SimNode implements View.Observer {
     if (leaving) {
       return;
     }
-    host.env().schedule(1 + fleet.random.nextInt(100 * fleet.nodes().size()), this::work);
+    host.env().schedule(1 + fleet.random.nextInt(250 * fleet.nodes().size()), this::work);
     if (fleet.busy() && fleet.random.nextInt(4) == 0) {
       fleet.data.use(this);
     } else if (fleet.busy()) {
@@ -98,8 +98,11 @@ final class SimNode implements View.Observer {
   void leave() {
     fleet.happens("leaves", this);
     leaving = true;
+    BooleanSupplier led = fleet.voters.staysLed();
     run(() -> inTime("leaving", fleet.options.getLeaveTimeout(), manager.leave()).onComplete(left -> {
       fleet.world.tell(id + " has left");
+      fleet.check(!joined || !fleet.gentle() || !led.getAsBoolean() || fleet.rosters.removals(this) > 0,
+        Guarantee.NO_STALE_CONSUMER, () -> id + " has left, and is still listed");
       fleet.end(this);
     }));
   }
@@ -170,8 +173,10 @@ final class SimNode implements View.Observer {
       fleet.coverage.count("isolated");
       fleet.check(!fleet.gentle(), Guarantee.MAJORITY, () -> id + " is isolated");
     } else if (connected) {
-      replica.reported(after.nodes());
-      selectors.values().forEach(all -> fleet.consumers.checkListed(this, all));
+      replica.reported(nodeId, after.nodes());
+      if (!added) {
+        selectors.values().forEach(all -> fleet.consumers.checkListed(this, all));
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.rafty.vertx.NodeState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Judges who votes, and knows which deaths a cluster can survive. */
@@ -14,15 +15,15 @@ final class Voters {
   static final List<String> GROUPS = List.of(Directory.GROUP, DataGroup.NAME);
 
   private final Fleet fleet;
-  private long term;
 
   Voters(Fleet fleet) {
     this.fleet = fleet;
   }
 
-  /** The latest term in which the directory has had a leader. */
-  long term() {
-    return term;
+  /** Tells later whether the directory still has the leader of this moment. */
+  BooleanSupplier staysLed() {
+    Optional<SimNode> leader = fleet.leader(Directory.GROUP);
+    return () -> leader.filter(same -> !same.leaving()).isPresent() && leader.equals(fleet.leader(Directory.GROUP));
   }
 
   void changed(String group, NodeState state) {
@@ -30,7 +31,6 @@ final class Voters {
       fleet.world.tell(group + " " + describe(state));
     }
     if (state.isLeader()) {
-      term = group.equals(Directory.GROUP) ? Math.max(term, state.term()) : term;
       int voters = state.configuration().voters().size();
       fleet.check(voters <= 5 && (voters >= 3 || !fleet.gentle()), Guarantee.MAJORITY, () -> describe(state));
     }

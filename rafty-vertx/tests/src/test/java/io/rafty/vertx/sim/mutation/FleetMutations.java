@@ -1,0 +1,69 @@
+package io.rafty.vertx.cluster....sim.mutation;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.cluster.FleetSeeds;
+import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
+import java.util.List;
+import java.util.Optional;
+
+/** Bugs in the cluster manager, each with the ordeal that must show it, and the guarantees that it may break first. */
+final class FleetMutations {
+
+  record Bug(String name, Edit edit, String ordeal, String guarantees) {
+
+    private static final long MOST_SEEDS = 200;
+
+    void mustBeCaught() throws ReflectiveOperationException {
+      Optional<?> found = (Optional<?>) new MutantLoader(MutatedSources.compile(List.of(edit)))
+        .loadClass(FleetSeeds.class.getName()).getMethod("firstBroken", String.class, long.class)
+        .invoke(null, ordeal, MOST_SEEDS);
+      String verdict = name + ": " + found.map(Object::toString).orElse("not caught");
+      System.out.println(verdict);
+      assertTrue(verdict.matches(".*: (" + guarantees + ") in seed \\d+"), verdict);
+    }
+  }
+
+  private FleetMutations() {
+  }
+
+  static List<Bug> all() {
+    return List.of(
+      bug("an event shows the latest nodes", "View", "List.copyOf(nodes)", "reported", "CHURN", "SAME_EVENTS"),
+      bug("selectors are not told that a node is gone", "Directory", "      watcher.accept(node.registrations);\n", "",
+        "CHURN", "NO_STALE_CONSUMER"),
+      bug("a registration succeeds before it is written", "Enrollment", "return confirmed;",
+        "return Future.succeededFuture();", "STORM", "CONSUMER_FOUND"),
+      bug("a lookup does not ask the leader", "Lookups", "return question.answer.future();",
+        "return Future.succeededFuture();", "STORM", "CONSUMER_FOUND|OWN_ORDER"),
+      bug("a lookup shares a confirmation that began before it", "Lookups", "question.number <= last", "true",
+        "STORM", "CONSUMER_FOUND|OWN_ORDER"),
+      bug("a batch is reversed", "Enrollment", "changes.add(queued", "changes.add(0, queued", "CHURN", "OWN_ORDER"),
+      bug("consumers that were removed in isolation stay", "Enrollment", "!registrations.contains(stale)", "false",
+        "STORM", "OWN_ORDER|HEALS"),
+      bug("a node returns without its consumers", "Enrollment", " || !listing.registrations().contains(own)", "",
+        "SPLIT", "OWN_ORDER|HEALS"),
+      bug("a snapshot lacks a consumer", "Directory", "int from = 0;", "int from = 1;", "CHURN",
+        "OWN_ORDER|CONSUMER_FOUND"),
+      bug("a minority continues under WAIT", "LostMajority", "why -> continues && fellows", "why -> fellows", "SPLIT",
+        "LOCKS_AND_COUNTERS"),
+      bug("an isolated node sends to silent nodes", "ClusterNode", "view.called(roll);", "", "SPLIT",
+        "BUS_WITHOUT_MAJORITY"),
+      bug("the leader does not wait for the node timeout", "Reaper", ">= timing.nodeTimeout()", ">= 0", "SPLIT",
+        "ISOLATED_FIRST"),
+      bug("the dead stay twice as long", "Reaper", ">= timing.nodeTimeout()", ">= 2 * timing.nodeTimeout()", "CHURN",
+        "IN_TIME"),
+      bug("a node leaves with its vote", "Group", "own.node().leave(millis)", "own.node().stop()", "CHURN", "MAJORITY"),
+      bug("a node leaves its listing behind", "Enrollment", "Remove(self.id(), epoch)", "Remove(self.id(), 0)", "CHURN",
+        "NO_STALE_CONSUMER"),
+      bug("every new node founds", "Founding", "!answer.getValue().nodeId().equals(self.id())", "false", "RUSH",
+        "HEALS"),
+      bug("clusters do not merge", "Group", "seat.cluster().isOlderThan(own.cluster())", "false", "MERGER", "HEALS"),
+      bug("the survivor of two waits for a displaced voter", "LostMajority", "other.address().isEmpty() || ", "",
+        "PAIR", "HEALS"));
+  }
+
+  private static Bug bug(String name, String file, String text, String instead, String ordeal, String guarantees) {
+    return new Bug(name, new Edit("cluster/" + file, text, instead), ordeal, guarantees);
+  }
+}
