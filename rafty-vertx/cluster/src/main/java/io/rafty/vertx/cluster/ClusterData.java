@@ -4,7 +4,6 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
-import io.rafty.vertx.shared.SharedDataException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -74,8 +73,7 @@ final class ClusterData {
       }));
       return promise.future();
     } catch (RejectedExecutionException left) {
-      return Future.failedFuture(new SharedDataException(SharedDataException.Reason.CLOSED,
-        "this node has left the cluster: use maps, counters and locks only until Vertx.close()"));
+      return Future.failedFuture(ClusterException.left());
     }
   }
 

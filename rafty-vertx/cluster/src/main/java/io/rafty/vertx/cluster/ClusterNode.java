@@ -78,7 +78,7 @@ final class ClusterNode implements Group.Owner<Directory> {
       return ClusterException.left().getMessage();
     }
     if (view.connected()) {
-      return data.ready() ? "" : "this node's copy of the shared data is not up to date, or has no majority";
+      return data.ready() ? "" : data.unavailable().getMessage();
     }
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
@@ -126,6 +126,7 @@ final class ClusterNode implements Group.Owner<Directory> {
       enrollment.listedAt().ifPresentOrElse(this::connect, this::disconnect);
     }
     data.changed();
+    data.foreignFolder().ifPresent(joined::tryFail);
     // A rolling restart stops the next old node when this one is up, so it should have the shared data by then.
     if (view.connected() && (data.ready() || host.env().now() - listedSince.get() > options.getNodeTimeout())) {
       joined.tryComplete();
@@ -197,7 +198,7 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   Presence presence(String callerHost) {
     return new Presence(options.getClusterName(), self.id(), callerHost, founds(), !options.getDataFolder().isEmpty(),
-      Stream.concat(group.seat().stream(), data.group().seat().stream()).toList());
+      Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }
 
   Future<Void> addRegistration(String address, RegistrationInfo info) {

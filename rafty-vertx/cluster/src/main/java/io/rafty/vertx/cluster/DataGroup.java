@@ -1,8 +1,12 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.cluster.Presence.Seat;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,10 +29,14 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   private static final int MOST_WAITING = 65_536;
 
+  /** More than a cluster can use, and few enough that tokens stay exact in JavaScript. */
+  private static final long TOKENS_PER_MILLI = 1000;
+
   private record Caller(long deadline, Promise<RaftSharedData> promise) {
   }
 
-  private record Access(Replica<SharedStateMachine> replica, RaftSharedData data) {
+  /** Usable once the tokens are {@code raised}. */
+  private record Access(Replica<SharedStateMachine> replica, RaftSharedData data, Future<Void> raised) {
   }
 
   private final Self self;
@@ -39,14 +47,16 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final boolean durable;
   private final Deque<Caller> waiting = new ArrayDeque<>();
   private Optional<Access> access = Optional.empty();
-  /** The origin of the data that the folder had at the start. */
+  /** The origin of the data in the folder. */
   private Optional<String> stored = Optional.empty();
-  private boolean resumed;
+  private long nextResume;
   private DataPlan plan = DataPlan.NONE;
   private long plannedAt;
   /** This node founds the group if the plan has this origin, and only once. */
   private String ownOrigin;
   private Future<?> proposal = Future.succeededFuture();
+  /** Why no node founds the group, although none has a replica; may be empty. */
+  private String obstacle = "";
   private boolean closed;
 
   /** {@code directory} is empty while the node is not listed. */
@@ -58,10 +68,17 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
     this.ownOrigin = ClusterId.newOrigin(host);
+    this.nextResume = host.env().now();
   }
 
   Group<SharedStateMachine> group() {
     return group;
+  }
+
+  /** Also while the replica is reading the folder, or others would conclude that there is no data. */
+  Optional<Seat> seat() {
+    return group.seat()
+      .or(() -> stored.map(origin -> new Seat(NAME, ClusterId.parse(origin), "", "", 0, 0, List.of())));
   }
 
   /** Reads the data folder, if there is one. */
@@ -72,7 +89,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** True if the cluster has no shared data, or this node has an up-to-date copy. */
   boolean ready() {
-    return !plan.open() || usable().isPresent();
+    return !plan.open() && stored.isEmpty() || usable().isPresent();
   }
 
   /** The shared data for one operation. Callers are served in order. */
@@ -81,8 +98,12 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       return Future.succeededFuture(usable().get());
     }
     boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || access.isPresent() && plan.open());
-    if (closed || cutOff || waiting.size() >= MOST_WAITING) {
+    if (closed || cutOff || foreignFolder().isPresent()) {
       return Future.failedFuture(unavailable());
+    }
+    if (waiting.size() >= MOST_WAITING) {
+      return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, MOST_WAITING
+        + " calls wait for this node's copy of the shared data: retry later"));
     }
     Caller caller = new Caller(host.env().now() + 2 * self.options().getNodeTimeout(), Promise.promise());
     waiting.add(caller);
@@ -91,22 +112,40 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   private Optional<RaftSharedData> usable() {
-    return access.filter(open -> !closed && plan.open() && open.replica.hasMajority()).map(Access::data);
+    return access.filter(open -> !closed && plan.open() && open.raised.succeeded() && open.replica.hasMajority())
+      .map(Access::data);
   }
 
-  private ClusterException unavailable() {
-    if (closed) {
-      return ClusterException.left();
+  /** The failure of a node whose folder belongs to another cluster. Only an operator can tell which data to keep. */
+  Optional<ClusterException> foreignFolder() {
+    return stored.filter(origin -> !plan.equals(DataPlan.NONE) && !origin.equals(plan.origin()))
+      .map(origin -> new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " has other shared data"
+        + " than the cluster. To keep the cluster's, move this folder away; to keep this, stop all nodes and move the"
+        + " folders with the other data away"));
+  }
+
+  ClusterException unavailable() {
+    return closed ? ClusterException.left() : foreignFolder().orElseGet(() -> new ClusterException(Reason.NO_MAJORITY,
+      "the shared data is not available: " + trouble() + (group.note().isEmpty() ? "" : " (" + group.note() + ")")));
+  }
+
+  private String trouble() {
+    if (group.replica().isEmpty()) {
+      return obstacle.isEmpty() ? ClusterException.noMajority().getMessage() : obstacle;
     }
-    if (durable && group.seat().filter(seat -> !plan.equals(DataPlan.NONE) && !accepts(seat.cluster())).isPresent()) {
-      return new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " has other shared data than"
-        + " the cluster: stop the nodes with the unwanted data, and move their folders away");
+    Replica<SharedStateMachine> own = group.replica().get();
+    Configuration members = own.configuration();
+    if (own.hasMajority() || members.voters().isEmpty()
+      || !own.established() && own.node().state().leaderId().isPresent()) {
+      return "it is still being copied between the nodes; retry later";
     }
-    return new ClusterException(Reason.NO_MAJORITY, ClusterException.noMajority().getMessage()
-      + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
+    return "this node reaches no majority of its voters, last seen at " + members.everybody().stream()
+      .filter(member -> members.isVoter(member.id())).map(Replica::nodeAddress).toList()
+      + "; retry later, and check the network and those nodes";
   }
 
   void tick() {
+    access = access.map(open -> open.raised.failed() ? raiseTokens(open.replica, open.data) : open);
     changed();
     if (!plan.equals(DataPlan.NONE) || !waiting.isEmpty() || group.replica().isPresent()) {
       group.tick();
@@ -126,13 +165,27 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     Optional<Replica<SharedStateMachine>> own = group.replica()
       .filter(replica -> replica.established() && accepts(replica.cluster()));
     if (!access.map(Access::replica).equals(own)) {
-      access.ifPresent(old -> old.data.close());
-      access = own.map(replica -> new Access(replica,
-        RaftSharedData.create(host.env(), replica.node(), self.options().getSharedData())));
+      // When a replica stops, its data closes by itself, and the holders of locks have the rest of the lease to stop.
+      access.filter(old -> group.replica().equals(Optional.of(old.replica))).ifPresent(old -> old.data.close());
+      access = own.map(replica -> raiseTokens(replica, RaftSharedData.create(host.env(), replica.node(), options())));
     }
     while (!waiting.isEmpty() && usable().isPresent()) {
       waiting.remove().promise.complete(usable().get());
     }
+  }
+
+  private SharedDataOptions options() {
+    SharedDataOptions options = new SharedDataOptions(self.options().getSharedData());
+    return options.getHolderName().isEmpty() ? options.setHolderName(self.id() + " at " + self.address()) : options;
+  }
+
+  /**
+   * A database remembers the tokens of earlier clusters: from before a full stop, or from the other side of a cut. It
+   * would refuse all holders of this one, unless tokens follow the wall clock.
+   */
+  private Access raiseTokens(Replica<SharedStateMachine> replica, RaftSharedData data) {
+    return new Access(replica, data, data.raiseTokens(host.wallClock() * TOKENS_PER_MILLI)
+      .onSuccess(raised -> host.env().execute(this::changed)));
   }
 
   private void follow(Replica<Directory> nodes) {
@@ -141,12 +194,13 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       plan = nodes.machine().dataPlan();
       plannedAt = host.env().now();
     }
-    if (stored.isPresent() && !resumed) {
-      resumed = true;
+    Optional<String> held = stored.or(() -> group.seat().map(seat -> seat.cluster().origin()));
+    stored = held.filter(origin -> durable);
+    // also after a failure of the disk: the others may be unable to elect a leader without this replica
+    if (stored.isPresent() && group.vacant() && host.env().now() >= nextResume) {
+      nextResume = host.env().now() + self.options().getNodeTimeout();
       group.resume(addresses());
     }
-    Optional<String> held = group.seat().map(seat -> seat.cluster().origin()).or(() -> stored);
-    boolean stalled = !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2;
     if (plan.equals(DataPlan.NONE) && held.isPresent()) {
       propose(new DataPlan(held.get(), true));
     } else if (held.filter(origin -> !origin.equals(plan.origin())).isPresent()) {
@@ -156,11 +210,16 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       group.found(plan.origin());
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
       propose(new DataPlan(plan.origin(), true));
-    } else if (!durable && !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled)) {
+    } else if (!durable && !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled())) {
       propose(new DataPlan(ownOrigin, false));
     } else if (news) {
       group.tick();
     }
+  }
+
+  /** True if the founder seems to have died. It has acknowledged nothing. */
+  private boolean stalled() {
+    return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2;
   }
 
   private boolean isSafe(Replica<SharedStateMachine> own, Replica<Directory> nodes) {
@@ -176,14 +235,37 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Begins with empty data only if every node has answered that it has none. */
   @Override
   public void called(RollCall roll) {
-    boolean needed = !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || plan.open());
-    if (needed && group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
-      && roll.answers().keySet().containsAll(addresses())) {
+    if (durable) {
+      group.reseed(roll.answers().keySet().stream().filter(address -> !address.equals(self.address())
+        && roll.answers().get(address).seat(NAME).filter(seat -> accepts(seat.cluster())).isPresent()).toList());
+    }
+    boolean nowhere = group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
+      && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
+    obstacle = nowhere ? reasonNotToBegin() : "";
+    boolean needed = plan.open() || !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled());
+    if (nowhere && obstacle.isEmpty() && needed) {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
       }
       propose(new DataPlan(ownOrigin, false));
     }
+  }
+
+  /** Absent nodes may have the data on their disks, or still grant its locks behind a cut network. */
+  private String reasonNotToBegin() {
+    RaftClusterOptions options = self.options();
+    if (plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
+      return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
+    }
+    int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes() : options.getPeers().size() / 2 + 1;
+    return !durable || addresses().size() >= needed ? "" : "the data folders of the running nodes are empty, but those"
+      + " of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
+  }
+
+  /** Each snapshot copies all maps, so larger ones call for fewer. */
+  @Override
+  public long logBytes() {
+    return self.options().getSharedData().getMaxBytes() / 4;
   }
 
   @Override

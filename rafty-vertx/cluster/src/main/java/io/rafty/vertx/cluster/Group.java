@@ -31,6 +31,11 @@ final class Group<M extends StateMachine> {
 
     M newMachine();
 
+    /** How much log there is between two snapshots. */
+    default long logBytes() {
+      return LOG_BYTES;
+    }
+
     /** The addresses at which replicas may be. */
     Future<List<String>> candidates();
 
@@ -192,6 +197,13 @@ final class Group<M extends StateMachine> {
     change(() -> memberId().compose(id -> start(id, storage(), addresses)));
   }
 
+  /** Tells the replica where other members are now. Without seeds, a new Raft node would found a cluster. */
+  void reseed(List<String> addresses) {
+    if (!addresses.isEmpty()) {
+      seeds = addresses.stream().map(this::memberAddress).toList();
+    }
+  }
+
   void found(String origin) {
     change(() -> memberId().compose(id -> {
       Storage storage = storage();
@@ -243,7 +255,8 @@ final class Group<M extends StateMachine> {
     seeds = addresses.stream().map(this::memberAddress).toList();
     RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
       .setMaxVoters(self.options().getMaxVoters()).setTailBytes(LOG_BYTES)
-      .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
+      .setMaxCommandBytes(self.options().maxCommandBytes())
+      .setSnapshots(new SnapshotOptions().setLogBytes(Math.max(LOG_BYTES, owner.logBytes())));
     Replica<M> own = new Replica<>(host.env(), timing, owner.newMachine(), storage,
       machines -> host.serve(name, options, storage, machines, () -> seeds));
     replica = Optional.of(own);

@@ -19,7 +19,7 @@ interface Host {
 
   Env env();
 
-  /** Milliseconds since 1970. Only used to tell which of two clusters is older. */
+  /** Milliseconds since 1970. Only used between clusters: for their age, and to order their fencing tokens. */
   long wallClock();
 
   /** The port that this node listens on. */

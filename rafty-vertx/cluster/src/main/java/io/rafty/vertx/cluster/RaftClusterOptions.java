@@ -151,7 +151,14 @@ public final class RaftClusterOptions {
   }
 
   RaftOptions serverOptions(String nodeId) {
-    return timing().raftOptions().setNodeId(nodeId).setHost(bindHost()).setPort(port).setSecurity(security);
+    return timing().raftOptions().setNodeId(nodeId).setHost(bindHost()).setPort(port).setSecurity(security)
+      .setMaxCommandBytes(maxCommandBytes());
+  }
+
+  /** A conditional write has two values. Half of the default is plenty for its key and all the rest. */
+  int maxCommandBytes() {
+    int usual = RaftOptions.DEFAULT_MAX_COMMAND_BYTES;
+    return Math.max(usual, usual / 2 + 2 * sharedData.getMaxValueBytes());
   }
 
   /** The name of the cluster. Nodes with another name are ignored. */

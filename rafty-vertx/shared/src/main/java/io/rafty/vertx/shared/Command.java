@@ -63,6 +63,10 @@ sealed interface Command {
   record Swap(String counter, long expected, long value) implements Command {
   }
 
+  /** Makes all later tokens and revisions larger than a number. */
+  record Raise(long floor) implements Command {
+  }
+
   /** Another command, with the limits of the server that has sent it. */
   record Limited(Capacity capacity, Command command) implements Command {
   }
@@ -111,6 +115,8 @@ sealed interface Command {
       Bytes.text(out.appendByte((byte) 9), it.counter).appendLong(it.delta);
     } else if (this instanceof Swap it) {
       Bytes.text(out.appendByte((byte) 10), it.counter).appendLong(it.expected).appendLong(it.value);
+    } else if (this instanceof Raise it) {
+      out.appendByte((byte) 12).appendLong(it.floor);
     } else if (this instanceof Limited it) {
       it.command.appendTo(it.capacity.append(out.appendByte(LIMITED)));
     }
@@ -145,6 +151,7 @@ sealed interface Command {
       case 8 -> new Clear(name(in));
       case 9 -> new Add(name(in), in.number());
       case 10 -> new Swap(name(in), in.number(), in.number());
+      case 12 -> new Raise(floor(in.number()));
       default -> throw new IllegalArgumentException("there is no command with the number " + kind);
     };
   }
@@ -181,6 +188,13 @@ sealed interface Command {
         + value.length());
     }
     return value;
+  }
+
+  static long floor(long floor) {
+    if (floor > Limits.FLOOR) {
+      throw new IllegalArgumentException("tokens can be raised to at most " + Limits.FLOOR + ", not " + floor);
+    }
+    return floor;
   }
 
   private static int permits(int permits) {

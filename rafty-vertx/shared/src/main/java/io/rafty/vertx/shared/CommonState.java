@@ -43,6 +43,10 @@ final class CommonState {
     return revision;
   }
 
+  void raise(long floor) {
+    revision = Math.max(revision, floor);
+  }
+
   void restore(long atTime, long atRevision) {
     time = atTime;
     revision = atRevision;

@@ -41,6 +41,9 @@ final class Limits {
   /** The longest lease or time to live, in milliseconds: a thousand years. */
   static final long MILLIS = 1000L * 365 * 86_400_000;
 
+  /** The highest number to which tokens can be raised: they must never overflow. */
+  static final long FLOOR = 1L << 62;
+
   /** The most long polls that may be open at this server. */
   static final int PENDING = 10_000;
 

@@ -121,6 +121,16 @@ public final class RaftSharedData {
   }
 
   /**
+   * Makes all later fencing tokens, and revisions, larger than a number. Call it when resources have seen tokens that
+   * the cluster has forgotten, as after restoring a backup.
+   *
+   * @param floor up to 2<sup>62</sup>; has no effect if tokens are larger already
+   */
+  public Future<Void> raiseTokens(long floor) {
+    return access.enter(() -> access.command(new Command.Raise(Command.floor(floor))).mapEmpty());
+  }
+
+  /**
    * A semaphore.
    *
    * @param permits 1 to 10,000

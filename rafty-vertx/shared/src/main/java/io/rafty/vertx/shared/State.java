@@ -63,6 +63,8 @@ final class State {
       return maps.remove(remove);
     } else if (command instanceof Command.Clear clear) {
       return maps.clear(clear.map());
+    } else if (command instanceof Command.Raise raise) {
+      common.raise(raise.floor());
     } else if (command instanceof Command.Add add) {
       return set(add.counter(), counter(add.counter()) + add.delta(), capacity);
     } else if (command instanceof Command.Swap swap) {

@@ -44,6 +44,8 @@ class AnswersFormatTest {
       assertEquals(contention, Contention.decode(golden.check("contention", contention.encode())));
       Command limited = new Command.Limited(new Capacity(1, 2, 3), new Command.Add("c", 4));
       assertEquals(limited, Command.decode(golden.check("command with limits", limited.encode())));
+      Command raise = new Command.Raise(5);
+      assertEquals(raise, Command.decode(golden.check("command Raise", raise.encode())));
       SharedReply full = new SharedReply(SharedReply.Status.OK, 10, Optional.of(VALUE), changes);
       assertEquals(full, SharedReply.decode(golden.check("answer with value and changes", full.encode())));
     }

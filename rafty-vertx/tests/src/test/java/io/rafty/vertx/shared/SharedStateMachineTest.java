@@ -174,6 +174,14 @@ class SharedStateMachineTest {
   }
 
   @Test
+  void tokensAreRaisedButNeverLowered() {
+    shared.apply(new Command.Raise(1_000));
+    shared.apply(new Command.Raise(5));
+    assertEquals(Status.BAD_COMMAND, shared.apply(new Command.Raise(Long.MAX_VALUE)).status());
+    assertTrue(shared.acquire(shared.open(100), "l").number() > 1_000);
+  }
+
+  @Test
   void aCounterCounts() {
     assertEquals(0, shared.ask(new Query.Count("c")).result().number());
     assertEquals(5, shared.apply(new Command.Add("c", 5)).number());

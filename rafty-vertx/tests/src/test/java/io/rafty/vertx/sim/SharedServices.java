@@ -173,7 +173,8 @@ final class SharedServices {
       }
     });
     if (!ids.equals(listed)) {
-      throw new Violation("discovery", ids + " are found at the end, but open are " + listed);
+      throw new Violation("discovery", ids + " are found at the end, but open are " + listed + " at "
+        + members.stream().map(SimServer::id).toList());
     }
     lastTold.forEach((process, told) -> {
       if (process.alive() && members.contains(process.server()) && !told.equals(ids)) {

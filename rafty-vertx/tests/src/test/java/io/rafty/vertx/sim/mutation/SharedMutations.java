@@ -68,8 +68,10 @@ final class SharedMutations {
         "limited.capacity()", "Capacity.IMPLIED", "limits"),
       seen("A write that needs no room is refused", "Limits", "CommonState",
         "moreItems > 0 && ", "", "limits"),
-      edit("Counters from a snapshot take no room", "Equal replicas", "shared/State",
-        "common.reserve(CommonState.size(name, Long.BYTES));", "", "equal replicas").by(REPLICAS));
+      edit("Entries from a snapshot do not count", "Equal replicas", "shared/SharedSnapshot",
+        "state.maps().add(in.text(), in.key(), Entry.read(in));",
+        "{ state.maps().add(in.text(), in.key(), Entry.read(in)); state.common().free(0); }", "equal replicas")
+        .by(REPLICAS));
   }
 
   private static List<Mutation> variables() {

@@ -1,0 +1,151 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.FreePorts;
+import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.SharedDataException;
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.ClusterSerializable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shared data through real managers, with sockets and files. {@link DataGroupTest} has the faults. */
+class ClusterDataTest {
+
+  /** Remembers where it was decoded. */
+  public static final class Probe implements ClusterSerializable {
+
+    private Thread decodedOn;
+
+    @Override
+    public void writeToBuffer(Buffer buffer) {
+    }
+
+    @Override
+    public int readFromBuffer(int position, Buffer buffer) {
+      decodedOn = Thread.currentThread();
+      return position;
+    }
+  }
+
+  private final RaftClusterOptions options = new RaftClusterOptions().setHost("127.0.0.1").setExpectedNodes(2)
+    .setSharedData(new SharedDataOptions().setMaxValueBytes(2 << 20).setLeaseMillis(600_000));
+  private final List<Vertx> running = new ArrayList<>();
+  private List<Integer> ports;
+
+  @BeforeEach
+  void takeNewAddresses() throws IOException {
+    ports = FreePorts.take(3);
+    options.setPeers(ports.stream().map(port -> "127.0.0.1:" + port).toList());
+  }
+
+  @AfterEach
+  void stopAll() {
+    await(Future.join(running.stream().map(Vertx::close).toList()));
+    running.clear();
+  }
+
+  private Future<Vertx> node(int port, String folder) {
+    return Vertx.builder().with(new VertxOptions().setEventLoopPoolSize(1))
+      .withClusterManager(RaftClusterManager.create(options.setPort(ports.get(port)).setDataFolder(folder)))
+      .buildClustered();
+  }
+
+  private void start(Object... folders) {
+    IntStream.range(0, folders.length).mapToObj(i -> node(i, folders[i].toString())).toList()
+      .forEach(starting -> running.add(await(starting)));
+  }
+
+  private AsyncMap<Object, Object> map(int node) {
+    return await(running.get(node).sharedData().getAsyncMap("map"));
+  }
+
+  @Test
+  void valuesAreComparedByEqualsAndDecodedByTheCaller() {
+    start("", "");
+    await(map(0).put("json", JsonObject.of("a", 1, "b", 2)));
+    assertFalse(await(map(1).replaceIfPresent("json", JsonObject.of("a", 1), "other")));
+    assertTrue(await(map(1).replaceIfPresent("json", JsonObject.of("b", 2, "a", 1), List.of(1))));
+    assertTrue(await(map(0).removeIfPresent("json", new ArrayList<>(List.of(1)))));
+    AsyncMap<Object, Object> map = map(1);
+    await(map.put("probe", new Probe()));
+    assertTrue(await(Future.<Boolean>future(same -> running.get(1).runOnContext(hop -> {
+      Thread caller = Thread.currentThread();
+      map.get("probe").map(probe -> ((Probe) probe).decodedOn == caller && Thread.currentThread() == caller)
+        .onComplete(same);
+    }))));
+  }
+
+  @Test
+  void twoNodesKeepTheLargestValuesThroughARollingRestart() {
+    start("", "");
+    String large = "v".repeat((2 << 20) - 1);
+    await(map(0).put("key", large));
+    for (int i = 0; i < 2; i++) {
+      await(running.get(i).close());
+      running.set(i, await(node(i, "")));
+      assertTrue(await(map(i).replaceIfPresent("key", large, large)));
+    }
+    assertTrue(assertThrows(IllegalArgumentException.class, () -> await(map(0).put("key", large + "v"))).getMessage()
+      .contains("maxValueBytes"));
+  }
+
+  @Test
+  void aLockNamesItsHolderAndGoesWithItsNode() {
+    start("", "");
+    AsyncMap<Object, Object> map = map(0);
+    FencedLock first = (FencedLock) await(running.get(0).sharedData().getLock("lock"));
+    String why = assertThrows(SharedDataException.class,
+      () -> await(running.get(1).sharedData().getLockWithTimeout("lock", 0))).getMessage();
+    assertTrue(why.contains(":" + ports.get(0) + "' with token " + first.token()), why);
+    await(running.get(0).close());
+    assertTrue(first.lost().isComplete() && !first.isHeld());
+    assertTrue(((FencedLock) await(running.get(1).sharedData().getLock("lock"))).token() > first.token());
+    assertEquals(Reason.LEFT, assertThrows(ClusterException.class, () -> await(map.get("key"))).reason());
+    first.release();
+  }
+
+  @Test
+  void foldersSurviveAFullStopWithNewAddressesAndAnEmptyOneAmongThem(@TempDir Path disk) throws IOException {
+    start(disk.resolve("a"), disk.resolve("b"));
+    await(map(0).put("key", "value"));
+    stopAll();
+    takeNewAddresses();
+    start(disk.resolve("empty"), disk.resolve("b"), disk.resolve("a"));
+    for (int i = 0; i < 3; i++) {
+      assertEquals("value", await(map(i).get("key")));
+    }
+  }
+
+  @Test
+  void aNodeWithTheFolderOfAnotherClusterDoesNotStart(@TempDir Path disk) {
+    options.setExpectedNodes(1);
+    for (String folder : List.of("old", "new")) {
+      stopAll();
+      start(disk.resolve(folder));
+      await(map(0).put("key", folder));
+    }
+    assertEquals(Reason.DATA_FOLDER,
+      assertThrows(ClusterException.class, () -> await(node(1, disk.resolve("old").toString()))).reason());
+    assertEquals("new", await(map(0).get("key")));
+  }
+}
