@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shared data through real managers, with sockets and files. {@link DataGroupTest} has the faults. */
+/** Shared data through real managers, with sockets and files. {@code DataGroupTest} has the faults. */
 class ClusterDataTest {
 
   /** Remembers where it was decoded. */
