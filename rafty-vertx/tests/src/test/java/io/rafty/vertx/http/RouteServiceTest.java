@@ -5,6 +5,7 @@ import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.Future;
@@ -141,6 +142,17 @@ class RouteServiceTest {
     assertEquals(200, hostile.status(first("good")));
     assertEquals(200, hostile.status(first("good")));
     assertEquals(List.of("good"), world.applied);
+  }
+
+  @Test
+  void maxCommandBytesLimitsCommandsAndQueries() {
+    close();
+    world = new RouteWorld(folder, new SecurityOptions(), new RaftOptions().setMaxCommandBytes(2000));
+    for (String path : List.of("/command", "/query", LOCAL)) {
+      Hostile hostile = new Hostile(path);
+      assertEquals(413, hostile.status(first("x".repeat(2001))), path);
+      assertEquals(200, hostile.status(first("x".repeat(2000))), path);
+    }
   }
 
   @Test

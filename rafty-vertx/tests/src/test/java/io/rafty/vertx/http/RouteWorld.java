@@ -61,9 +61,13 @@ final class RouteWorld implements AutoCloseable {
   private final String secrets;
 
   RouteWorld(Path folder, SecurityOptions limits) {
+    this(folder, limits, new RaftOptions());
+  }
+
+  RouteWorld(Path folder, SecurityOptions limits, RaftOptions options) {
     secrets = folder.resolve("clients").toString();
     vertx.fileSystem().writeFileBlocking(secrets, Buffer.buffer(SECRET));
-    RaftOptions options = new RaftOptions().setNodeId("a").setAddress("a:1").setRequestTimeout(Waiting.HANGS);
+    options.setNodeId("a").setAddress("a:1").setRequestTimeout(Waiting.HANGS);
     security = await(Security.load(vertx, limits.setClientSecretPath(secrets)));
     node = RaftNode.create(vertx, options, InMemoryLog.create(), SnapshotStore.none(),
       StateMachines.of(new Echo("")).with("other", new Echo("other ")), InProcessPeers.create());
