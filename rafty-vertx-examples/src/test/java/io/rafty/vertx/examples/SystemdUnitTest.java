@@ -90,7 +90,7 @@ class SystemdUnitTest {
   /** Runs the unit's command as a cluster of one on this machine. */
   private Process start(int port) throws IOException {
     List<String> command = new ArrayList<>(words("ExecStart"));
-    command.set(command.indexOf("-cp") + 1, System.getProperty("java.class.path"));
+    command.set(command.indexOf("@/opt/rafty/lib.options"), "--class-path=" + System.getProperty("java.class.path"));
     command.add(1, "-XX:TieredStopAtLevel=1");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().putAll(variables("Environment"));
