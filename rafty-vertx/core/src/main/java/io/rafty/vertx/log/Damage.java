@@ -23,6 +23,13 @@ final class Damage {
       + ". Remove this server from that group, empty the group's folder and let the server join again", file, 0, what);
   }
 
+  static CorruptLogException ofJournal(Disk journal, CorruptLogException found) {
+    return new CorruptLogException("The journal in " + journal.describe() + " is damaged: file " + found.file()
+      + ", offset " + found.offset() + ": " + found.what() + ". Groups that need it do not start; the others run"
+      + " without it. For each group that does not start, " + Finding.REPLACE_GROUP + ". Then stop the server and"
+      + " delete the journal's files, except *.parked", found.file(), found.offset(), found.what());
+  }
+
   static LogUnavailableException withoutJournal(Disk disk) {
     return new LogUnavailableException("The log in " + disk.describe() + " is incomplete: " + Finding.NO_JOURNAL
       + ". To go on, " + Finding.BRING_JOURNAL);

@@ -28,6 +28,8 @@ public record Finding(Severity severity, String file, long offset, String what, 
     + " not here, or is of another time";
   static final String BRING_JOURNAL = "deploy the group in a RaftGroups whose folder 'journal' was written together"
     + " with this folder. If that is lost, empty the group's folder and let this server join the group again";
+  static final String REPLACE_GROUP = "empty only that group's folder and let this server join the group again, if a"
+    + " majority of its servers works; if not, restore a backup, or recover another surviving server";
   static final String REPLACE = "leave the file as it is. If a majority of the other servers works, empty the data"
     + " folder and let this server join again; if not, restore a backup, or recover another surviving server";
 }

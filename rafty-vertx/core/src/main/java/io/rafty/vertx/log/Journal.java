@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.spi.EntryType;
@@ -31,9 +32,9 @@ import java.util.random.RandomGenerator;
  * sync. Its files are those of a {@link FileLog} whose entries are {@link JournalRecord}s, so torn writes, damage and
  * reused files are handled as in any log. {@link JournaledLog} is the side of a group.
  *
- * <p><b>Limit.</b> When half of the limit has been written since a ticket began, its group is asked for a checkpoint,
- * which ends the ticket. The journal is compacted up to the oldest ticket. If that is a whole limit behind, groups
- * write to their own files: no group ever waits for the checkpoint of another.
+ * <p><b>Limit.</b> When about half of the limit has been written since a ticket began, its group is asked for a
+ * checkpoint, which ends the ticket. The journal is compacted up to the oldest ticket. If that is a whole limit behind,
+ * groups write to their own files: no group ever waits for the checkpoint of another.
  *
  * <p><b>Threading.</b> Methods may be called from any thread. Only {@link #replay} blocks.
  */
@@ -68,6 +69,8 @@ public final class Journal {
   /** Positions are sums of weights. This one includes the records that wait. */
   private final AtomicLong accepted = new AtomicLong();
   private final AtomicReference<String> lastWriter = new AtomicReference<>("");
+  private final AtomicLong period = new AtomicLong();
+  private final Promise<CorruptLogException> damage = Promise.promise();
   private volatile long oldestNeeded;
   private volatile FileLog files;
   private volatile boolean closed;
@@ -78,6 +81,8 @@ public final class Journal {
   private long written;
   private long compacted;
   private long dueBefore;
+  private long askedAt;
+  private long periodBeganAt;
 
   Journal(Disk disk, int limit, long random) {
     this.disk = disk;
@@ -124,7 +129,7 @@ public final class Journal {
 
   /**
    * Opens the journal, unless it is open: after a failure, the next group tries again. What a crash has left is parked,
-   * since any of its groups may never be deployed again.
+   * since any of its groups may never be deployed again. A damaged journal is left as it is, and is not used.
    */
   Future<Void> open() {
     Future<Void> last = opened.get();
@@ -141,14 +146,30 @@ public final class Journal {
         }
         compact(storage);
         return true;
-      })).<Void>mapEmpty().recover(cause -> files.close().transform(unlocked -> Future.failedFuture(cause)))
+      })).<Void>mapEmpty().recover(cause -> files.close().transform(unlocked -> withoutFiles(cause)))
         .onComplete(attempt);
     }
     return opened.get();
   }
 
+  private Future<Void> withoutFiles(Throwable cause) {
+    if (cause instanceof CorruptLogException corrupt) {
+      damage.complete(Damage.ofJournal(disk, corrupt));
+      return Future.succeededFuture();
+    }
+    return Future.failedFuture(cause);
+  }
+
+  /** Completes if the journal turns out to be damaged, even if all groups can start without it. */
+  public Future<CorruptLogException> damage() {
+    return damage.future();
+  }
+
   /** The backlog of a group that is starting. Only a journal that has failed can have one that is not parked. */
   Future<Optional<Backlog>> find(long ticket) {
+    if (damage().isComplete()) {
+      return disk.submit(() -> Optional.of(folder.parked(ticket).orElseThrow(damage()::result)));
+    }
     return disk.submit(() -> files.works() ? folder.parked(ticket) : folder.find(ticket));
   }
 
@@ -163,6 +184,11 @@ public final class Journal {
   /** Notes that a group appends. True if the append before it was another group's. */
   boolean alternates(String group) {
     return !lastWriter.getAndSet(group).equals(group);
+  }
+
+  /** Counts the calls of {@link #checkpoint}. */
+  long period() {
+    return period.get();
   }
 
   boolean works() {
@@ -202,11 +228,13 @@ public final class Journal {
     }).compose(this::end);
   }
 
-  /** Asks all groups for a checkpoint, so that a quiet server does not keep entries in the journal for ever. */
+  /** Call at intervals. Asks all groups for a checkpoint, unless the journal fills fast enough to see to that. */
   public void checkpoint() {
+    period.incrementAndGet();
     if (accepted.get() > oldestNeeded) {
       files.change(storage -> {
-        dueBefore = written;
+        dueBefore = written - periodBeganAt < limit ? written : dueBefore;
+        periodBeganAt = written;
         return dueCheckpoints();
       }).onSuccess(due -> due.forEach(Runnable::run));
     }
@@ -264,8 +292,13 @@ public final class Journal {
     if (oldestNeeded - compacted >= limit / SEGMENTS) {
       compact(storage);
     }
-    dueBefore = Math.max(dueBefore, written - limit / 2);
+    dueBefore = Math.max(dueBefore, isTurnOfOldest() ? oldestNeeded + 1 : written - limit / 4 * 3);
     return oldestNeeded < dueBefore ? dueCheckpoints() : List.of();
+  }
+
+  /** Spreads checkpoints evenly. Groups that became busy together would otherwise always have theirs together. */
+  private boolean isTurnOfOldest() {
+    return written - oldestNeeded >= limit / 4 && (written - askedAt) * tickets.size() >= limit / 2;
   }
 
   private Optional<Beginning> oldest() {
@@ -285,6 +318,7 @@ public final class Journal {
         break;
       }
       if (asked.add(ticket.getKey())) {
+        askedAt = written;
         due.add(ticket.getValue().checkpoint);
       }
     }

@@ -50,6 +50,7 @@ final class JournaledLog implements Log {
   private HardState hardState = HardState.EMPTY;
   private long lastIndex;
   private long sharedAppends;
+  private long countedIn;
 
   JournaledLog(Journal journal, String group, Disk disk, int segmentBytes) {
     this.journal = journal;
@@ -102,11 +103,20 @@ final class JournaledLog implements Log {
     if (isLarge(entries) || !next.equals(hardState) || !journal.hasRoom()) {
       return toFiles(next, entries);
     }
-    sharedAppends += journal.alternates(group) ? 1 : 0;
+    countAppend();
     if (backlog.isPresent()) {
       return toJournal(entries);
     }
     return deservesTicket() ? takeTicket().compose(taken -> toJournal(entries)) : toFiles(next, entries);
+  }
+
+  /** A group that writes now and then must not save up for a ticket. */
+  private void countAppend() {
+    if (backlog.isEmpty() && countedIn != journal.period()) {
+      countedIn = journal.period();
+      sharedAppends = 0;
+    }
+    sharedAppends += journal.alternates(group) ? 1 : 0;
   }
 
   private static boolean isLarge(List<LogEntry> entries) {

@@ -38,6 +38,7 @@ record DataFolder(Path log, Path snapshots, String prefix) {
     if (!Files.isDirectory(log)) {
       throw new ToolException(ExitCode.NO_INPUT, "there is no folder " + log);
     }
+    refuseServerOfGroups();
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), "Reading",
       bytes(log) + bytes(snapshots))) {
       Disk logDisk = FolderDisk.readOnly(log, bar::add);
@@ -51,6 +52,17 @@ record DataFolder(Path log, Path snapshots, String prefix) {
         snapshotDisk.ifPresent(Disk::close);
         journal.ifPresent(Disk::close);
       }
+    }
+  }
+
+  /** A journal would pass for a log, and get advice that costs all its groups their entries. */
+  private void refuseServerOfGroups() throws IOException {
+    Path real = log.toAbsolutePath().normalize();
+    Path server = real.endsWith(Journal.FOLDER) ? real.getParent() : real;
+    if (Files.isDirectory(server.resolve("groups")) && Files.isDirectory(server.resolve(Journal.FOLDER))
+      && (!server.equals(real) || bytes(server) == 0)) {
+      throw new ToolException(ExitCode.NO_INPUT, log + " is shared by several groups: name the folder of one group in "
+        + server.resolve("groups") + ". Its entries in the journal are included");
     }
   }
 

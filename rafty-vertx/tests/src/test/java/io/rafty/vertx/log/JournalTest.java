@@ -19,8 +19,10 @@ import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -107,7 +109,7 @@ class JournalTest {
   @Test
   void appendsThatWaitShareOneWrite() {
     List<String> groups = List.of("a", "b", "c", "d", "e", "f");
-    write(BUSY, groups.toArray(String[]::new));
+    write(JournaledLog.BUSY_APPENDS + 2, groups.toArray(String[]::new));
     Future<?> all = Future.all(groups.stream().map(group -> append(group, 10)).toList());
     assertTrue(time.step() && time.step() && all.succeeded(), "one write for the first append, one for all others");
   }
@@ -238,6 +240,50 @@ class JournalTest {
     disk(Journal.FOLDER).destroy(journalFiles(".log").get(0), 300, 40);
     cutPower();
     assertThrows(CorruptLogException.class, () -> open("a"));
+  }
+
+  @Test
+  void groupsThatDoNotNeedADamagedJournalRunWithoutIt() {
+    write(BUSY, "parked", "quiet");
+    cutPower();
+    open("quiet");
+    write(2 * BUSY, "a", "b");
+    List<String> files = journalFiles(".log");
+    disk(Journal.FOLDER).destroy(files.get(0), 300, 40);
+    for (int start = 1; start <= 2; start++) {
+      cutPower();
+      assertEquals(start * BUSY, open("quiet"));
+      assertEquals(start * BUSY, open("parked"));
+      write(BUSY, "parked", "quiet");
+      assertEquals(journal.damage().result(), assertThrows(CorruptLogException.class, () -> open("a")));
+      ended(journal.close());
+      assertEquals(files, journalFiles(".log"));
+    }
+  }
+
+  @Test
+  void groupsThatWriteNowAndThenStayOutOfTheJournal() {
+    for (int period = 0; period < BUSY; period++) {
+      write(2, "a", "b");
+      journal.checkpoint();
+    }
+    assertEquals(List.of(), journalFiles(".log"));
+  }
+
+  @Test
+  void groupsThatBecameBusyTogetherHaveTheirCheckpointsApart() throws IOException {
+    String[] groups = {"a", "b", "c", "d"};
+    write(200, groups);
+    Set<Long> tickets = new HashSet<>();
+    for (int round = 0; round < 100; round++) {
+      int before = tickets.size();
+      write(1, groups);
+      for (String group : groups) {
+        tickets.add(HardStateFile.find(copyOf(group)).ticket());
+      }
+      assertTrue(round == 0 || tickets.size() <= before + 1, "several checkpoints in round " + round);
+    }
+    assertTrue(tickets.size() > 3 * groups.length, tickets::toString);
   }
 
   @Test

@@ -2,9 +2,11 @@ package io.rafty.vertx.tool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftGroups;
@@ -27,6 +29,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -155,5 +158,24 @@ class GroupFolderTest {
     stop();
     Files.move(temp.resolve("running/journal"), temp.resolve("elsewhere"));
     Program.run("verify", folder).ends(ExitCode.OK);
+  }
+
+  @Test
+  void aDamagedJournalCondemnsNoMoreThanTheFolderOfTheGroup() throws IOException {
+    Path journal = temp.resolve("killed/journal");
+    try (Stream<Path> files = Files.list(journal)) {
+      Path file = files.filter(each -> each.toString().endsWith(".log")).findFirst().orElseThrow();
+      byte[] bytes = Files.readAllBytes(file);
+      Arrays.fill(bytes, 300, 340, (byte) 7);
+      Files.write(file, bytes);
+    }
+    Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*empty only that group's folder.*");
+    Program.run("recover", killed, "--dry-run", "--offline").ends(ExitCode.DAMAGED);
+    Program.run("verify", journal).ends(ExitCode.NO_INPUT);
+    Program.run("recover", journal, "--dry-run", "--offline").ends(ExitCode.NO_INPUT);
+
+    assertThrows(CorruptLogException.class, () -> serve("killed"));
+    Files.move(temp.resolve("killed/groups"), temp.resolve("elsewhere"));
+    assertEquals(1, count(serve("killed"), "a"));
   }
 }
