@@ -76,8 +76,8 @@ public final class Bodies {
       context.response().end(body);
       return;
     }
-    MemoryLimit.Share share = MemoryLimit.UNREAD.open(context.vertx().getOrCreateContext(), false, () -> { });
-    share.whole();
+    MemoryLimit.Share share =
+      MemoryLimit.UNREAD.open(context.vertx().getOrCreateContext(), ConnectionLoad.of(context.request()));
     if (share.add(body.length())) {
       context.response().end(body).onComplete(taken -> share.close());
     } else {

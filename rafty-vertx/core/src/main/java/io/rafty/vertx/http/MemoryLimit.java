@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.vertx.core.Context;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 final class MemoryLimit {
 
   private static final int SHARE = 8;
+  /** So many connections of clients must stop reading before others are affected. */
+  private static final int CONNECTIONS = 4;
 
   /** The limit of this process. */
   static final MemoryLimit SHARED = new MemoryLimit(Runtime.getRuntime().maxMemory() / SHARE);
@@ -49,9 +52,14 @@ final class MemoryLimit {
    * @param end     called if it is too slow while others need the memory
    */
   Share open(Context context, boolean server, Runnable end) {
-    Share share = new Share(context, server ? 2 * most : most, end);
+    Share share = new Share(context, server ? 2 * most : most, Optional.empty(), end);
     unfinished.add(share);
     return share;
+  }
+
+  /** Registers answers to a client, which count for its connection too. Their share can only add and remove. */
+  Share open(Context context, ConnectionLoad connection) {
+    return new Share(context, most, Optional.of(connection.unread()), () -> { });
   }
 
   long held() {
@@ -73,14 +81,16 @@ final class MemoryLimit {
 
     private final Context context;
     private final long limit;
+    private final Optional<AtomicLong> ofConnection;
     private final Runnable end;
     private volatile long bytes;
     private volatile long arrived;
     private volatile long noted = Long.MAX_VALUE;
 
-    private Share(Context context, long limit, Runnable end) {
+    private Share(Context context, long limit, Optional<AtomicLong> ofConnection, Runnable end) {
       this.context = context;
       this.limit = limit;
+      this.ofConnection = ofConnection;
       this.end = end;
     }
 
@@ -107,20 +117,22 @@ final class MemoryLimit {
      * @return whether it was added
      */
     boolean add(int more) {
+      bytes += more;
       long all = held.addAndGet(more);
-      if (all > limit && all > more) {
-        held.addAndGet(-more);
+      long own = ofConnection.isPresent() ? ofConnection.get().addAndGet(more) : 0;
+      if (all > Math.max(limit, more) || own > Math.max(limit / CONNECTIONS, more)) {
+        remove(more);
         return false;
       }
-      bytes += more;
       return true;
     }
 
     /** Some of the added bytes are sent. */
-    void remove(int less) {
+    void remove(long less) {
       if (bytes >= less) {
         bytes -= less;
         held.addAndGet(-less);
+        ofConnection.ifPresent(own -> own.addAndGet(-less));
       }
     }
 
@@ -132,8 +144,7 @@ final class MemoryLimit {
     /** The memory is released. */
     void close() {
       unfinished.remove(this);
-      held.addAndGet(-bytes);
-      bytes = 0;
+      remove(bytes);
     }
 
     private void judge() {

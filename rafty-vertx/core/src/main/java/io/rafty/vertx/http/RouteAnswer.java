@@ -13,7 +13,7 @@ public record RouteAnswer(int status, long applied, Buffer body) {
   /** The request was carried out, but its result is larger than the client accepts. */
   public static final int TOO_LARGE = 1;
 
-  /** The request was not looked at, because the exchange has expired. */
+  /** The request was not looked at, because the exchange has expired or its connection is full. */
   static final RouteAnswer NOT_TAKEN = new RouteAnswer(0, 0, Buffer.buffer());
 
   static void write(WireWriter out, RouteAnswer message) {

@@ -10,6 +10,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -20,6 +21,9 @@ import java.util.function.Function;
  */
 final class RouteService implements ServerExchange.Service {
 
+  /** Of one connection: what a client has open by default, and as many that it has given up. */
+  static final int MOST_QUERIES = 2048;
+
   private static final long LIFETIME = 10_000;
 
   private final RaftNode node;
@@ -27,16 +31,19 @@ final class RouteService implements ServerExchange.Service {
   private final long lifetime;
   private final Function<RouteRequest, Future<Buffer>> route;
   private final MemoryLimit.Share bodies;
+  /** Empty for commands, which end by themselves. A query may wait for ever, in a place that other clients need. */
+  private final Optional<AtomicInteger> queries;
   private long maxAnswer;
   private boolean expired;
 
-  private RouteService(RoutingContext post, RaftNode node, Security security,
+  private RouteService(RoutingContext post, RaftNode node, Security security, Optional<AtomicInteger> queries,
                        Function<RouteRequest, Future<Buffer>> route) {
     this.node = node;
     this.sameSecrets = SecretGate.unchanged(post, security);
     long idleTimeout = security.options().getIdleTimeout();
     this.lifetime = idleTimeout == 0 ? LIFETIME : Math.min(LIFETIME, idleTimeout);
     this.route = route;
+    this.queries = queries;
     this.bodies = MemoryLimit.SHARED.open(post.vertx().getOrCreateContext(), false, () -> { });
     bodies.whole();
   }
@@ -46,7 +53,8 @@ final class RouteService implements ServerExchange.Service {
     String machine = MachineName.of(post, node).name();
     String session = Objects.requireNonNullElse(post.request().getHeader(CommandNumber.HEADER), "");
     RaftEndpoint endpoint = node.endpoint();
-    return new RouteService(post, node, security, asked -> endpoint.request(machine, command(session, asked)));
+    return new RouteService(post, node, security, Optional.empty(),
+      asked -> endpoint.request(machine, command(session, asked)));
   }
 
   private static ClientCommand command(String session, RouteRequest asked) {
@@ -61,7 +69,8 @@ final class RouteService implements ServerExchange.Service {
   /** The service for queries, with the consistency in the parameters of the POST. */
   static RouteService queries(RoutingContext post, RaftNode node, Security security) {
     Function<Buffer, Future<Buffer>> read = ReadLevel.of(post.request(), MachineName.of(post, node));
-    return new RouteService(post, node, security, asked -> read.apply(asked.body()));
+    return new RouteService(post, node, security, Optional.of(ConnectionLoad.of(post.request()).queries()),
+      asked -> read.apply(asked.body()));
   }
 
   /**
@@ -91,11 +100,13 @@ final class RouteService implements ServerExchange.Service {
       return;
     }
     RouteRequest request = WireCodec.decode(MessageKind.ROUTE_REQUEST, message);
-    if (expired || !sameSecrets.getAsBoolean()) {
+    if (expired || !sameSecrets.getAsBoolean() || queries.filter(open -> open.get() >= MOST_QUERIES).isPresent()) {
       exchange.answer(id, size, MessageKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
     } else if (bodies.add(size)) {
+      queries.ifPresent(AtomicInteger::incrementAndGet);
       Dispatcher.on(exchange.context(), Dispatcher.guarded(() -> route.apply(request)), (result, failure) -> {
         bodies.remove(size);
+        queries.ifPresent(AtomicInteger::decrementAndGet);
         exchange.answer(id, size, MessageKind.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),
           null);
       });

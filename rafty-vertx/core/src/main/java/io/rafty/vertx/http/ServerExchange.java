@@ -106,7 +106,8 @@ final class ServerExchange {
     this.version = WireVersion.agree(request.getHeader(WireVersion.HEADER));
     this.frames = new FrameReader(limits.accepted());
     this.share = MemoryLimit.SHARED.open(context, !client, this::stalled);
-    this.unread = MemoryLimit.UNREAD.open(context, !client, () -> { });
+    this.unread = client ? MemoryLimit.UNREAD.open(context, ConnectionLoad.of(request))
+      : MemoryLimit.UNREAD.open(context, true, () -> { });
     unread.whole();
   }
 

@@ -47,7 +47,7 @@ record WireLimits(int message, int accepted, int command, int commands, long com
       RESERVED_FOR_GROUPS);
   }
 
-  /** The limits of a client's exchange. The client itself limits the size of answers. */
+  /** The limits of a client's exchange. The client limits the size of answers, {@link RouteService} its queries. */
   WireLimits ofClient() {
     return new WireLimits(Integer.MAX_VALUE, RouteExchange.MAX_BODY + RouteRequest.OVERHEAD, command, commands,
       commandBytes, reserved);

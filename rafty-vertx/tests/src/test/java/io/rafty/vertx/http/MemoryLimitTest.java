@@ -15,6 +15,8 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.ext.web.Router;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -118,5 +120,19 @@ class MemoryLimitTest {
     await(broken.close());
     until("nothing is held any more", () -> MemoryLimit.SHARED.held() == 0);
     await(sockets.close());
+  }
+
+  @Test
+  void oneConnectionGetsAQuarterOrASingleAnswer() {
+    MemoryLimit unread = new MemoryLimit(100);
+    ConnectionLoad connection = new ConnectionLoad(new AtomicInteger(), new AtomicLong());
+    MemoryLimit.Share first = unread.open(context, connection);
+    MemoryLimit.Share second = unread.open(context, connection);
+    assertTrue(first.add(60));
+    assertFalse(second.add(1));
+    first.close();
+    assertTrue(second.add(20) && second.add(5));
+    assertFalse(second.add(1));
+    assertEquals(25, unread.held());
   }
 }

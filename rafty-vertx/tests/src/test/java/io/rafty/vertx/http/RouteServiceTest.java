@@ -244,4 +244,26 @@ class RouteServiceTest {
       assertTrue(hostile.farewell().contains("memory limit"), hostile::farewell);
     });
   }
+
+  @Test
+  void theExchangesOfOneConnectionShareALimitOfQueries() {
+    HttpClient http2 = world.vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2)
+      .setHttp2ClearTextUpgrade(false));
+    new Hostile(http2, LOCAL).send(RouteService.MOST_QUERIES, MessageKind.ROUTE_REQUEST, first("poll"));
+    until("all wait", () -> world.polls.size() == RouteService.MOST_QUERIES);
+    assertEquals(RouteAnswer.NOT_TAKEN.status(), new Hostile(http2, LOCAL).status(first("x")));
+    assertEquals(200, new Hostile(LOCAL).status(first("x")));
+    world.polls.get(0).complete(Buffer.buffer());
+    until("there is room again", () -> new Hostile(http2, LOCAL).status(first("x")) == 200);
+  }
+
+  @Test
+  void aConnectionWithItsShareOfUnreadAnswersGetsNoMoreButOthersDo() {
+    Hostile deaf = new Hostile(LOCAL);
+    assertEquals(200, deaf.status(first("x")));
+    ConnectionLoad.of(world.exchanges.get(0)).unread().addAndGet(Runtime.getRuntime().maxMemory() / 32);
+    deaf.send(1, MessageKind.ROUTE_REQUEST, first("x"));
+    assertTrue(deaf.farewell().contains("memory limit"), deaf::farewell);
+    assertEquals(200, new Hostile(LOCAL).status(first("x")));
+  }
 }

@@ -43,7 +43,7 @@ class RouteMutationTrial {
       new Edit("http/ServerExchange", "client ? UNWRITTEN : limits.bytes()", "Integer.MAX_VALUE")),
     new Bug("Clients use the memory of servers",
       server(RouteServiceTest::evenSmallRequestsAndAnswersCountForTheMemoryOfClients),
-      new Edit("http/ServerExchange", "UNREAD.open(context, !client,", "UNREAD.open(context, true,")));
+      new Edit("http/ServerExchange", "unread = client ?", "unread = false ?")));
 
   private static Consumer<Path> client(Consumer<RouteExchangeTest> story) {
     return folder -> {
