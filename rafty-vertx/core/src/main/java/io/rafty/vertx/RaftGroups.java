@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A server with any number of groups. Each group is a Raft cluster of its own, with one node here. The nodes share one
- * port, one connection to each other server, the threads for the disk, and a journal in which one sync serves all busy
- * groups. Deploy this verticle, then a {@link #verticle} for each group, on as many event loops as there are; a node
- * runs on the event loop of its verticle.
+ * port, one connection and heartbeat to each other server, the threads for the disk, and a journal in which one sync
+ * serves all busy groups. Deploy this verticle, then a {@link #verticle} for each group, on as many event loops as
+ * there are; a node runs on the event loop of its verticle.
  *
  * <p>The group {@code orders} has the routes of {@link io.rafty.vertx.http.RaftRouter} under {@code /groups/orders},
  * and keeps its files in {@code groups/orders} in the data folder. A request for a group that is not deployed here
@@ -46,8 +46,8 @@ public final class RaftGroups extends VerticleBase {
 
   private static final long CHECKPOINT_MILLIS = 30_000;
 
-  /** The default slowdown of heartbeats in an idle group: there may be a thousand groups. */
-  private static final int IDLE_SLOWDOWN = 10;
+  /** The default slowdown of heartbeats in an idle group, which the server's own heartbeat wakes if need be. */
+  private static final int IDLE_SLOWDOWN = 50;
 
   /** What the groups share while this verticle is deployed. */
   private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks,
@@ -131,14 +131,29 @@ public final class RaftGroups extends VerticleBase {
     }
     return ports.open(vertx).map(bound -> {
       GroupRouter router = GroupRouter.create(vertx, bound, ports.security());
+      Env env = Env.of(vertx);
       Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,
-        JOURNAL_BYTES, Env.of(vertx).random());
+        JOURNAL_BYTES, env.random());
+      journal.damage().onSuccess(found -> env.log(Env.Level.ERROR, found.getMessage(), Optional.empty()));
       vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
-      shared = Optional.of(new Shared(bound, router, HttpPeers.create(vertx, bound, ports.security()),
-        threads("disk", DISK_THREADS - 1), journal));
+      HttpPeers peers = HttpPeers.create(vertx, bound, ports.security());
+      repeat(peers.pulse(this::wakeGroupsOf));
+      shared = Optional.of(new Shared(bound, router, peers, threads("disk", DISK_THREADS - 1), journal));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  /** Not at a fixed rate: after a pause of this process, that would leave the other servers no time to answer. */
+  private void repeat(Runnable pulse) {
+    vertx.setTimer(options.getMaxElectionTimeout(), due -> {
+      repeat(pulse);
+      pulse.run();
+    });
+  }
+
+  private void wakeGroupsOf(String silentServer) {
+    nodes().forEach((name, node) -> ((LocalNode) node).missing(silentServer + GroupName.path(name)));
   }
 
   /** Vert.x closes them after {@link #stop}. */

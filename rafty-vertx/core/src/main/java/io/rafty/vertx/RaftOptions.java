@@ -187,7 +187,7 @@ public final class RaftOptions {
 
   /**
    * The factor by which an idle cluster stretches heartbeat interval and election timeouts. 1 means not at all; 0, the
-   * default, means 1, or 10 for a group of {@link RaftGroups}. A request or a vote ends the slowdown at once.
+   * default, means 1, or 50 for a group of {@link RaftGroups}. A request or a vote ends the slowdown at once.
    */
   public int getIdleSlowdown() {
     return idleSlowdown;

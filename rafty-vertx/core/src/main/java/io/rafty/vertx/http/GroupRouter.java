@@ -155,13 +155,26 @@ public final class GroupRouter {
   }
 
   private RoutedMessage receiverOf(Buffer message) {
-    if (WireCodec.kindOf(message) != MessageKind.ADDRESSED) {
+    MessageKind<?> kind = WireCodec.kindOf(message);
+    if (kind == RaftCall.PULSE.request()) {
+      return new RoutedMessage(new Echo(), message);
+    }
+    if (kind != MessageKind.ADDRESSED) {
       throw new MalformedMessageException("a message for server '" + nodeId + "' names no group, but this server has"
         + " groups: as peers, set the addresses of servers that have the same groups");
     }
     Addressed addressed = WireCodec.decode(MessageKind.ADDRESSED, message);
     Group group = groups.get(addressed.group());
     return new RoutedMessage(group == null ? new Missing(missing(addressed.group())) : group, addressed.message());
+  }
+
+  /** The receiver for the {@link Pulse} of another server. */
+  private record Echo() implements Receiver {
+
+    @Override
+    public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
+      return Future.succeededFuture(WireCodec.decode(call.answer(), message));
+    }
   }
 
   /** The receiver for a group that does not exist. */

@@ -12,8 +12,10 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.PoolOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Connects to other servers over HTTP, and contacts those in the options first. May be called from any thread. Peers
@@ -144,6 +146,18 @@ public final class HttpPeers implements PeersProvider {
           ? release(link) : Future.succeededFuture());
       }
     };
+  }
+
+  /**
+   * Creates the heartbeat that groups share. Run it at intervals, on the context on which this object was created.
+   *
+   * @param fellSilent gets the address of a server that has not answered from one run to the next
+   */
+  public Runnable pulse(Consumer<String> fellSilent) {
+    Pulse pulse = new Pulse(server -> Optional.ofNullable(shared.get(server))
+      .map(used -> used.link.call(new PendingCall<>(PendingCall.NO_GROUP, RaftCall.PULSE, 0L)))
+      .orElse(Future.succeededFuture()), fellSilent);
+    return () -> pulse.beat(shared.keySet());
   }
 
   private Link take(String server) {

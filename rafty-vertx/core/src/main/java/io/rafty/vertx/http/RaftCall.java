@@ -48,6 +48,10 @@ record RaftCall<Q, A>(String path, MessageKind<Q> request, MessageKind<A> answer
     MessageKind.INSTALL_SNAPSHOT, MessageKind.INSTALL_SNAPSHOT_RESPONSE,
     message -> SMALL + message.data().length(), RaftRequests::installSnapshot);
 
+  /** The question of a {@link Pulse}, which is sent back. It needs no node, and has no route outside an exchange. */
+  static final RaftCall<Long, Long> PULSE = new RaftCall<>("", MessageKind.GREETING, MessageKind.GREETING,
+    message -> SMALL, (node, message) -> Future.succeededFuture(message));
+
   static final List<RaftCall<?, ?>> ALL = List.of(APPEND_ENTRIES, REQUEST_VOTE, COMMAND, JOIN, INSTALL_SNAPSHOT);
 
   /** The type of the request in a message. */
@@ -57,6 +61,9 @@ record RaftCall<Q, A>(String path, MessageKind<Q> request, MessageKind<A> answer
       if (call.request == kind) {
         return call;
       }
+    }
+    if (kind == PULSE.request) {
+      return PULSE;
     }
     throw new MalformedMessageException(kind + " is not a request");
   }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.protocol.Beat;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,8 +34,9 @@ final class Discovery {
     if (now < deadline()) {
       return;
     }
-    next = now + options.getMaxElectionTimeout() * (fresh ? 1 : SELDOM);
-    patience = now + options.getMaxElectionTimeout() * SELDOM;
+    long timeout = options.getMaxElectionTimeout();
+    patience = Beat.of(options).atOrBefore(now + timeout * SELDOM, timeout);
+    next = fresh ? now + timeout : patience;
     long question = ++asked;
     thread.ask(() -> provider.addresses().map(List::copyOf), addresses -> {
       if (question > answered) {

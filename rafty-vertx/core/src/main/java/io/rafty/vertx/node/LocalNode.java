@@ -14,6 +14,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.protocol.Beat;
 import io.rafty.vertx.protocol.Skipping;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
@@ -39,9 +40,6 @@ import java.util.function.Supplier;
  * NodeLoop} has what the node does while it runs.
  */
 public final class LocalNode implements RaftNode {
-
-  /** Precedes the name of a group in the address of its node. */
-  private static final String GROUPS = "/groups/";
 
   private final Env env;
   private final RaftOptions options;
@@ -196,6 +194,15 @@ public final class LocalNode implements RaftNode {
     within(watch -> watch.keys(why));
   }
 
+  /** Ends the idle state if this node follows or leads the one at that address. May be called from any thread. */
+  public void missing(String address) {
+    NodeState now = state();
+    if (now.configuration().members().stream().anyMatch(member -> member.address().equals(address)
+      && (now.isLeader() || now.leaderId().equals(Optional.of(member.id()))))) {
+      env.execute(() -> thread.run(() -> loop.ifPresent(NodeLoop::wake)));
+    }
+  }
+
   private void within(Consumer<EventDetector> told) {
     env.execute(() -> thread.run(() -> told.accept(announcer.events())));
   }
@@ -282,8 +289,8 @@ public final class LocalNode implements RaftNode {
   @Override
   public String group() {
     String address = options.getAddress();
-    int path = address.lastIndexOf(GROUPS);
-    return path < 0 ? "" : address.substring(path + GROUPS.length());
+    int path = address.lastIndexOf(Beat.GROUPS);
+    return path < 0 ? "" : address.substring(path + Beat.GROUPS.length());
   }
 
   @Override

@@ -141,6 +141,10 @@ final class NodeLoop {
     input();
   }
 
+  void wake() {
+    outbound.suspect();
+  }
+
   /** A request forwarded by another server. */
   Future<Buffer> command(CommandRequest request) {
     refuseForeign(request.clusterId());
@@ -199,11 +203,7 @@ final class NodeLoop {
     return all;
   }
 
-  /**
-   * Reads from a state that is at most {@code maxAgeMillis} old; with 0, a linearizable read.
-   *
-   * @param waits whether the read waits for a leader if there is none
-   */
+  /** Reads from a state at most {@code maxAgeMillis} old, with 0 linearizably. If it waits, then for a leader. */
   Future<Buffer> read(String name, Buffer query, long maxAgeMillis, boolean waits) {
     admitQuery(name, query);
     return input(reads.read(machine.named(name), query, maxAgeMillis, waits));
@@ -368,9 +368,8 @@ final class NodeLoop {
   }
 
   /**
-   * Hands leadership over before the node stops, if it is the leader and another server can take over. Takes one
-   * election timeout at most. Never completes within the current turn, because the rest of the turn needs a running
-   * node.
+   * Hands leadership over before the node stops, if it leads and another server can take over. Takes one election
+   * timeout at most. Never completes within the current turn, because the rest of the turn needs a running node.
    */
   Future<?> handOver() {
     Promise<Buffer> done = env.promise();

@@ -108,7 +108,7 @@ final class Outbound {
   }
 
   /** A failed forward is an early sign that the leader is gone: followers of an idle leader notice that late. */
-  private void suspect() {
+  void suspect() {
     if (core.suspect(env.now())) {
       input.run();
     }

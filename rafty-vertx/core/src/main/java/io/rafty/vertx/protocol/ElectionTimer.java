@@ -23,6 +23,7 @@ final class ElectionTimer {
   private static final int EARLY = 10;
 
   private final Replica replica;
+  private final Beat beat;
   private long heardFromLeader;
   private long electionDeadline;
   private int times = 1;
@@ -32,6 +33,7 @@ final class ElectionTimer {
 
   ElectionTimer(Replica replica) {
     this.replica = replica;
+    beat = Beat.of(replica.options());
     heardFromLeader = replica.now();
     readyUntil = replica.now();
     renew();
@@ -40,9 +42,10 @@ final class ElectionTimer {
     }
   }
 
-  /** When the election timeout is over. */
+  /** When to check the timeout. A group first does so on the beat before it, and nearly always finds it renewed. */
   long deadline() {
-    return electionDeadline;
+    long early = beat.atOrBefore(electionDeadline, times * replica.options().getHeartbeatInterval());
+    return early > replica.now() ? early : electionDeadline;
   }
 
   /** Opens connections to the other voters early, so that an election need not wait for them. */

@@ -294,7 +294,7 @@ final class Leadership {
       while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
         stream(member, follower);
       }
-      boolean due = replica.now() - follower.lastSent() >= quiescence.interval()
+      boolean due = replica.now() >= quiescence.dueAfter(follower.lastSent())
         || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
       boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
       if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {

@@ -12,10 +12,15 @@ final class Quiescence {
 
   /** A leader becomes idle after so many maximum election timeouts without work. */
   private static final int TIMEOUTS = 3;
+  /** Idle groups are spread over so many beats, so that thousands of them do not hold up an event loop at once. */
+  private static final int IDLE_BEATS = 5;
+  /** With one beat in an interval, a heartbeat could closely follow the entries of a busy group. */
+  private static final int BEATS = 2;
 
   private final Replica replica;
   private final Collection<Progress> followers;
   private final int slowdown;
+  private final Beat beat;
   private long lastBusy;
   private boolean slow;
 
@@ -23,6 +28,7 @@ final class Quiescence {
     this.replica = replica;
     this.followers = followers;
     this.slowdown = Math.max(1, replica.options().getIdleSlowdown());
+    this.beat = Beat.of(replica.options());
     this.lastBusy = replica.now();
   }
 
@@ -68,14 +74,19 @@ final class Quiescence {
   }
 
   /** Milliseconds between heartbeats. */
-  long interval() {
+  private long interval() {
     return replica.options().getHeartbeatInterval() * (slow ? slowdown : 1);
   }
 
-  /** When to send the next heartbeat. Idle leaders in one process send theirs together, which saves packets. */
-  long nextAfter(long beat) {
+  /** From when on a heartbeat is due, after a message at that time. */
+  long dueAfter(long sent) {
+    return beat.atOrBefore(sent + interval(), interval() / (slow ? IDLE_BEATS : BEATS));
+  }
+
+  /** When to wake up for that heartbeat. Idle leaders in one process do so together, even outside groups. */
+  long nextAfter(long sent) {
     long together = slow ? replica.options().getHeartbeatInterval() : 1;
-    return (beat + interval() + together - 1) / together * together;
+    return (dueAfter(sent) + together - 1) / together * together;
   }
 
   /** By how many milliseconds the answers of followers may come later than usual. */

@@ -27,6 +27,7 @@ import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -89,6 +90,24 @@ class GroupRouterTest {
     assertEquals(100, orders.calls.get());
     assertEquals(100, users.calls.get());
     assertEquals(1, connections.get());
+  }
+
+  @Test
+  void theServerAnswersThePulseWithoutItsGroups() {
+    Peer peer = peer("orders");
+    int port = server.actualPort();
+    List<String> silent = new CopyOnWriteArrayList<>();
+    Runnable pulse = peers.pulse(silent::add);
+    for (int beat = 0; beat < 3; beat++) {
+      pulse.run();
+      await(peer.requestVote(HttpWorld.vote(1)));
+    }
+    assertEquals(List.of(), silent);
+    assertEquals(3, orders.calls.get());
+    await(server.close());
+    pulse.run();
+    pulse.run();
+    assertEquals(List.of(HttpWorld.address(port)), silent);
   }
 
   @Test

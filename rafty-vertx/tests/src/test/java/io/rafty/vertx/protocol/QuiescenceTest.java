@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.vertx.core.buffer.Buffer;
@@ -166,5 +168,40 @@ class QuiescenceTest {
       .setMaxElectionTimeout(750), List.of("a", "b", "c", "d"), 1, 1).elected();
     idle.followedBy("b", "c", "d").leads(60 * TIMEOUT, "b", "c", "d");
     assertEquals(2, idle.core().state().lastIndex(), "the members have never changed");
+  }
+
+  private static CoreBench node(String address) {
+    List<Member> members = List.of(new Member("a", address, MemberRole.VOTER).in(1),
+      CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("c", MemberRole.VOTER, 0));
+    return CoreBench.with(options -> options.setIdleSlowdown(50).setAddress(address), members, 1, 1);
+  }
+
+  @Test
+  void groupsSendTheirHeartbeatsTogetherAndNeverLate() {
+    for (int offset = 0; offset < BEAT; offset += 7) {
+      CoreBench group = node("at-a/groups/g").elected().followedBy("b", "c").pass(offset);
+      group.propose(Buffer.buffer("x"));
+      group.followedBy("b", "c").leads(BEAT, "b", "c");
+      assertNextHeartbeat(group, BEAT / 2, BEAT);
+      assertNextHeartbeat(group.leads(4 * TIMEOUT, "b", "c"), 10 * BEAT, 50 * BEAT);
+    }
+  }
+
+  private static void assertNextHeartbeat(CoreBench group, long multipleOf, long within) {
+    long last = group.passToDeadline().followedBy("b", "c").now();
+    assertEquals(1, group.passToDeadline().appendsTo("b").size());
+    assertEquals(0, group.now() % multipleOf);
+    assertEquals(within, group.now() - last);
+  }
+
+  /** Timeouts that were rounded would split votes. */
+  @Test
+  void theFollowerOfAGroupWakesOnTheBeatButKeepsItsRandomTimeout() {
+    CoreBench alone = node("at-a");
+    CoreBench group = node("at-a/groups/g");
+    List.of(alone, group).forEach(follower -> follower.append(1, "b", 1, 1, 1));
+    assertEquals(List.of(), group.passToDeadline().votesAsked());
+    assertEquals(0, group.now() % BEAT);
+    assertEquals(alone.core().deadline(), group.core().deadline());
   }
 }

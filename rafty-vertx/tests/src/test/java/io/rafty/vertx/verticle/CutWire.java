@@ -21,6 +21,7 @@ public final class CutWire {
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicInteger cuts = new AtomicInteger();
   private final Queue<NetSocket> sockets = new ConcurrentLinkedQueue<>();
+  private volatile boolean frozen;
 
   CutWire(Vertx vertx, int to) {
     this(vertx, () -> to);
@@ -43,6 +44,9 @@ public final class CutWire {
     int before = cuts.get();
     one.pause();
     one.exceptionHandler(broken -> { });
+    if (frozen) {
+      return;
+    }
     client.connect(to.getAsInt(), HOST).onFailure(refused -> one.close()).onSuccess(other -> {
       other.exceptionHandler(broken -> { });
       sockets.add(one);
@@ -54,6 +58,12 @@ public final class CutWire {
         other.close();
       }
     });
+  }
+
+  /** Passes nothing on any more, but closes no connection. */
+  void freeze() {
+    frozen = true;
+    sockets.forEach(socket -> socket.handler(dropped -> { }));
   }
 
   /** How many connections were made so far. */
