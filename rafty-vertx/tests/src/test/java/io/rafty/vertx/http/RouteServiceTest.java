@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,6 +55,7 @@ class RouteServiceTest {
     private final Promise<Void> ended = Promise.promise();
     private final HttpClientResponse response;
     private long id;
+    private long bytes;
 
     Hostile(String path) {
       this(world.vertx.createHttpClient(), path);
@@ -80,6 +82,7 @@ class RouteServiceTest {
       for (int i = 0; i < times; i++) {
         Frames.append(out, WireCodec.OLDEST, ++id, kind, message);
       }
+      bytes += out.length();
       response.request().write(out);
     }
 
@@ -208,15 +211,19 @@ class RouteServiceTest {
     long before = MemoryLimit.UNREAD.held();
     Hostile deaf = new Hostile(LOCAL);
     deaf.response.pause();
-    deaf.send(60_000, MessageKind.ROUTE_REQUEST, first("1000"));
-    until("its connection is full", () -> world.exchanges.get(0).response().writeQueueFull());
+    HttpServerRequest served = world.exchanges.get(0);
+    while (!served.response().writeQueueFull()) {
+      deaf.send(1000, MessageKind.ROUTE_REQUEST, first("1000"));
+      until("they are read", () -> world.queries.get() == deaf.id - 1 || served.response().writeQueueFull());
+    }
+    deaf.send(50_000, MessageKind.ROUTE_REQUEST, first("1000"));
     Hostile other = new Hostile(LOCAL);
-    int seen;
+    long seen;
     do {
-      seen = world.queries.get();
+      seen = served.bytesRead();
       assertEquals(200, other.status(first("x")));
-    } while (world.queries.get() > seen + 1);
-    assertTrue(seen < 60_000, "all queries were read");
+    } while (served.bytesRead() > seen);
+    assertTrue(seen < deaf.bytes, "all queries were read");
     await(deaf.http.close());
     until("the memory is released", () -> MemoryLimit.UNREAD.held() <= before);
   }
