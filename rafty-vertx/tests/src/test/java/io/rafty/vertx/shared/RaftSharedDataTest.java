@@ -25,6 +25,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
@@ -113,7 +114,18 @@ class RaftSharedDataTest {
     await(Future.all(nodes.get(1).stop(), nodes.get(2).stop()));
     String why = assertThrows(SharedDataException.class, () -> await(shared.get(0).getLockWithTimeout("l", 50)))
       .getMessage();
-    assertTrue(why.contains("majority") && !why.contains("in use"), why);
+    assertTrue(why.contains("majority") && !why.contains("held"), why);
+  }
+
+  @Test
+  void anyKeyIsListedAndWatched() throws InterruptedException {
+    Codec<Integer> numbers = Codec.of(number -> Buffer.buffer().appendInt(number), bytes -> bytes.getInt(0));
+    RaftMap<Integer, String> map = await(shared.get(0).getAsyncMap("m", numbers, Codec.text()));
+    BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
+    map.watchAll(await(map.state()).revision(), change -> told.add(change.key()));
+    List.of(255, 1, 254).forEach(key -> await(map.put(key, "v")));
+    assertEquals(List.of(1, 254, 255), List.copyOf(await(map.keys())));
+    assertEquals(List.of(255, 1, 254), List.of(told.take(), told.take(), told.take()));
   }
 
   @Test
@@ -249,7 +261,7 @@ class RaftSharedDataTest {
 
   @Test
   void aMapBehavesLikeAnAsyncMap() {
-    RaftMap<String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
+    RaftMap<String, String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
     AsyncMap<String, String> other = await(shared.get(1).getAsyncMap("m", Codec.text()));
     assertNull(await(map.get("k")));
     assertNull(await(map.putIfAbsent("k", "1")));
@@ -269,28 +281,30 @@ class RaftSharedDataTest {
     await(other.put("b", "1"));
     await(map.clear());
     assertEquals(0, await(other.size()));
-    for (Future<?> wrong : List.of(map.put("", "v"), map.put("k", "v", 0), map.put("k", "v", -1),
-      map.put("k", "v".repeat(Limits.VALUE_BYTES + 1)), map.get("k".repeat(Limits.NAME_BYTES + 1)))) {
+    for (Future<?> wrong : List.of(map.put("k", "v", 0), map.put("k", "v", -1),
+      map.put("k", "v".repeat(SharedDataOptions.DEFAULT_MAX_VALUE_BYTES + 1)),
+      map.put("k".repeat(SharedDataOptions.DEFAULT_MAX_KEY_BYTES + 1), "v"),
+      map.get("k".repeat(Limits.KEY_BYTES + 1)))) {
       assertThrows(IllegalArgumentException.class, () -> await(wrong));
     }
   }
 
   @Test
   void entriesExpireAfterTheirTimeToLiveAndWatchersSeeIt() throws InterruptedException {
-    RaftMap<String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
-    RaftMap<String> other = await(shared.get(1).getAsyncMap("m", Codec.text()));
-    BlockingQueue<MapChange<String>> told = new LinkedBlockingQueue<>();
+    RaftMap<String, String> map = await(shared.get(0).getAsyncMap("m", Codec.text()));
+    RaftMap<String, String> other = await(shared.get(1).getAsyncMap("m", Codec.text()));
+    BlockingQueue<MapChange<String, String>> told = new LinkedBlockingQueue<>();
     Watch watch = await(other.watch("k", told::add));
     await(map.put("other", "1"));
     await(map.put("k", "1", 50));
-    MapChange<String> put = told.take();
-    MapChange<String> gone = told.take();
+    MapChange<String, String> put = told.take();
+    MapChange<String, String> gone = told.take();
     assertEquals(List.of(MapChange.Kind.PUT, MapChange.Kind.EXPIRED), List.of(put.kind(), gone.kind()));
     assertEquals(Optional.of("1"), put.value());
     watch.close();
     await(watch.ended());
     await(map.put("k", "2"));
-    BlockingQueue<MapChange<String>> rest = new LinkedBlockingQueue<>();
+    BlockingQueue<MapChange<String, String>> rest = new LinkedBlockingQueue<>();
     Watch again = await(shared.get(2).getAsyncMap("m", Codec.text())).watch("k", put.revision(), rest::add);
     assertEquals(gone, rest.take(), "a revision is good on every server");
     assertEquals(Optional.of("2"), rest.take().value());
@@ -369,7 +383,8 @@ class RaftSharedDataTest {
       .setTickMillis(2).toJson();
     assertEquals(json, new SharedDataOptions(json).toJson());
     assertEquals(2000, new SharedDataOptions(new JsonObject().put("leaseMillis", "2s")).getLeaseMillis());
-    assertEquals("unknown option 'lease'; known: leaseMillis, lockTimeout, maxClockDrift, tickMillis",
+    assertEquals("unknown option 'lease'; known: holderName, leaseMillis, lockTimeout, maxBytes, maxClockDrift,"
+      + " maxItems, maxKeyBytes, maxValueBytes, maxWaiting, tickMillis",
       assertThrows(IllegalArgumentException.class, () -> new SharedDataOptions(new JsonObject().put("lease", 1)))
         .getMessage());
     for (SharedDataOptions wrong : List.of(new SharedDataOptions().setLeaseMillis(99),
