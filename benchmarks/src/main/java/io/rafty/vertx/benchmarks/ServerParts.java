@@ -39,6 +39,7 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
   void prepare(Generator generator) throws IOException, InterruptedException {
     for (Product product : products) {
       try (Servers servers = Servers.start(product)) {
+        servers.checkClassData();
         boolean etcd = product instanceof Etcd;
         results.note(etcd ? "etcd has the version " + Etcd.version().orElseThrow() + "."
           : "The example runs as `" + ("java " + String.join(" ", servers.jvmOptions())).strip() + "`.");

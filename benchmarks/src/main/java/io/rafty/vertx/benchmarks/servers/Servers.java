@@ -98,6 +98,15 @@ public final class Servers implements AutoCloseable {
     }
   }
 
+  /** The JVM silently ignores an archive that does not fit, and then starts half as fast. Only Linux shows this. */
+  public void checkClassData() throws IOException {
+    Path maps = Path.of("/proc/" + pids().get(0) + "/maps");
+    if (product.equals(Example.byLauncher()) && Files.exists(maps) && !Files.readString(maps).contains("example.jsa")) {
+      throw new IllegalStateException("the example runs without its class-data archive; run ./mvnw -DskipTests package"
+        + " in this folder with this JDK, or choose example=java");
+    }
+  }
+
   public double millisToFirstWrite() {
     return millisToFirstWrite;
   }
