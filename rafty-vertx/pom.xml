@@ -21,6 +21,7 @@
     <module>ops</module>
     <module>bom</module>
     <module>tests</module>
+    <module>tck</module>
   </modules>
 
   <properties>

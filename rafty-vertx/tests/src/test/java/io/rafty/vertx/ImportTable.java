@@ -88,6 +88,7 @@ final class ImportTable {
   private static final String OF_VERTX = "io\\.vertx\\.core\\.internal\\.(logging\\.Logger(Factory)?|ContextInternal)";
   private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX, "HttpHost", PARTS,
     "Sidecar", "io\\.vertx\\.core\\.internal\\.VertxInternal",
+    "HaBridge", "io\\.vertx\\.core\\.internal\\.VertxInternal",
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");
 
   private ImportTable() {

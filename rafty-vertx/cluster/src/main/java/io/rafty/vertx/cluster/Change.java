@@ -58,7 +58,24 @@ sealed interface Change {
     }
   }
 
+  /** Takes over all HA verticles of a node, unless that node is listed again. */
+  record Inherit(String nodeId) implements Change {
+
+    @Override
+    public int size() {
+      return toJson().encode().length();
+    }
+
+    @Override
+    public JsonObject toJson() {
+      return JsonObject.of("inherit", nodeId);
+    }
+  }
+
   static Change of(Fields json) {
+    if (json.has("inherit")) {
+      return new Inherit(json.text("inherit"));
+    }
     if (json.has("seq")) {
       boolean added = json.has("add");
       return new Register(new Registration(json.text(added ? "add" : "remove"), json.number("seq")), added);

@@ -253,9 +253,14 @@ final class ClusterNode implements Group.Owner<Directory> {
     });
   }
 
-  /** Succeeds when the view shows the entry. */
-  Future<Void> put(Change.Put put) {
-    return enrollment.write(put).compose(written -> latest()).mapEmpty();
+  /** Succeeds when the view shows the change. */
+  Future<Void> write(Change change) {
+    return enrollment.write(change).compose(written -> latest()).mapEmpty();
+  }
+
+  /** The cluster that lists this node; empty while the node is isolated. */
+  Optional<ClusterId> cluster() {
+    return enrollment.listedAt().filter(own -> view.connected()).map(Replica::cluster);
   }
 
   Future<RaftSharedData> sharedData() {

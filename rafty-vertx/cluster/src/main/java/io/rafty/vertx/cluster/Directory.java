@@ -172,14 +172,25 @@ final class Directory implements StateMachine {
       node.info = Optional.of(describe.info());
     } else if (change instanceof Change.Put put) {
       put(put);
+    } else if (change instanceof Change.Inherit inherit && !nodes.containsKey(inherit.nodeId())) {
+      inherit(inherit.nodeId(), node.id());
     }
   }
 
+  private void inherit(String dead, String heir) {
+    edit(HighAvailability.GROUPS, groups -> groups.remove(dead));
+    edit(HighAvailability.OWNERS, owners -> owners.replaceAll((verticle, owner) -> owner.equals(dead) ? heir : owner));
+  }
+
   private void put(Change.Put put) {
-    Map<String, String> map = new TreeMap<>(maps.getOrDefault(put.map(), Map.of()));
-    put.value().ifPresentOrElse(value -> map.put(put.key(), value), () -> map.remove(put.key()));
+    edit(put.map(), map -> put.value().ifPresentOrElse(text -> map.put(put.key(), text), () -> map.remove(put.key())));
+  }
+
+  private void edit(String name, Consumer<Map<String, String>> edit) {
+    Map<String, String> map = new TreeMap<>(maps.getOrDefault(name, Map.of()));
+    edit.accept(map);
     maps = new TreeMap<>(maps);
-    maps.put(put.map(), map);
+    maps.put(name, map);
   }
 
   private void remove(Remove remove) {

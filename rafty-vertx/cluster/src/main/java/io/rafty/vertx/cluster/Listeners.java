@@ -28,7 +28,7 @@ final class Listeners implements View.Observer {
 
   @Override
   public void nodeChanged(String nodeId, boolean added, View.Moment after) {
-    events.report(nodeId, added, after);
+    events.report(nodeId, added, after.nodes());
   }
 
   @Override

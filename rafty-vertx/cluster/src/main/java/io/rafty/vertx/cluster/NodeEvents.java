@@ -1,46 +1,63 @@
 package io.rafty.vertx.cluster;
 
+import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeListener;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Tells Vert.x of joins and leaves, in order, on a thread of its own: HA blocks it while it redeploys verticles. */
+/** Tells a listener of joins and leaves, in order, on a thread that it may block. The first event starts the thread. */
 final class NodeEvents {
 
-  private final ThreadLocal<View.Moment> during = new ThreadLocal<>();
-  private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-    Thread made = new Thread(task, "rafty-node-events");
-    made.setDaemon(true);
-    return made;
-  });
+  private final ExecutorService executor;
+  private volatile Optional<Thread> thread = Optional.empty();
   private volatile Optional<NodeListener> listener = Optional.empty();
+  private List<String> nodes = List.of();
+
+  NodeEvents(String threadName) {
+    this.executor = Executors.newSingleThreadExecutor(task -> {
+      Thread made = new Thread(task, threadName);
+      made.setDaemon(true);
+      thread = Optional.of(made);
+      return made;
+    });
+  }
 
   void listener(NodeListener newListener) {
     listener = Optional.ofNullable(newListener);
   }
 
-  void report(String nodeId, boolean added, View.Moment after) {
-    if (listener.isPresent()) {
-      thread.execute(() -> listener.ifPresent(told -> {
-        during.set(after);
-        if (added) {
-          told.nodeAdded(nodeId);
-        } else {
-          told.nodeLeft(nodeId);
-        }
-      }));
+  boolean hasListener() {
+    return listener.isPresent();
+  }
+
+  /** Succeeds when the listener has returned or thrown. */
+  Future<Void> report(String nodeId, boolean added, List<String> after) {
+    if (listener.isEmpty() || executor.isShutdown()) {
+      return Future.succeededFuture();
     }
+    return Future.future(done -> executor.execute(() -> {
+      nodes = after;
+      try {
+        listener.ifPresent(added ? told -> told.nodeAdded(nodeId) : told -> told.nodeLeft(nodeId));
+      } finally {
+        done.complete();
+      }
+    }));
   }
 
-  /** The moment of the event that the calling thread is handling, if any. */
-  Optional<View.Moment> moment() {
-    return Optional.ofNullable(during.get());
+  /** The nodes at the event that the calling thread is handling, if any. */
+  Optional<List<String>> nodes() {
+    return thread.filter(Thread.currentThread()::equals).map(own -> nodes);
   }
 
-  /** Called on the same thread as {@link #report}. */
+  void interrupt() {
+    thread.ifPresent(Thread::interrupt);
+  }
+
+  /** Drops the events that wait, and interrupts the listener. */
   void close() {
-    listener = Optional.empty();
-    thread.shutdown();
+    executor.shutdownNow();
   }
 }

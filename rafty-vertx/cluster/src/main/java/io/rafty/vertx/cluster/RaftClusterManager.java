@@ -4,6 +4,7 @@ import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.http.PeerAddress;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -44,7 +46,7 @@ public final class RaftClusterManager implements ClusterManager {
   private static final String CONFIG_RESOURCE = "rafty-cluster.json";
 
   /** What exists once the node listens. */
-  private record Running(Sidecar sidecar, ClusterNode node, ClusterData data, Listeners listeners) {
+  private record Running(Sidecar sidecar, ClusterNode node, ClusterData data, Listeners listeners, HaBridge ha) {
   }
 
   private final Optional<RaftClusterOptions> given;
@@ -52,9 +54,13 @@ public final class RaftClusterManager implements ClusterManager {
   private volatile String nodeId;
   private volatile NodeInfo nodeInfo;
   private volatile RegistrationListener registrationListener = new RegistrationListener() { };
-  private final NodeEvents events = new NodeEvents();
+  private final NodeEvents events = new NodeEvents("rafty-node-events");
+  private final AtomicBoolean leaving = new AtomicBoolean();
+  private final Promise<Void> left = Promise.promise();
+  /** Not complete while the node opens its port. */
+  private volatile Future<?> opening = Future.succeededFuture();
   private volatile Optional<Running> running = Optional.empty();
-  private volatile boolean active;
+  private volatile boolean hasJoined;
 
   /**
    * For the {@code ServiceLoader}. When the node joins, it reads its options as JSON from the file that the system
@@ -95,17 +101,23 @@ public final class RaftClusterManager implements ClusterManager {
   public void join(Completable<Void> promise) {
     ClassLoader loader = Objects.requireNonNullElse(Thread.currentThread().getContextClassLoader(),
       getClass().getClassLoader());
+    Promise<Running> opened = Promise.promise();
+    opening = opened.future();
+    opened.future().onComplete(open -> open.sidecar.call(open.node::join, (joined, failure) -> {
+      hasJoined = failure == null;
+      (hasJoined ? Future.succeededFuture() : Future.<Void>future(this::leave))
+        .onComplete(over -> open.sidecar.answer(() -> promise.complete(null, failure)));
+    }), promise::fail);
     vertx.executeBlocking(() -> {
+      if (leaving.get()) {
+        throw ClusterException.left();
+      }
       RaftClusterOptions options = given.isPresent() ? given.get() : configured(loader);
       nodeId = UUID.randomUUID().toString();
       Sidecar sidecar = new Sidecar(vertx);
-      sidecar.call(() -> start(sidecar, options), (joined, failure) -> sidecar.answer(() -> {
-        active = failure == null;
-        (active ? Future.<Void>succeededFuture() : sidecar.close())
-          .onComplete(over -> sidecar.answer(() -> promise.complete(null, failure)));
-      }));
-      return null;
-    }, false).onFailure(promise::fail);
+      return sidecar.call(() -> open(sidecar, options)).onComplete(opened::complete,
+        failure -> sidecar.close().onComplete(closed -> sidecar.answer(() -> opened.fail(failure))));
+    }, false).onFailure(opened::fail);
   }
 
   private static RaftClusterOptions configured(ClassLoader loader) {
@@ -120,30 +132,33 @@ public final class RaftClusterManager implements ClusterManager {
     }
   }
 
-  private Future<Void> start(Sidecar sidecar, RaftClusterOptions options) {
-    return HttpHost.open(sidecar.vertx(), nodeId, options, sidecar::resolve).compose(host -> {
+  private Future<Running> open(Sidecar sidecar, RaftClusterOptions options) {
+    return HttpHost.open(sidecar.vertx(), nodeId, options, sidecar::resolve).map(host -> {
       Listeners listeners = new Listeners(sidecar, events, () -> registrationListener);
       ClusterNode node = new ClusterNode(nodeId, host, options, listeners);
       host.answerFor(node);
       running = Optional.of(new Running(sidecar, node, new ClusterData(vertx, host.env(), node::sharedData),
-        listeners));
-      return node.join().recover(failure -> node.leave().transform(left -> Future.failedFuture(failure)));
+        listeners, new HaBridge(vertx, sidecar, node)));
+      return joined();
     });
   }
 
+  /** Never fails. A second call waits for the first. */
   @Override
   public void leave(Completable<Void> promise) {
-    active = false;
-    running.ifPresentOrElse(open -> open.sidecar.call(() -> {
-      events.close();
-      return open.node.leave();
-    }).onComplete(left -> open.sidecar.close().onComplete(closed -> open.sidecar.answer(promise::succeed))),
-      promise::succeed);
+    left.future().onComplete(promise);
+    if (leaving.compareAndSet(false, true)) {
+      opening.onComplete(over -> running.ifPresentOrElse(open -> open.sidecar.call(() -> {
+        events.close();
+        open.ha.close();
+        return open.node.leave();
+      }).onComplete(gone -> open.sidecar.close().onComplete(closed -> left.complete())), left::complete));
+    }
   }
 
   @Override
   public boolean isActive() {
-    return active;
+    return hasJoined && !leaving.get();
   }
 
   @Override
@@ -154,12 +169,16 @@ public final class RaftClusterManager implements ClusterManager {
   /** During a node event, the nodes at that event. While this node is isolated, those that answer it. */
   @Override
   public List<String> getNodes() {
-    return events.moment().or(() -> running.map(open -> open.node.view().now())).orElse(View.Moment.NOTHING).nodes();
+    return events.nodes().or(() -> running.map(open -> open.ha.nodes().orElse(open.node.view().now().nodes())))
+      .orElse(List.of());
   }
 
+  /** The listener runs on a thread of its own, which it may block. It does not replace the listener of HA. */
   @Override
   public void nodeListener(NodeListener listener) {
-    events.listener(listener);
+    if (running.isEmpty() || !joined().ha.takes(listener)) {
+      events.listener(listener);
+    }
   }
 
   @Override
@@ -228,19 +247,21 @@ public final class RaftClusterManager implements ClusterManager {
   }
 
   @Override
+  @SuppressWarnings("unchecked")
   public <K, V> Map<K, V> getSyncMap(String name) {
     Running open = joined();
-    return new SyncMap<>(name, () -> open.node.view().now(),
-      put -> open.sidecar.call(() -> open.node.put(put)).toCompletionStage().toCompletableFuture().join());
+    return name.equals(HaBridge.MAP) ? (Map<K, V>) open.ha
+      : new SyncMap<>(name, () -> open.node.view().now(), put -> open.sidecar.await(() -> open.node.write(put)));
   }
 
-  private <T> void call(Function<ClusterNode, Future<T>> work, Completable<T> promise) {
-    if (active) {
+  /** Runs work on the node's thread, and answers on a thread of the application. */
+  <T> void call(Function<ClusterNode, Future<T>> work, Completable<T> promise) {
+    if (isActive()) {
       Running open = joined();
       open.sidecar.call(() -> work.apply(open.node),
         (result, failure) -> open.sidecar.answer(() -> promise.complete(result, failure)));
     } else {
-      promise.fail(nodeInfo == null ? notJoined() : ClusterException.left());
+      promise.fail(leaving.get() ? ClusterException.left() : notJoined());
     }
   }
 

@@ -9,6 +9,9 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
@@ -22,6 +25,9 @@ final class Sidecar {
   private final Context answers;
   private final Vertx own;
   private final Context loop;
+  /** A closed Vertx drops its timers and tasks, so calls that wait for them would never end. */
+  private final Set<Promise<?>> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
 
   /** Blocks. */
   Sidecar(Vertx application) {
@@ -48,19 +54,45 @@ final class Sidecar {
 
   /** Runs work on the node's thread, and passes on the result there. */
   <T> void call(Supplier<Future<T>> work, Completable<T> result) {
-    try {
-      loop.runOnContext(hop -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result));
-    } catch (RejectedExecutionException closed) {
-      result.fail(ClusterException.left());
+    Promise<T> once = Promise.promise();
+    open.add(once);
+    once.future().onComplete((value, failure) -> {
+      open.remove(once);
+      result.complete(value, failure);
+    });
+    if (closed || !runs(loop, () -> Future.succeededFuture().compose(begun -> work.get())
+      .onComplete(once::tryComplete, once::tryFail))) {
+      once.tryFail(ClusterException.left());
     }
+  }
+
+  /** Blocks until work on the node's thread is done. {@code Future.await} is not allowed on a worker. */
+  <T> T await(Supplier<Future<T>> work) {
+    try {
+      return call(work).toCompletionStage().toCompletableFuture().join();
+    } catch (CompletionException wrapped) {
+      throw wrapped.getCause() instanceof RuntimeException cause ? cause : wrapped;
+    }
+  }
+
+  /** Takes a result from another thread to the node's, unless the node has left. */
+  <T> Future<T> back(Future<T> elsewhere) {
+    return Future.future(here -> elsewhere.onComplete(result -> runs(loop, () -> here.handle(result))));
   }
 
   /** Runs code of the application on one of its own event loops, in the order of these calls. */
   void answer(Runnable task) {
-    try {
-      answers.runOnContext(hop -> task.run());
-    } catch (RejectedExecutionException closed) {
+    if (!runs(answers, task)) {
       task.run();
+    }
+  }
+
+  private static boolean runs(Context context, Runnable task) {
+    try {
+      context.runOnContext(hop -> task.run());
+      return true;
+    } catch (RejectedExecutionException ended) {
+      return false;
     }
   }
 
@@ -71,6 +103,8 @@ final class Sidecar {
   }
 
   Future<Void> close() {
+    closed = true;
+    open.forEach(call -> call.tryFail(ClusterException.left()));
     return own.close();
   }
 }

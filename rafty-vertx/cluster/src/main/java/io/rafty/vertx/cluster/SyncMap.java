@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The blocking map that HA demands. It is empty while the node is isolated, so that HA has no quorum. */
+/** A blocking map in the directory. Reads use this node's copy; writes need a majority. */
 final class SyncMap<K, V> extends AbstractMap<K, V> {
 
   private final String name;

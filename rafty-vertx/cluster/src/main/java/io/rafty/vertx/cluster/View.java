@@ -164,7 +164,7 @@ final class View {
   }
 
   void publish() {
-    now = new Moment(reachable().map(Listing::id).toList(), connected ? directory.maps() : Map.of());
+    now = new Moment(reachable().map(Listing::id).toList(), directory.maps());
   }
 
   /** Reports joins and leaves in the order of the log. After an absence, only the difference can be reported. */
