@@ -108,7 +108,8 @@ public final class RaftClusterManager implements ClusterManager {
       (hasJoined ? Future.succeededFuture() : Future.<Void>future(this::leave))
         .onComplete(over -> open.sidecar.answer(() -> promise.complete(null, failure)));
     }), promise::fail);
-    vertx.executeBlocking(() -> {
+    // Not on a worker: Vert.x warns when an instance is created on a context.
+    new Thread(() -> Future.succeededFuture().map(begun -> {
       if (leaving.get()) {
         throw ClusterException.left();
       }
@@ -117,7 +118,7 @@ public final class RaftClusterManager implements ClusterManager {
       Sidecar sidecar = new Sidecar(vertx);
       return sidecar.call(() -> open(sidecar, options)).onComplete(opened::complete,
         failure -> sidecar.close().onComplete(closed -> sidecar.answer(() -> opened.fail(failure))));
-    }, false).onFailure(opened::fail);
+    }).onFailure(opened::fail), "rafty-join").start();
   }
 
   private static RaftClusterOptions configured(ClassLoader loader) {
