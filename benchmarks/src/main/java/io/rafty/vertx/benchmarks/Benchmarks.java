@@ -19,6 +19,10 @@ public final class Benchmarks {
                    rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100,1 neighbours=0 example=launcher (or java)
                    contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,MicroRaft,etcd out=benchmarks/target/results
       publish      writes the results in that folder into the manual and README: out=...
+      cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
+                   parts=faults,costs nodes=10 faults=restart,kill,freeze,cut rounds=3 registrations=100000 patience=60
+                   contenders=rafty-vertx,vertx-hazelcast out=benchmarks/target/cluster-results
+      publish-cluster  writes the results in that folder into the manual: out=...
       throughput   commands a second at the leader, CPU and bytes allocated for each
       replication  the same at leader and follower
       reads        linearizable reads at leader and follower;  leases: reads at the leader that trust in clocks
@@ -65,6 +69,8 @@ public final class Benchmarks {
     switch (what) {
       case "compare" -> compare(choices, args);
       case "publish" -> Compare.publish(choices);
+      case "cluster" -> ClusterRun.run(choices, args);
+      case "publish-cluster" -> ClusterRun.publish(choices);
       case "throughput" -> new LoadRun(List.of(Kind.WRITE), false).run(choices);
       case "replication" -> new LoadRun(List.of(Kind.WRITE, Kind.WRITE_AT_FOLLOWER), false).run(choices);
       case "reads" -> new LoadRun(List.of(Kind.READ, Kind.READ_AT_FOLLOWER), false).run(choices);

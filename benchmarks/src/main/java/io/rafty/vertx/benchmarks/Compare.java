@@ -73,13 +73,18 @@ final class Compare {
   static void publish(Choices choices) throws IOException {
     Path folder = folder(choices);
     choices.check();
+    new Report(kept(folder, "compare")).publish();
+  }
+
+  /** The results that a command has left for the manual. */
+  static Results kept(Path folder, String command) throws IOException {
     for (Path needed : List.of(folder, Report.MANUAL)) {
       if (!Files.isDirectory(needed)) {
-        throw new UsageException("there is no folder " + needed + "; run 'compare' first, and both in the folder of"
-          + " the project");
+        throw new UsageException("there is no folder " + needed + "; run '" + command + "' first, and both in the"
+          + " folder of the project");
       }
     }
-    new Report(Results.read(folder)).publish();
+    return Results.read(folder);
   }
 
   /** A part that fails keeps its earlier file, and the other parts go on. Returns the parts that failed. */

@@ -156,7 +156,7 @@ public final class Elections implements AutoCloseable {
     if (way == Way.KILLED) {
       process.close();
     } else {
-      signal(process, "-STOP");
+      process.signal("-STOP");
     }
     return replaced(begin, System.nanoTime(), seconds);
   }
@@ -167,7 +167,7 @@ public final class Elections implements AutoCloseable {
       servers.set(lost, server(lost));
       expect("did not start again", event -> event.number() == lost && event.name().equals("started"));
     } else {
-      signal(servers.get(lost), "-CONT");
+      servers.get(lost).signal("-CONT");
     }
   }
 
@@ -190,10 +190,6 @@ public final class Elections implements AutoCloseable {
       }
       return new Loss((event.nanos() - begin) / 1e6, beyond, told);
     });
-  }
-
-  private static void signal(Child child, String signal) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", signal, Long.toString(child.pid())).start().waitFor();
   }
 
   @Override

@@ -11,9 +11,13 @@ public enum Metric {
   /** Of all servers and the load generator. */
   CPU("us of CPU each"),
   ALLOCATED("bytes allocated each"),
+  SENT("sent"),
   FAILURES("failures"),
+  LOST("lost"),
+  LATE("late"),
   MILLIS("ms"),
   BUSY("% of a core"),
+  HEAP("MiB of heap"),
   RESIDENT("MiB resident"),
   PERCENT("%"),
   GENERATOR("% load generator"),

@@ -4,6 +4,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,9 +42,11 @@ public final class Child implements AutoCloseable {
 
   private final Process process;
   private final Thread reader;
+  private final PrintStream orders;
 
   private Child(Process process, Consumer<JsonObject> results) {
     this.process = process;
+    this.orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
     this.reader = new Thread(() -> read(results), "output of " + process.pid());
   }
 
@@ -55,7 +58,14 @@ public final class Child implements AutoCloseable {
    */
   public static Child start(Class<?> main, List<String> jvm, List<String> args, Consumer<JsonObject> results)
     throws IOException {
-    List<String> command = new ArrayList<>(List.of(JAVA, "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir")));
+    return start(List.of(), main, jvm, args, results);
+  }
+
+  /** The same through a launcher, which must replace itself with the JVM. */
+  public static Child start(List<String> launcher, Class<?> main, List<String> jvm, List<String> args,
+                            Consumer<JsonObject> results) throws IOException {
+    List<String> command = new ArrayList<>(launcher);
+    command.addAll(List.of(JAVA, "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir")));
     command.addAll(jvm);
     command.addAll(Stream.of(System.getProperty("rafty.benchmarks.jvm", "").split(" "))
       .filter(each -> !each.isBlank()).toList());
@@ -85,17 +95,18 @@ public final class Child implements AutoCloseable {
     }
   }
 
-  private static void endWithParent() {
-    Thread watch = new Thread(() -> {
-      try {
-        while (System.in.read() >= 0) {
-          // nothing is ever written to it
-        }
-      } catch (IOException e) {
-        // gone as well
-      }
+  /** Called in the child: passes on what the parent tells it, and ends the process when the parent is gone. */
+  public static void obey(Consumer<JsonObject> orders) {
+    try {
+      new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines()
+        .forEach(line -> orders.accept(new JsonObject(line)));
+    } finally {
       Runtime.getRuntime().halt(1);
-    }, "watches the parent");
+    }
+  }
+
+  private static void endWithParent() {
+    Thread watch = new Thread(() -> obey(order -> { }), "watches the parent");
     watch.setDaemon(true);
     watch.start();
   }
@@ -106,13 +117,23 @@ public final class Child implements AutoCloseable {
       lines.lines().forEach(line -> {
         if (line.startsWith(MARK)) {
           results.accept(new JsonObject(line.substring(MARK.length())));
-        } else if (VERBOSE || line.startsWith(FAILURE)) {
+        } else if (VERBOSE && !line.isEmpty() || line.startsWith(FAILURE)) {
           System.err.println(line);
         }
       });
     } catch (IOException | UncheckedIOException e) {
       // it was killed
     }
+  }
+
+  /** Does nothing if the child has ended. */
+  public void tell(JsonObject order) {
+    orders.println(order.encode());
+  }
+
+  /** Sends a signal: {@code -STOP}, say. */
+  public void signal(String signal) throws IOException, InterruptedException {
+    new ProcessBuilder("kill", signal, Long.toString(pid())).start().waitFor();
   }
 
   public long pid() {

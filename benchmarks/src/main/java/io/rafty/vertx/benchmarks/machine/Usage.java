@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Processor time in nanoseconds and allocated bytes, so far or between two moments.
@@ -58,6 +59,16 @@ public record Usage(long nanos, long thread, long process, long servers, double 
       double cores = lines.stream().filter(line -> line.startsWith("cpu")).count() - 1;
       String[] ticks = lines.get(0).split(" +");
       return cores * now - NANOS_PER_TICK * (Long.parseLong(ticks[4]) + Long.parseLong(ticks[5]));
+    } catch (IOException e) {
+      return Double.NaN;
+    }
+  }
+
+  /** The resident memory of a process, shared pages included; NaN unless the system is Linux. */
+  public static double residentMib(long pid) {
+    try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
+      return lines.filter(line -> line.startsWith("VmRSS:"))
+        .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", ""))).findFirst().orElse(Double.NaN) / 1_024;
     } catch (IOException e) {
       return Double.NaN;
     }

@@ -27,6 +27,12 @@ public final class Names {
   public static final String FROZEN = "leader frozen to next commit";
   public static final String FOLLOWER = "commit seen by both quiet followers";
 
+  public static final String RESTART = "rolling restart";
+  public static final String KILL = "kill -9";
+  public static final String FREEZE = "frozen process";
+  public static final String CUT = "cut network";
+  public static final String ASTRAY = ": until no message goes to a dead node";
+
   /** The subject of the results that have no peer and no goal. */
   public static final String ALONE = "rafty-vertx alone";
 

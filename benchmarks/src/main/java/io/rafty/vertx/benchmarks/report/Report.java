@@ -45,11 +45,16 @@ public record Report(Results results) {
     return "// written by: java -jar benchmarks/target/benchmarks.jar publish\n\n"
       + table("Goals", "5,3,3,2,2,2,2,2", List.of("", Contender.OURS, "compared with", "ratio", "goal", "",
         "load generator, %", "other load, %"), new Rows(results).goals().stream().map(Report::goal).toList())
-      + plots().map(plot -> "image::images/" + plot.file() + "[\"" + plot.title() + "\"]\n\n")
-        .collect(Collectors.joining())
-      + libraries() + alone()
-      + results.notes().entrySet().stream().map(note -> "* `" + String.join("`, `", note.getValue()) + "`: "
-        + note.getKey() + "\n").collect(Collectors.joining("", "=== The runs behind these figures\n\n", ""));
+      + plots().map(Report::image).collect(Collectors.joining()) + libraries() + alone() + notes();
+  }
+
+  static String image(Plot plot) {
+    return "image::images/" + plot.file() + "[\"" + plot.title() + "\"]\n\n";
+  }
+
+  String notes() {
+    return results.notes().entrySet().stream().map(note -> "* `" + String.join("`, `", note.getValue()) + "`: "
+      + note.getKey() + "\n").collect(Collectors.joining("", "=== The runs behind these figures\n\n", ""));
   }
 
   private Stream<Plot> plots() {
@@ -88,7 +93,7 @@ public record Report(Results results) {
           .reduce((one, other) -> one + "; " + other).orElse("failed"))).toList());
   }
 
-  private static String table(String title, String widths, List<String> head, List<List<String>> rows) {
+  static String table(String title, String widths, List<String> head, List<List<String>> rows) {
     return rows.isEmpty() ? "" : Stream.concat(Stream.of(head), rows.stream())
       .map(cells -> ("| " + String.join(" | ", cells)).strip()).collect(Collectors.joining("\n",
         "=== " + title + "\n\n[cols=\"" + widths + "\",options=\"header\"]\n|===\n", "\n|===\n\n"));

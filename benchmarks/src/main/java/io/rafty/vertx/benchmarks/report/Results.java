@@ -70,7 +70,7 @@ public final class Results {
     return new Spread(samples.stream().map(sample -> sample.get(metric)).toList());
   }
 
-  private static String text(List<Sample> samples) {
+  static String text(List<Sample> samples) {
     String text = Stream.of(Metric.values()).filter(metric -> spread(samples, metric).measured())
       .filter(metric -> metric != Metric.FAILURES || spread(samples, metric).most() > 0)
       .map(metric -> spread(samples, metric).text() + " " + metric.unit()).collect(Collectors.joining(", "));

@@ -4,9 +4,8 @@ import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.Usage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -138,16 +137,7 @@ public final class Servers implements AutoCloseable {
 
   /** The resident memory of the largest process, shared pages included; NaN unless the system is Linux. */
   public double residentMib() {
-    return pids().stream().mapToDouble(Servers::residentKib).max().orElseThrow() / 1_024;
-  }
-
-  private static double residentKib(long pid) {
-    try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
-      return lines.filter(line -> line.startsWith("VmRSS:"))
-        .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", ""))).findFirst().orElse(Double.NaN);
-    } catch (IOException e) {
-      return Double.NaN;
-    }
+    return pids().stream().mapToDouble(Usage::residentMib).max().orElseThrow();
   }
 
   /** The options that the JVM of a server really has, with files by their names alone. */

@@ -1,0 +1,102 @@
+package io.rafty.vertx.benchmarks.report;
+
+import io.rafty.vertx.benchmarks.load.Metric;
+import io.rafty.vertx.benchmarks.load.Sample;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The tables and the plots of cluster managers, as a fragment of the manual. */
+public record ClusterReport(Results results, List<String> managers) {
+
+  private static final List<Metric> COUNTS = List.of(Metric.SENT, Metric.FAILURES, Metric.LOST, Metric.LATE);
+
+  private static final String METHOD = """
+    // written by: java -jar benchmarks/target/benchmarks.jar publish-cluster
+
+    `java -jar benchmarks/target/benchmarks.jar cluster` runs ten processes on one machine, each in its own network
+    namespace. They are restarted one by one, each when the last is ready. Then the leader (for Hazelcast, the master)
+    and the oldest other node are killed; then the leader is frozen; then the leader and the oldest other node are cut
+    off. Each fault happens once, and lasts 12 s.
+
+    In each second, the healthy nodes send 100 numbered messages to each other, and 100 to an address that all nodes
+    consume, dying and closing ones included. They also register 20 consumers at fresh addresses, to each of which
+    another node sends right after `completion()`. A message that never arrives has _failed_ if the sender was told so,
+    and is _lost_ otherwise. A _late_ one took more than a second. The bus is _whole_ when all nodes list each other and
+    messages have passed both ways between each returning node and each healthy one; this is checked every 0.2 s.
+
+    rafty-vertx has its defaults. vertx-hazelcast 5.2.3 (Hazelcast 5.6.0) has its own, which keep one backup, with a
+    list of members and the same 5 s of failure detection (default: 60 s). It sends a heartbeat each second, and looks
+    for split clusters every 5 s (default: after 300 s, then every 120 s).
+
+    """;
+
+  private static final String COSTS = """
+    Figures are medians, with their ranges. Where no fault is named, a fourth node visits a cluster of three. Joining is
+    all of `buildClustered()`; a warm JVM has joined once before. Registrations are made 1,000 at a time, with the map
+    still there. Stalls include garbage collections and waiting for a core. The heap is read after a full collection.
+
+    """;
+
+  public void write(Path folder) throws IOException {
+    Path images = Files.createDirectories(folder.resolve("images"));
+    for (Plot plot : plots()) {
+      Files.writeString(images.resolve(plot.file()), plot.svg());
+    }
+    System.out.println("wrote " + Files.writeString(folder.resolve("_cluster-benchmarks.adoc"), page()));
+  }
+
+  String page() {
+    return METHOD + table("Messages under faults", "sent / failed / lost / late", names().filter(this::isCount))
+      + plots().stream().map(Report::image).collect(Collectors.joining())
+      + table("Times and memory", "", names().filter(name -> !isCount(name))
+        .sorted(Comparator.comparing(name -> has(name, Metric.HEAP)))) + COSTS + new Report(results).notes();
+  }
+
+  private List<Plot> plots() {
+    return Stream.of(plot("cluster-kill.svg", Names.KILL), plot("cluster-cut.svg", Names.CUT))
+      .filter(plot -> !plot.curves().isEmpty()).toList();
+  }
+
+  private Plot plot(String file, String fault) {
+    return new Plot(file, "Percent of messages that failed, were lost or late: " + fault,
+      "seconds since the fault began; it ends at 12", false, managers.stream().map(manager -> {
+        List<Double> seconds = results.samples(manager, fault + Names.ASTRAY).stream()
+          .flatMap(sample -> sample.seconds().stream()).toList();
+        return new Plot.Curve(manager, IntStream.range(0, seconds.size()).boxed().flatMap(second -> Stream.of(
+          new Plot.Point(second, seconds.get(second)), new Plot.Point(second + 1, seconds.get(second)))).toList());
+      }).toList());
+  }
+
+  private Stream<String> names() {
+    return managers.stream().flatMap(manager -> results.names(manager).stream()).distinct();
+  }
+
+  private boolean isCount(String name) {
+    return has(name, Metric.SENT);
+  }
+
+  private boolean has(String name, Metric metric) {
+    return managers.stream().anyMatch(manager -> results.of(manager, name, metric).measured());
+  }
+
+  private String table(String title, String corner, Stream<String> names) {
+    return Report.table(title, "3" + ",2".repeat(managers.size()),
+      Stream.concat(Stream.of(corner), managers.stream()).toList(), names.map(name ->
+        Stream.concat(Stream.of(name), managers.stream().map(manager -> cell(manager, name))).toList()).toList());
+  }
+
+  private String cell(String manager, String name) {
+    List<Sample> samples = results.samples(manager, name);
+    if (samples.isEmpty()) {
+      return "not measured";
+    }
+    return isCount(name) ? COUNTS.stream().map(count -> Long.toString(Math.round(samples.get(0).get(count))))
+      .collect(Collectors.joining(" / ")) : Results.text(samples);
+  }
+}
