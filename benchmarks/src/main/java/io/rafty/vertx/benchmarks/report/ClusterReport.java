@@ -19,6 +19,8 @@ public record ClusterReport(Results results, List<String> managers) {
   private static final String METHOD = """
     // written by: java -jar benchmarks/target/benchmarks.jar publish-cluster
 
+    === Measured beside vertx-hazelcast
+
     `java -jar benchmarks/target/benchmarks.jar cluster` runs ten processes on one machine, each in its own network
     namespace. They are restarted one by one, each when the last is ready. Then the leader (for Hazelcast, the master)
     and the oldest other node are killed; then the leader is frozen; then the leader and the oldest other node are cut
