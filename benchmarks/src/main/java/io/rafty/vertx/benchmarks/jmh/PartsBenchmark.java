@@ -108,7 +108,7 @@ public class PartsBenchmark {
       ready = of.drain();
     }
     if (of.applicable() > of.lastApplied()) {
-      of.applied(of.applicable());
+      of.appliedState().appliedTo(of.applicable());
     }
   }
 
