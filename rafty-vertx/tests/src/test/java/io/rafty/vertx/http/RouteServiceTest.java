@@ -5,6 +5,7 @@ import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.Future;
@@ -15,6 +16,7 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +55,7 @@ class RouteServiceTest {
     private final Promise<Void> ended = Promise.promise();
     private final HttpClientResponse response;
     private long id;
+    private long bytes;
 
     Hostile(String path) {
       this(world.vertx.createHttpClient(), path);
@@ -79,6 +82,7 @@ class RouteServiceTest {
       for (int i = 0; i < times; i++) {
         Frames.append(out, WireCodec.OLDEST, ++id, kind, message);
       }
+      bytes += out.length();
       response.request().write(out);
     }
 
@@ -144,6 +148,17 @@ class RouteServiceTest {
   }
 
   @Test
+  void maxCommandBytesLimitsCommandsAndQueries() {
+    close();
+    world = new RouteWorld(folder, new SecurityOptions(), new RaftOptions().setMaxCommandBytes(2000));
+    for (String path : List.of("/command", "/query", LOCAL)) {
+      Hostile hostile = new Hostile(path);
+      assertEquals(413, hostile.status(first("x".repeat(2001))), path);
+      assertEquals(200, hostile.status(first("x".repeat(2000))), path);
+    }
+  }
+
+  @Test
   void aLongPollDoesNotProlongWhatTheHandlersHaveAllowed() {
     close();
     world = new RouteWorld(folder, new SecurityOptions().setIdleTimeout(300));
@@ -196,15 +211,19 @@ class RouteServiceTest {
     long before = MemoryLimit.UNREAD.held();
     Hostile deaf = new Hostile(LOCAL);
     deaf.response.pause();
-    deaf.send(60_000, MessageKind.ROUTE_REQUEST, first("1000"));
-    until("its connection is full", () -> world.exchanges.get(0).response().writeQueueFull());
+    HttpServerRequest served = world.exchanges.get(0);
+    while (!served.response().writeQueueFull()) {
+      deaf.send(1000, MessageKind.ROUTE_REQUEST, first("1000"));
+      until("they are read", () -> world.queries.get() == deaf.id - 1 || served.response().writeQueueFull());
+    }
+    deaf.send(50_000, MessageKind.ROUTE_REQUEST, first("1000"));
     Hostile other = new Hostile(LOCAL);
-    int seen;
+    long seen;
     do {
-      seen = world.queries.get();
+      seen = served.bytesRead();
       assertEquals(200, other.status(first("x")));
-    } while (world.queries.get() > seen + 1);
-    assertTrue(seen < 60_000, "all queries were read");
+    } while (served.bytesRead() > seen);
+    assertTrue(seen < deaf.bytes, "all queries were read");
     await(deaf.http.close());
     until("the memory is released", () -> MemoryLimit.UNREAD.held() <= before);
   }
@@ -231,5 +250,27 @@ class RouteServiceTest {
       assertEquals(Set.of(Frames.FAREWELL), hostile.answers.keySet());
       assertTrue(hostile.farewell().contains("memory limit"), hostile::farewell);
     });
+  }
+
+  @Test
+  void theExchangesOfOneConnectionShareALimitOfQueries() {
+    HttpClient http2 = world.vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2)
+      .setHttp2ClearTextUpgrade(false));
+    new Hostile(http2, LOCAL).send(RouteService.MOST_QUERIES, MessageKind.ROUTE_REQUEST, first("poll"));
+    until("all wait", () -> world.polls.size() == RouteService.MOST_QUERIES);
+    assertEquals(RouteAnswer.NOT_TAKEN.status(), new Hostile(http2, LOCAL).status(first("x")));
+    assertEquals(200, new Hostile(LOCAL).status(first("x")));
+    world.polls.get(0).complete(Buffer.buffer());
+    until("there is room again", () -> new Hostile(http2, LOCAL).status(first("x")) == 200);
+  }
+
+  @Test
+  void aConnectionWithItsShareOfUnreadAnswersGetsNoMoreButOthersDo() {
+    Hostile deaf = new Hostile(LOCAL);
+    assertEquals(200, deaf.status(first("x")));
+    ConnectionLoad.of(world.exchanges.get(0)).unread().addAndGet(Runtime.getRuntime().maxMemory() / 32);
+    deaf.send(1, MessageKind.ROUTE_REQUEST, first("x"));
+    assertTrue(deaf.farewell().contains("memory limit"), deaf::farewell);
+    assertEquals(200, new Hostile(LOCAL).status(first("x")));
   }
 }
