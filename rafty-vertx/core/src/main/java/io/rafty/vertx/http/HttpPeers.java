@@ -18,8 +18,10 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
@@ -153,6 +155,18 @@ public final class HttpPeers implements PeersProvider {
           ? release(link) : Future.succeededFuture());
       }
     };
+  }
+
+  /**
+   * Creates the heartbeat that groups share. Run it at intervals, on the context on which this object was created.
+   *
+   * @param fellSilent gets the address of a server that has not answered from one run to the next
+   */
+  public Runnable pulse(Consumer<String> fellSilent) {
+    Pulse pulse = new Pulse(server -> Optional.ofNullable(shared.get(server))
+      .map(used -> used.link.call(new PendingCall<>(PendingCall.NO_GROUP, RaftCall.PULSE, 0L)))
+      .orElse(Future.succeededFuture()), fellSilent);
+    return () -> pulse.beat(shared.keySet());
   }
 
   private Link take(String server) {
