@@ -118,8 +118,8 @@ final class ClusterNode implements Group.Owner<Directory> {
     }
     if (group.hasMajority()) {
       enrollment.maintain(group.replica().orElseThrow());
-    } else if (ticksWithoutMajority > 1 || !enrollment.listedAt().equals(group.replica())) {
-      // A process that has stood still gets one tick to prove its majority.
+    } else if (ticksWithoutMajority > 1 || group.replica().filter(enrollment::isListedAt).isEmpty()) {
+      // A process that has stood still gets one tick to prove its majority, unless it reads that it was removed.
       enrollment.suspend();
     }
     if (view.connected() != enrollment.listedAt().isPresent()) {

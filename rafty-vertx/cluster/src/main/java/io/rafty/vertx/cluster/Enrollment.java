@@ -55,6 +55,11 @@ final class Enrollment {
     return target.filter(replica -> listed);
   }
 
+  /** Unlike {@link #listedAt}, this looks at the directory again. */
+  boolean isListedAt(Replica<Directory> replica) {
+    return listedAt().filter(replica::equals).flatMap(this::listing).isPresent();
+  }
+
   /** Enrolls through this replica, unless that is done or in progress. */
   void maintain(Replica<Directory> replica) {
     if (target.equals(Optional.of(replica)) && (!listed || listing(replica).isPresent())) {

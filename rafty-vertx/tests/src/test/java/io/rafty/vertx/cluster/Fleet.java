@@ -214,6 +214,10 @@ final class Fleet {
   }
 
   void run(long millis) {
+    runUntil(millis, () -> false);
+  }
+
+  void runUntil(long millis, BooleanSupplier reached) {
     long end = world.micros() + millis * 1000;
     // A Future without a context would swallow what its handlers throw.
     FutureBase.exceptionHandler(Thread.currentThread(),
@@ -223,7 +227,7 @@ final class Fleet {
         if (!violations.isEmpty()) {
           throw violations.get(0);
         }
-      } while (world.step(end));
+      } while (!reached.getAsBoolean() && world.step(end));
     } finally {
       FutureBase.exceptionHandler(Thread.currentThread(), null);
     }

@@ -58,6 +58,22 @@ class FleetTest {
   }
 
   @Test
+  void aNodeThatWakesUpToReadItsOwnRemovalIsIsolatedFirst() {
+    clusterOf(5);
+    SimNode leader = fleet.leader(Directory.GROUP).orElseThrow();
+    List<SimNode> followers = fleet.nodes().stream().filter(node -> node != leader).toList();
+    SimNode sleeper = followers.get(0);
+    BooleanSupplier connected = sleeper.staysConnected();
+    fleet.kill(followers.get(1));
+    sleeper.freeze(2 * NODE_TIMEOUT);
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> fleet.rosters.removals(sleeper) > 0);
+
+    sleeper.host.env().resume();
+    fleet.settle();
+    assertFalse(connected.getAsBoolean());
+  }
+
+  @Test
   void aMinorityKeepsItsEventBusAndNothingElse() {
     List<SimNode> nodes = clusterOf(5);
     fleet.isolate(nodes.subList(0, 2));

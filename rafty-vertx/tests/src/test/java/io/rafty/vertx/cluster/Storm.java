@@ -24,7 +24,11 @@ final class Storm {
   void rage(int faults) {
     for (int fault = 0; fault < faults; fault++) {
       strike(Ordeal.victim(fleet));
-      fleet.run(Ordeal.moment(fleet, 9000));
+      if (fleet.random.nextBoolean()) {
+        fleet.voters.ambush(9000);
+      } else {
+        fleet.run(Ordeal.moment(fleet, 9000));
+      }
     }
   }
 

@@ -15,6 +15,7 @@ final class Voters {
   static final List<String> GROUPS = List.of(Directory.GROUP, DataGroup.NAME);
 
   private final Fleet fleet;
+  private long changes;
 
   Voters(Fleet fleet) {
     this.fleet = fleet;
@@ -26,11 +27,19 @@ final class Voters {
     return () -> leader.filter(same -> !same.leaving()).isPresent() && leader.equals(fleet.leader(Directory.GROUP));
   }
 
+  /** Runs into the middle of the next election or change of members, if one comes in time. */
+  void ambush(long millis) {
+    long wanted = changes + fleet.random.nextInt(1, 4);
+    fleet.runUntil(millis, () -> changes >= wanted);
+    fleet.run(fleet.random.nextInt(3));
+  }
+
   void changed(String group, NodeState state) {
     if (state.isLeader() || fleet.world.detailed()) {
       fleet.world.tell(group + " " + describe(state));
     }
     if (state.isLeader()) {
+      changes++;
       int voters = state.configuration().voters().size();
       fleet.check(voters <= 5 && (voters >= 3 || !fleet.gentle()), Guarantee.MAJORITY, () -> describe(state));
     }

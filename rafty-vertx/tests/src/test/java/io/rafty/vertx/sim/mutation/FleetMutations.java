@@ -56,6 +56,8 @@ final class FleetMutations {
       bug("a node leaves with its vote", "Group", "own.node().leave(millis)", "own.node().stop()", "CHURN", "MAJORITY"),
       bug("a node leaves its listing behind", "Enrollment", "Remove(self.id(), epoch)", "Remove(self.id(), 0)", "CHURN",
         "NO_STALE_CONSUMER"),
+      bug("a node that wakes up overlooks its removal", "Enrollment", ".flatMap(this::listing)", "", "STORM",
+        "SAME_EVENTS"),
       bug("every new node founds", "Founding", "!answer.getValue().nodeId().equals(self.id())", "false", "RUSH",
         "HEALS"),
       bug("clusters do not merge", "Group", "seat.cluster().isOlderThan(own.cluster())", "false", "MERGER", "HEALS"),
