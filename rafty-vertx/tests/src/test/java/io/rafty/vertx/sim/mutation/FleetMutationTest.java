@@ -1,4 +1,4 @@
-package io.rafty.vertx.cluster....sim.mutation;
+package io.rafty.vertx.sim.mutation;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;

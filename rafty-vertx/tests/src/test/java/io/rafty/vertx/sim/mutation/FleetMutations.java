@@ -1,4 +1,4 @@
-package io.rafty.vertx.cluster....sim.mutation;
+package io.rafty.vertx.sim.mutation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
