@@ -11,6 +11,9 @@ import io.vertx.core.buffer.Buffer;
 /** What a node does for its cluster before it stops, within a time limit. */
 final class Farewell {
 
+  /** The last server lets its answers reach the sockets before they close: the removed have no other server to ask. */
+  private static final long LAST_ANSWERS_MILLIS = 10;
+
   private final Env env;
   private final RaftOptions options;
   private final RaftCore core;
@@ -55,14 +58,20 @@ final class Farewell {
 
   /** A turn is over. */
   void turned() {
-    if (core.leaving().over()) {
+    if (core.leaving().over() && core.isLeader()) {
+      env.schedule(LAST_ANSWERS_MILLIS, () -> {
+        if (core.leaving().over()) {
+          env.execute(left::tryComplete);
+        }
+      });
+    } else if (core.leaving().over()) {
       env.execute(left::tryComplete);
     }
   }
 
   /** Ends the wait for the removal. */
   void abandon(String why) {
-    if (core.leaving().removed()) {
+    if (core.leaving().removed() || core.leaving().over()) {
       left.tryComplete();
     } else {
       left.tryFail(new UnknownOutcomeException("server '" + options.getNodeId() + "' has stopped, and its removal is"
