@@ -46,6 +46,13 @@
       <artifactId>vertx-health-check</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Optional, since Vert.x uses any cluster manager that it finds on the class path -->
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-cluster</artifactId>
+      <version>${project.version}</version>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -66,6 +73,8 @@
               <artifactSet>
                 <excludes>
                   <!-- what an application opts in to; the program has no use for it -->
+                  <exclude>io.rafty:rafty-vertx-cluster</exclude>
+                  <exclude>io.rafty:rafty-vertx-shared</exclude>
                   <exclude>io.micrometer:*</exclude>
                   <exclude>org.hdrhistogram:*</exclude>
                   <exclude>org.latencyutils:*</exclude>

@@ -61,7 +61,7 @@ class DeploymentFilesTest {
     return kubernetes(Files.readString(KUBERNETES).replace(WITH_KEYS, ""));
   }
 
-  private static Map<String, JsonObject> kubernetes(String yaml) {
+  static Map<String, JsonObject> kubernetes(String yaml) {
     Map<String, JsonObject> all = new TreeMap<>();
     StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
       .map(each -> json((Map<?, ?>) each))
@@ -79,7 +79,7 @@ class DeploymentFilesTest {
     return new JsonObject(new JsonObject(named).encode());
   }
 
-  private static JsonObject at(JsonObject from, String path) {
+  static JsonObject at(JsonObject from, String path) {
     JsonObject found = from;
     for (String name : path.split("\\.")) {
       found = name.matches("\\d+") ? found : found.getValue(name) instanceof JsonArray list ? list.getJsonObject(0)

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.IOException;
 import java.nio.file.Files;

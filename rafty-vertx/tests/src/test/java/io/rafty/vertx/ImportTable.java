@@ -86,8 +86,11 @@ final class ImportTable {
    * context. {@code EarlyTls} also uses Netty, to handle connections before Vert.x reports them.
    */
   private static final String OF_VERTX = "io\\.vertx\\.core\\.internal\\.(logging\\.Logger(Factory)?|ContextInternal)";
+  /** Only these three classes may need the optional module of the cluster manager. */
+  private static final String MANAGER = "io\\.rafty\\.vertx\\.(cluster\\..*|node\\.Env)";
   private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX, "HttpHost", PARTS,
     "Sidecar", "io\\.vertx\\.core\\.internal\\.VertxInternal",
+    "ClusterManagerHealth", MANAGER, "ClusterManagerMeters", MANAGER, "ClusterManagerPage", MANAGER,
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");
 
   private ImportTable() {

@@ -3,6 +3,7 @@ package io.rafty.vertx;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.client.RaftClientOptions;
+import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -33,7 +34,7 @@ class OptionDefaultsTest {
     });
     Map<String, Object> found = new TreeMap<>();
     for (Field field : Stream.of(options.getFields()).filter(each -> each.getName().startsWith("DEFAULT_")).toList()) {
-      found.put(field.getName(), field.get(options));
+      found.put(field.getName(), field.get(options) instanceof Enum<?> choice ? choice.name() : field.get(options));
     }
     assertEquals(expected, found, "constants of " + options.getSimpleName());
   }
@@ -44,6 +45,7 @@ class OptionDefaultsTest {
     hasConstants(SnapshotOptions.class, new SnapshotOptions().toJson());
     hasConstants(SecurityOptions.class, new SecurityOptions().toJson());
     hasConstants(RaftClientOptions.class, new RaftClientOptions().toJson());
+    hasConstants(RaftClusterOptions.class, new RaftClusterOptions().toJson());
     hasConstants(SharedDataOptions.class, new SharedDataOptions().toJson());
   }
 }

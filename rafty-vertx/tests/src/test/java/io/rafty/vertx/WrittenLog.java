@@ -23,9 +23,14 @@ public final class WrittenLog extends Handler implements AutoCloseable {
     return new WrittenLog();
   }
 
+  /** The lines that contain a text, level first. */
+  public List<String> with(String text) {
+    return lines.stream().filter(line -> line.contains(text)).toList();
+  }
+
   /** The lines of one node, level first. */
   public List<String> of(String nodeId) {
-    return lines.stream().filter(line -> line.contains(" node=" + nodeId + " ")).toList();
+    return with(" node=" + nodeId + " ");
   }
 
   @Override

@@ -37,6 +37,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private String obstacle = "discovery has not answered";
   private int ticksWithoutMajority;
   private int ticksWithTwoNodes;
+  private int isolations;
 
   ClusterNode(String id, Host host, RaftClusterOptions options, View.Observer observer) {
     this.self = new Self(id, host, options);
@@ -101,11 +102,11 @@ final class ClusterNode implements Group.Owner<Directory> {
     adviseOnTwoNodes();
   }
 
-  /** Only after a while: most clusters have two nodes for a moment. */
+  /** Only after a while: most clusters have two nodes for a moment. Two on a developer's machine are fine. */
   private void adviseOnTwoNodes() {
     ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
     if (ticksWithTwoNodes == options.getNodeTimeout() / options.timing().tick()
-      && options.getOnLostMajority() == OnLostMajority.WAIT) {
+      && options.getOnLostMajority() == OnLostMajority.WAIT && !options.onLoopback()) {
       host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
         + " only as a witness: a clustered Vert.x instance without verticles");
     }
@@ -133,8 +134,9 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   private void connect(Replica<Directory> replica) {
-    host.log(Env.Level.INFO, "node " + self.id() + " at " + self.address() + (listedSince.isEmpty() ? " has joined"
-      : " is back in") + " cluster '" + options.getClusterName() + "'; nodes: " + replica.machine().nodes().size());
+    host.log(Env.Level.INFO, "this node " + (listedSince.isEmpty() ? "has joined" : "is back in") + " cluster '"
+      + options.getClusterName() + "' as " + self.id() + " at " + self.address() + "; nodes: "
+      + replica.machine().nodes().size());
     listedSince = Optional.of(host.env().now());
     view.connect(replica);
   }
@@ -142,6 +144,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private void disconnect() {
     host.log(Env.Level.WARNING, "node " + self.id() + " is isolated: until it is back, only the event bus works,"
       + " between the nodes that answer");
+    isolations++;
     view.disconnect();
   }
 
@@ -272,9 +275,11 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   ClusterOverview overview() {
     Configuration members = group.replica().map(Replica::configuration).orElse(Configuration.NONE);
-    return new ClusterOverview(self.id(), trouble(), view.directory().nodes().stream().map(node ->
+    List<ClusterOverview.Node> nodes = view.directory().nodes().stream().map(node ->
       new ClusterOverview.Node(node.id(), node.enrolled().address(), node.enrolled().memberId(), node.info(),
-        members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList());
+        members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList();
+    return new ClusterOverview(options.getClusterName(), self.id(), trouble(), nodes, view.addresses().count(),
+      isolations);
   }
 
   /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */

@@ -31,7 +31,7 @@ final class Founding {
     }
     if (!present.contains(self.id())) {
       return Optional.of("no cluster answers at " + roll.asked() + ", and only a node at one of these addresses can"
-        + " found one. In Kubernetes, set publishNotReadyAddresses in the Service");
+        + " found one. In Kubernetes, the Service must be headless, with publishNotReadyAddresses");
     }
     if (present.size() < options.getExpectedNodes()) {
       return Optional.of("only the nodes at " + roll.answers().keySet() + " answer, and option 'expectedNodes' is "

@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -47,7 +48,7 @@ interface Host {
   Storage dataFolder();
 
   default void log(Env.Level level, String line) {
-    env().log(level, "cluster manager: " + line, Optional.empty());
+    env().log(level, "cluster manager: " + Printable.of(line), Optional.empty());
   }
 
   /** Succeeds when the work has ended, well or not, or when the time is over. */

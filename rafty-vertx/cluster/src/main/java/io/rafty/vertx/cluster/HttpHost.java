@@ -2,10 +2,12 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
@@ -16,16 +18,20 @@ import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -34,6 +40,7 @@ import java.util.stream.IntStream;
 final class HttpHost implements Host {
 
   private static final String PRESENCE = "/presence";
+  private static final int MOST_REPORTED = 100;
 
   private final Vertx vertx;
   private final Env env;
@@ -44,6 +51,7 @@ final class HttpHost implements Host {
   private final Function<String, Future<List<String>>> resolver;
   /** By group: a snapshot of large maps must not be ahead of registrations on a connection. */
   private final Map<String, HttpPeers> peers = new HashMap<>();
+  private final Set<String> reported = new HashSet<>();
   private Future<List<String>> lookup = Future.succeededFuture();
 
   private HttpHost(Vertx vertx, RaftClusterOptions options, RaftOptions bound, Ports ports,
@@ -99,6 +107,9 @@ final class HttpHost implements Host {
 
   /** Routes for operators accept commands, so they exist only behind a secret or on a port of their own. */
   void answerFor(ClusterNode node) {
+    log(Env.Level.INFO, "listening on " + Self.address(options.bindHost(), port()) + ", and looking for nodes "
+      + (options.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
+      : "at " + options.getDns() + String.join(", ", options.getPeers())));
     ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context ->
       context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson()));
     SecurityOptions security = options.getSecurity();
@@ -128,7 +139,7 @@ final class HttpHost implements Host {
   public Future<List<String>> discover() {
     if (options.onLoopback()) {
       return Future.succeededFuture(IntStream.range(0, options.getLoopbackPorts())
-        .mapToObj(offset -> Self.address(options.bindHost(), options.getPort() + offset)).toList());
+        .mapToObj(offset -> Self.address(options.knownHost().orElseThrow(), options.getPort() + offset)).toList());
     }
     if (options.getDns().isEmpty()) {
       return Future.succeededFuture(options.getPeers());
@@ -138,14 +149,31 @@ final class HttpHost implements Host {
         .map(ips -> ips.stream().map(ip -> Self.address(ip, options.getPort())).toList())
         .recover(failure -> Future.failedFuture(new ClusterException(ClusterException.Reason.NOT_JOINED, "DNS has no"
           + " address for '" + options.getDns() + "' (" + failure.getMessage() + "): check option 'dns'. In Kubernetes,"
-          + " set publishNotReadyAddresses in the Service")));
+          + " the Service must be headless, with publishNotReadyAddresses")));
     }
     return lookup;
   }
 
   @Override
   public Future<Presence> ask(String address) {
-    return peers(Directory.GROUP).get(address, PRESENCE).map(body -> Presence.of(Fields.of(body)));
+    return peers(Directory.GROUP).get(address, PRESENCE).map(body -> Presence.of(Fields.of(body)))
+      .andThen(answer -> mistake(address, answer).filter(text -> reported.size() < MOST_REPORTED && reported.add(text))
+        .ifPresent(text -> log(options.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
+  }
+
+  /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
+  private Optional<String> mistake(String address, AsyncResult<Presence> answer) {
+    if (answer.succeeded()) {
+      return Optional.of(answer.result().clusterName()).filter(name -> !name.equals(options.getClusterName()))
+        .map(name -> "the node at " + address + " is ignored: its option 'clusterName' is not '"
+          + options.getClusterName() + "'");
+    } else if (answer.cause() instanceof UnknownHostException) {
+      return Optional.of("DNS does not know the host of " + address + ": check option 'peers', unless that node is"
+        + " not running");
+    } else if (answer.cause() instanceof MalformedMessageException) {
+      return Optional.of("the server at " + address + " is not a cluster manager: check the port");
+    }
+    return Optional.of(answer.cause()).filter(RejectedException.class::isInstance).map(Throwable::getMessage);
   }
 
   private HttpPeers peers(String group) {
@@ -168,6 +196,7 @@ final class HttpHost implements Host {
         return connections.connect(address);
       }
     });
+    node.logQuietly();
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.http.PeerAddress;
 import io.vertx.core.Completable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -78,9 +79,39 @@ public final class RaftClusterManager implements ClusterManager {
     return new RaftClusterManager(options);
   }
 
-  /** The cluster as this node sees it, and whether the node is ready. */
+  /**
+   * The manager of a clustered Vertx instance.
+   *
+   * @throws IllegalArgumentException if the instance has another manager, or none
+   */
+  public static RaftClusterManager of(Vertx vertx) {
+    return Sidecar.managerOf(vertx).filter(RaftClusterManager.class::isInstance).map(RaftClusterManager.class::cast)
+      .orElseThrow(() -> new IllegalArgumentException("this Vertx instance has no RaftClusterManager: create it with"
+        + " buildClustered, and remove other cluster managers from the class path"));
+  }
+
+  /**
+   * The cluster as this node sees it, and whether the node is ready.
+   *
+   * @return completes on the caller's context. Fails before the node has joined, and after it has left
+   */
   public Future<ClusterOverview> overview() {
-    return Future.future(result -> call(node -> Future.succeededFuture(node.overview()), result));
+    return ask(ClusterNode::overview);
+  }
+
+  /**
+   * The first hundred event bus addresses that begin with a prefix, sorted by name.
+   *
+   * @return completes and fails as {@link #overview()} does
+   */
+  public Future<List<ClusterOverview.Address>> addresses(String prefix) {
+    return ask(node -> node.view().addresses().startingWith(prefix));
+  }
+
+  private <T> Future<T> ask(Function<ClusterNode, T> question) {
+    Future<T> answer = Future.future(result -> call(node -> Future.succeededFuture(question.apply(node)), result));
+    Context caller = Vertx.currentContext();
+    return caller == null ? answer : Future.fromCompletionStage(answer.toCompletionStage(), caller);
   }
 
   @Override
@@ -178,11 +209,15 @@ public final class RaftClusterManager implements ClusterManager {
     call(node -> node.nodeInfo(id), promise);
   }
 
-  /** The event bus listens where the leader has reached this node, unless that is a public address. */
+  /**
+   * The event bus listens where the leader has reached this node, unless that is a public address or a name: many
+   * machines resolve their own name to the loopback.
+   */
   @Override
   public String clusterHost() {
     RaftClusterOptions options = joined().node.self().options();
-    return options.getPublicHost().isEmpty() ? clusterPublicHost() : options.bindHost();
+    String reached = clusterPublicHost();
+    return options.getPublicHost().isEmpty() && reached.matches("[\\d.]+|.*:.*") ? reached : options.bindHost();
   }
 
   @Override

@@ -61,6 +61,11 @@ public final class RaftClusterOptions {
     Map.entry("onLostMajority", OptionKind.TEXT), Map.entry("dataFolder", OptionKind.TEXT),
     Map.entry("sharedData", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS)));
 
+  private static final String NAME = "[\\w.-]*";
+  private static final String IPV6 = "(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*";
+  private static final String ALL_INTERFACES = "[0.:]+";
+  private static final String LOOPBACK = "127.0.0.1";
+
   private String clusterName = DEFAULT_CLUSTER_NAME;
   private String dns = "";
   private List<String> peers = List.of();
@@ -118,9 +123,13 @@ public final class RaftClusterOptions {
   /** Checks all options. An {@link IllegalArgumentException} names the wrong one, and what is allowed. */
   public RaftClusterOptions validate() {
     require(dns.isEmpty() || peers.isEmpty(), "peers", peers, "none if option 'dns' is set");
-    require(!dns.contains(":"), "dns", "'" + dns + "'", "a name without a port, which is option 'port'");
+    require(dns.matches(NAME), "dns", "'" + dns + "'", "one name without a port, such as app.default.svc");
+    require(peers.stream().allMatch(peer -> peer.matches("(" + NAME + "|\\[" + IPV6 + "]):\\d+")), "peers",
+      new JsonArray(peers), "a list with one host:port in each item, such as [\"a:7700\",\"b:7700\"]");
     peers.forEach(PeerAddress::parse);
-    knownHost().ifPresent(name -> PeerAddress.parse(Self.address(name, DEFAULT_PORT)));
+    requireHost("host", host);
+    requireHost("publicHost", publicHost);
+    require(!publicHost.matches(ALL_INTERFACES), "publicHost", "'" + publicHost + "'", "a host that others can reach");
     range("port", port, peers.isEmpty() ? 1 : 0, 65_535);
     range("loopbackPorts", loopbackPorts, 1, onLoopback() ? Math.min(1000, 65_536 - port) : 1000);
     range("expectedNodes", expectedNodes, 0, peers.isEmpty() ? 1000 : peers.size());
@@ -133,6 +142,10 @@ public final class RaftClusterOptions {
     return this;
   }
 
+  private static void requireHost(String option, String value) {
+    require(value.matches(NAME + "|" + IPV6), option, "'" + value + "'", "a host name or IP address without a port");
+  }
+
   Timing timing() {
     return new Timing(nodeTimeout);
   }
@@ -142,12 +155,13 @@ public final class RaftClusterOptions {
   }
 
   String bindHost() {
-    return !host.isEmpty() ? host : onLoopback() ? "127.0.0.1" : "0.0.0.0";
+    return !host.isEmpty() ? host : onLoopback() ? LOOPBACK : "0.0.0.0";
   }
 
   /** The host at which others reach this node, if the options tell. */
   Optional<String> knownHost() {
-    return Optional.of(publicHost.isEmpty() ? bindHost() : publicHost).filter(name -> !name.matches("[0.:]+"));
+    return Optional.of(publicHost.isEmpty() ? bindHost() : publicHost).filter(name -> !name.matches(ALL_INTERFACES))
+      .or(() -> Optional.of(LOOPBACK).filter(own -> onLoopback()));
   }
 
   RaftOptions serverOptions(String nodeId) {
@@ -305,7 +319,7 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** What the node does when too many voters stay away. Set it alike on all nodes. */
+  /** What the node does without a majority. Set it alike on all nodes. */
   public OnLostMajority getOnLostMajority() {
     return onLostMajority;
   }

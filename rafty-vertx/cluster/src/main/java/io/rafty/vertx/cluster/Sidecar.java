@@ -8,7 +8,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.spi.cluster.ClusterManager;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
@@ -33,6 +35,11 @@ final class Sidecar {
       .setAddressResolverOptions(new AddressResolverOptions(theirs.nameResolver().options())
         .setCacheMinTimeToLive(0).setCacheMaxTimeToLive(1).setCacheNegativeTimeToLive(0)));
     this.loop = ((VertxInternal) own).createEventLoopContext();
+  }
+
+  /** Empty if the instance is not clustered. */
+  static Optional<ClusterManager> managerOf(Vertx application) {
+    return Optional.ofNullable(((VertxInternal) application).clusterManager());
   }
 
   Vertx vertx() {

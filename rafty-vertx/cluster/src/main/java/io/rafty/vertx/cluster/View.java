@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.cluster.Directory.Listing;
+import io.rafty.vertx.node.Env;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,6 +44,7 @@ final class View {
   private final Self self;
   private final Observer observer;
   private final Runnable changed;
+  private final Addresses addresses;
   private final NavigableSet<Registration> own;
   private final NavigableSet<Registration> localOnly = new TreeSet<>();
   private Set<String> touched = new LinkedHashSet<>();
@@ -61,6 +63,11 @@ final class View {
     this.own = own;
     this.observer = observer;
     this.changed = changed;
+    this.addresses = new Addresses(self.host().env(), this::directory);
+  }
+
+  Addresses addresses() {
+    return addresses;
   }
 
   Directory directory() {
@@ -141,6 +148,7 @@ final class View {
   /** Reports these registrations' addresses soon, once for all changes until then, and outside the state machine. */
   void touch(Collection<Registration> registrations) {
     registrations.forEach(registration -> touched.add(registration.address()));
+    addresses.changed();
     if (!flushDue) {
       flushDue = true;
       self.host().env().execute(this::flush);
@@ -152,10 +160,10 @@ final class View {
       silence(node -> silent.contains(node.enrolled()));
     }
     flushDue = false;
-    Set<String> addresses = touched;
+    Set<String> due = touched;
     touched = new LinkedHashSet<>();
     changed.run();
-    addresses.stream().filter(observer::wantsUpdatesFor)
+    due.stream().filter(observer::wantsUpdatesFor)
       .forEach(address -> observer.registrationsChanged(address, registrations(address)));
     publish();
     if (connected && directory.lastEvent() != lastReported) {
@@ -167,6 +175,10 @@ final class View {
     now = new Moment(reachable().map(Listing::id).toList(), connected ? directory.maps() : Map.of());
   }
 
+  private void log(String news) {
+    self.host().log(Env.Level.INFO, "node " + news + "; nodes: " + reported.size());
+  }
+
   /** Reports joins and leaves in the order of the log. After an absence, only the difference can be reported. */
   private void reportNodes() {
     List<String> before = reported;
@@ -176,6 +188,9 @@ final class View {
     if (before.isEmpty()) {
       return;
     }
+    directory.nodes().stream().filter(node -> !before.contains(node.id()))
+      .forEach(node -> log(node.id() + " at " + node.enrolled().address() + " has joined"));
+    before.stream().filter(id -> directory.node(id).isEmpty()).forEach(id -> log(id + " has left"));
     List<String> nodes = new ArrayList<>(before);
     List<Runnable> reports = new ArrayList<>();
     boolean fits = true;

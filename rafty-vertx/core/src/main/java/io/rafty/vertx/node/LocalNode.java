@@ -108,6 +108,11 @@ public final class LocalNode implements RaftNode {
     busyLeaders = busyLeadersOfServer;
   }
 
+  /** Before the start: all but failures, disks and keys is logged at DEBUG, since the owner reports on the cluster. */
+  public void logQuietly() {
+    lines.quiet();
+  }
+
   /** Keeps the node out of its cluster, and so from being ready, until the warm-up is over. Call it before start. */
   public LocalNode startingAfter(Future<Void> warmUp) {
     warm = warmUp;

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 public final class LogLines {
 
   private static final String NO_GROUP = "default";
+  private static final List<String> OF_MACHINE = List.of("DiskStalled", "SnapshotsFailing", "KeysFailing");
   /** With more members than this, learners are only counted. */
   private static final int MOST_NAMED = 12;
 
@@ -40,6 +41,7 @@ public final class LogLines {
   private final String group;
   private long term;
   private boolean running;
+  private boolean quiet;
   private Role role = Role.LEARNER;
   private String note = NodeState.NOT_STARTED;
 
@@ -47,6 +49,10 @@ public final class LogLines {
     this.env = env;
     this.nodeId = nodeId;
     this.group = group.isEmpty() ? NO_GROUP : group;
+  }
+
+  void quiet() {
+    quiet = true;
   }
 
   /** The state has changed. Called before the events that result from the change. */
@@ -109,7 +115,7 @@ public final class LogLines {
   }
 
   private void write(Level level, String event, JsonObject details) {
-    env.log(level, line(event, details), Optional.empty());
+    env.log(quiet && !OF_MACHINE.contains(event) ? Level.DEBUG : level, line(event, details), Optional.empty());
   }
 
   private String line(String event, JsonObject details) {

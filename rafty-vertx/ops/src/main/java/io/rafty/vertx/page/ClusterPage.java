@@ -1,14 +1,11 @@
 package io.rafty.vertx.page;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -60,7 +57,6 @@ public final class ClusterPage {
   private Optional<Function<Member, String>> pages = Optional.empty();
   private int maxViewers = DEFAULT_MAX_VIEWERS;
   private Optional<ClusterPoller> poller = Optional.empty();
-  private volatile Optional<PageFile> file = Optional.empty();
 
   private ClusterPage(Vertx vertx, RaftNode node, long interval) {
     this.vertx = Objects.requireNonNull(vertx, "vertx");
@@ -119,58 +115,20 @@ public final class ClusterPage {
    * @throws IllegalStateException    if the page is mounted already
    */
   public void mount(Router router, String path) {
-    if (!path.matches("(/[A-Za-z0-9._~-]+)+")) {
-      throw new IllegalArgumentException("'" + path + "' is not a valid path for the page; write one such as /cluster");
-    }
     if (poller.isPresent()) {
       throw new IllegalStateException("this page is mounted already: create another one");
     }
+    Router routes = new PageFile(vertx, "cluster.html").mount(router, path);
     poller = Optional.of(new ClusterPoller(vertx, node, pages.orElse(member -> member.address() + path + "/"), interval,
       maxViewers));
-    Router routes = Router.router(vertx);
-    routes.get("/").handler(this::page);
     routes.get("/state").handler(this::state);
     routes.get("/events").handler(this::events);
     new PageActions(node, operators).mount(routes);
-    router.get(path).handler(ClusterPage::withSlash);
-    router.route(path + "/*").subRouter(routes);
   }
 
   /** The number of viewers. */
   Future<Integer> viewers() {
     return poller.orElseThrow().viewers();
-  }
-
-  /** The page uses relative URLs, so it needs the trailing slash; they also work behind a proxy with another path. */
-  private static void withSlash(RoutingContext context) {
-    String path = context.request().path();
-    if (path.endsWith("/")) {
-      context.next();
-    } else {
-      context.response().setStatusCode(302)
-        .putHeader(HttpHeaderNames.LOCATION, path.substring(path.lastIndexOf('/') + 1) + "/").end();
-    }
-  }
-
-  /** Loads the file for its first viewer, not while the server starts. */
-  private void page(RoutingContext context) {
-    file.map(Future::succeededFuture).orElseGet(() -> vertx.executeBlocking(PageFile::load)).onComplete(loaded -> {
-      file = Optional.of(loaded);
-      page(context, loaded);
-    }, context::fail);
-  }
-
-  private static void page(RoutingContext context, PageFile file) {
-    guarded(context).putHeader(HttpHeaderNames.CONTENT_TYPE, "text/html; charset=utf-8")
-      .putHeader(HttpHeaderNames.CONTENT_SECURITY_POLICY, file.policy())
-      .putHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY")
-      .putHeader("Referrer-Policy", "no-referrer")
-      .end(file.html());
-  }
-
-  private static HttpServerResponse guarded(RoutingContext context) {
-    return context.response().putHeader(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
-      .putHeader("X-Content-Type-Options", "nosniff");
   }
 
   private JsonObject viewer(RoutingContext context) {
@@ -182,7 +140,7 @@ public final class ClusterPage {
     JsonObject viewer = viewer(context);
     poller.orElseThrow().view().onComplete(view -> connection.runOnContext(hop -> {
       if (!context.response().closed()) {
-        guarded(context);
+        PageFile.guarded(context);
         context.json(viewer.mergeIn(view.result()));
       }
     }));
@@ -190,7 +148,7 @@ public final class ClusterPage {
 
   private void events(RoutingContext context) {
     Context connection = vertx.getOrCreateContext();
-    EventStream viewer = new EventStream(connection, guarded(context), poller.orElseThrow()::leave);
+    EventStream viewer = new EventStream(connection, PageFile.guarded(context), poller.orElseThrow()::leave);
     poller.orElseThrow().join(viewer, ClusterPoller.message("you", viewer(context))).onComplete(joined ->
       connection.runOnContext(hop -> {
         if (!joined.result()) {

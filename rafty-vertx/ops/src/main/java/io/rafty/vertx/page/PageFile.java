@@ -1,47 +1,101 @@
 package io.rafty.vertx.page;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Optional;
 
-/**
- * The file of the page, from the jar.
- *
- * @param html   the whole page
- * @param policy its content security policy: a browser runs only the style and script of the page itself, and connects
- *               only to the server that it came from
- */
-record PageFile(String html, String policy) {
+/** Serves the file of a page from the jar, with the style sheet that all pages share. */
+final class PageFile {
 
-  private static final String NAME = "cluster.html";
+  /**
+   * A whole page.
+   *
+   * @param policy its content security policy: a browser runs only the style and script of the page itself, and
+   *               connects only to the server that it came from
+   */
+  private record Loaded(String html, String policy) {
+  }
 
-  /** Reads the file from the class path. */
-  static PageFile load() {
-    try (InputStream file = PageFile.class.getResourceAsStream(NAME)) {
-      if (file == null) {
-        throw new IllegalStateException(NAME + " is missing beside " + PageFile.class.getName());
-      }
-      String html = new String(file.readAllBytes(), StandardCharsets.UTF_8);
-      return new PageFile(html, "default-src 'none'; connect-src 'self'; img-src data:; style-src "
-        + hash(html, "style") + "; script-src " + hash(html, "script")
-        + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private final Vertx vertx;
+  private final String name;
+  private volatile Optional<Loaded> loaded = Optional.empty();
+
+  PageFile(Vertx vertx, String name) {
+    this.vertx = vertx;
+    this.name = name;
+  }
+
+  /** Serves the page at a path, and returns the router for the routes below it. */
+  Router mount(Router router, String path) {
+    if (!path.matches("(/[A-Za-z0-9._~-]+)+")) {
+      throw new IllegalArgumentException("'" + path + "' is not a valid path for the page; write one such as /cluster");
+    }
+    Router routes = Router.router(vertx);
+    routes.get("/").handler(this::serve);
+    router.get(path).handler(PageFile::withSlash);
+    router.route(path + "/*").subRouter(routes);
+    return routes;
+  }
+
+  /** The page uses relative URLs, so it needs the trailing slash; they also work behind a proxy with another path. */
+  private static void withSlash(RoutingContext context) {
+    String path = context.request().path();
+    if (path.endsWith("/")) {
+      context.next();
+    } else {
+      context.response().setStatusCode(302)
+        .putHeader(HttpHeaderNames.LOCATION, path.substring(path.lastIndexOf('/') + 1) + "/").end();
     }
   }
 
-  private static String hash(String html, String tag) {
+  /** Loads the file for its first viewer, not while the server starts. */
+  private void serve(RoutingContext context) {
+    loaded.map(Future::succeededFuture).orElseGet(() -> vertx.executeBlocking(this::load)).onComplete(page -> {
+      loaded = Optional.of(page);
+      guarded(context).putHeader(HttpHeaderNames.CONTENT_TYPE, "text/html; charset=utf-8")
+        .putHeader(HttpHeaderNames.CONTENT_SECURITY_POLICY, page.policy())
+        .putHeader(HttpHeaderNames.X_FRAME_OPTIONS, "DENY")
+        .putHeader("Referrer-Policy", "no-referrer")
+        .end(page.html());
+    }, context::fail);
+  }
+
+  static HttpServerResponse guarded(RoutingContext context) {
+    return context.response().putHeader(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
+      .putHeader("X-Content-Type-Options", "nosniff");
+  }
+
+  private Loaded load() throws IOException, NoSuchAlgorithmException {
+    String html = read(name).replace("<style>", "<style>\n" + read("page.css"));
+    return new Loaded(html, "default-src 'none'; connect-src 'self'; img-src data:; style-src "
+      + hash(html, "style") + "; script-src " + hash(html, "script")
+      + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
+  }
+
+  private static String read(String resource) throws IOException {
+    try (InputStream file = PageFile.class.getResourceAsStream(resource)) {
+      if (file == null) {
+        throw new IllegalStateException(resource + " is missing beside " + PageFile.class.getName());
+      }
+      return new String(file.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static String hash(String html, String tag) throws NoSuchAlgorithmException {
     String begin = "<" + tag + ">";
     String text = html.substring(html.indexOf(begin) + begin.length(), html.indexOf("</" + tag + ">"));
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-      return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+    return "'sha256-" + Base64.getEncoder().encodeToString(digest) + "'";
   }
 }

@@ -29,11 +29,12 @@ class WithoutMicrometerTest {
   }
 
   @Test
-  void aServerRunsWithoutMicrometerAndHealthChecks() throws Exception {
-    try (URLClassLoader bare = new URLClassLoader(classPathWithout("micrometer", "vertx-health-check"),
-      ClassLoader.getPlatformClassLoader())) {
+  void aServerRunsWithoutMicrometerHealthChecksAndTheClusterManager() throws Exception {
+    try (URLClassLoader bare = new URLClassLoader(classPathWithout("micrometer", "vertx-health-check",
+      "rafty-vertx/cluster/", "rafty-vertx-cluster"), ClassLoader.getPlatformClassLoader())) {
       assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.micrometer.core.instrument.Meter"));
       assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.vertx.ext.healthchecks.Status"));
+      assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.rafty.vertx.cluster.RaftClusterManager"));
       Callable<?> application = (Callable<?>) bare.loadClass(BareApplication.class.getName())
         .getDeclaredConstructor().newInstance();
       assertEquals("put, page of 200, NoClassDefFoundError", application.call());

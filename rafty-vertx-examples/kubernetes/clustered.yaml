@@ -1,0 +1,117 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: greetings
+data:
+  # expectedNodes is more than half of replicas, so that only one side of a cut network can found a cluster
+  rafty-cluster.json: '{"dns": "greetings-nodes", "expectedNodes": 2}'
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: greetings-nodes
+spec:
+  # the addresses of all pods, also before they are ready: they must find each other first
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: greetings}
+  ports:
+    - {name: cluster, port: 7700}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: greetings
+spec:
+  selector: {app: greetings}
+  ports:
+    - {name: http, port: 8080}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: greetings
+spec:
+  replicas: 3
+  # an old pod stops only after a new one has joined
+  strategy:
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+  selector:
+    matchLabels: {app: greetings}
+  template:
+    metadata:
+      labels: {app: greetings}
+    spec:
+      # more than preStop, undeploying and leaveTimeout together: a pod that is killed counts as dead
+      terminationGracePeriodSeconds: 30
+      # pods that share a machine die together
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels: {app: greetings}
+      containers:
+        - name: greetings
+          image: rafty-vertx-example:0.1.0-SNAPSHOT
+          # without a shell, so that java itself gets SIGTERM
+          command: [java, "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError",
+            "-Drafty.cluster.config=/config/rafty-cluster.json", "-cp", "/app/lib/*",
+            io.rafty.vertx.examples.cluster.ClusteredApplication]
+          env:
+            - {name: HTTP_HOST, value: 0.0.0.0}
+            - {name: HTTP_PORT, value: "8080"}
+          ports:
+            - {name: http, containerPort: 8080}
+            - {name: cluster, containerPort: 7700}
+          volumeMounts:
+            - {name: config, mountPath: /config}
+          resources:
+            requests: {cpu: 500m, memory: 512Mi}
+            limits: {memory: 512Mi}
+          securityContext: {runAsNonRoot: true, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+          # requests still arrive until every proxy knows that the pod stops
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
+          readinessProbe:
+            httpGet: {path: /health/ready, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 2
+          # only a restart of the survivors ends a lost majority. Longer than joinTimeout, and than a short outage
+          livenessProbe:
+            httpGet: {path: /health/ready, port: http}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 12
+      volumes:
+        - {name: config, configMap: {name: greetings}}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: greetings
+spec:
+  maxUnavailable: 1
+  # or a cluster without a majority would block every drain
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: {app: greetings}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: greetings
+spec:
+  podSelector:
+    matchLabels: {app: greetings}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - {port: 8080}
+    # only these pods reach the cluster manager, and the random port of the event bus
+    - from:
+        - podSelector:
+            matchLabels: {app: greetings}

@@ -1,0 +1,92 @@
+package io.rafty.vertx.metrics;
+
+import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.rafty.vertx.Manual;
+import io.rafty.vertx.cluster.ManagedNodes;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.health.ClusterManagerHealth;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.ext.healthchecks.Status;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The meters and the health check of a cluster manager. */
+class ClusterManagerMetersTest {
+
+  @RegisterExtension
+  final ManagedNodes nodes = new ManagedNodes();
+
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+
+  private void shows(String gauge, double value) {
+    until(gauge + " is " + value, () -> registry.get("rafty.cluster." + gauge).gauge().value() == value);
+  }
+
+  private static Status health(Vertx node) {
+    return await(Future.future(ClusterManagerHealth.readiness(node)));
+  }
+
+  /** Another secret cuts the nodes off from each other. */
+  @Test
+  void aNodeIsReadyExceptWhileItIsIsolatedAndAfterItHasLeft(@TempDir Path folder) throws IOException {
+    RaftClusterOptions options = ManagedNodes.loopback(2).setNodeTimeout(1000);
+    Path secret = folder.resolve("second");
+    options.getSecurity().setReloadInterval(100)
+      .setSecretPath(Files.writeString(folder.resolve("first"), "a".repeat(32)).toString());
+    Vertx first = nodes.start(options);
+    options.getSecurity().setSecretPath(Files.writeString(secret, "a".repeat(32)).toString());
+    Vertx second = nodes.start(options);
+    Stream.of(first, second, second).forEach(node -> await(node.eventBus().consumer("news", any -> { }).completion()));
+    await(second.eventBus().localConsumer("local", any -> { }).completion());
+    until("both vote", () -> ManagedNodes.overview(second).voters() == 2);
+    ClusterManagerMeters.create(second, registry);
+    Map.of("ready", 1, "nodes", 2, "voters", 2, "addresses", 1, "registrations", 3, "own.registrations", 2)
+      .forEach(this::shows);
+
+    Files.writeString(secret, "b".repeat(32));
+    until("it is down", () -> health(second).getData().getString("reason", "").contains("does not reach a majority"));
+    shows("ready", 0);
+    until("this is counted", () -> registry.get("rafty.cluster.isolations").functionCounter().count() > 0);
+    Files.writeString(secret, "a".repeat(32));
+    until("it is up", () -> health(second).isOk());
+
+    await(second.close());
+    assertFalse(health(second).isOk());
+    assertEquals("this node has left the cluster", health(second).getData().getString("reason"));
+    assertEquals(List.of(), registry.getMeters());
+  }
+
+  @Test
+  void theManualHasATableOfThem() throws IOException {
+    ClusterManagerMeters.create(nodes.start(ManagedNodes.loopback(1)), registry);
+    Manual.says("_cluster-meters.adoc", registry.getMeters().stream().map(Meter::getId)
+      .map(id -> "| `" + id.getName() + "` | " + id.getDescription() + "\n").sorted()
+      .collect(Collectors.joining("", "[cols=\"2,3\"]\n|===\n| meter | what\n\n", "|===\n")));
+  }
+
+  @Test
+  void anInstanceThatIsNotClusteredIsRefused() {
+    Vertx plain = Vertx.vertx();
+    assertTrue(assertThrows(IllegalArgumentException.class, () -> ClusterManagerMeters.create(plain, registry))
+      .getMessage().contains("buildClustered"));
+    await(plain.close());
+  }
+}

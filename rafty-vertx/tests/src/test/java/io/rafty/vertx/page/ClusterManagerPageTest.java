@@ -1,0 +1,87 @@
+package io.rafty.vertx.page;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.cluster.ManagedNodes;
+import io.rafty.vertx.cluster.RaftClusterManager;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.client.WebClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterManagerPageTest {
+
+  @RegisterExtension
+  final ManagedNodes nodes = new ManagedNodes();
+
+  private static HttpServer serve(Vertx node) {
+    Router router = Router.router(node);
+    ClusterManagerPage.create(node).mount(router, "/cluster");
+    return await(node.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));
+  }
+
+  private static void consume(Vertx node, Stream<String> addresses) {
+    await(Future.all(addresses.map(each -> node.eventBus().consumer(each, message -> { }).completion()).toList()));
+  }
+
+  @Test
+  void ofAHundredThousandAddressesAHundredAreSentAndAnyCanBeFound() throws IOException {
+    Vertx node = nodes.start(ManagedNodes.loopback(1));
+    RaftClusterManager manager = RaftClusterManager.of(node);
+    await(Future.all(IntStream.range(0, 100_000).mapToObj(seq -> Future.<Void>future(added -> manager.addRegistration(
+      seq == 0 ? "a".repeat(20_000) : "user." + seq, new RegistrationInfo(manager.getNodeId(), seq, false), added)))
+      .toList()));
+    WebClient web = WebClient.create(node);
+    int port = serve(node).actualPort();
+    Buffer all = await(web.get(port, "127.0.0.1", "/cluster/state").send()).body();
+    assertTrue(all.length() < 12_000, all::toString);
+    assertEquals(100_000, all.toJsonObject().getInteger("addresses"));
+    assertEquals(100, all.toJsonObject().getJsonArray("listed").size());
+    assertEquals(11, await(web.get(port, "127.0.0.1", "/cluster/state?prefix=user.7777").send()).bodyAsJsonObject()
+      .getJsonArray("listed").size());
+    web.close();
+  }
+
+  @Test
+  void aBrowserShowsNodesAndConsumersUntilTheyGo(@TempDir Path folder) throws Exception {
+    Path program = Browser.program();
+    RaftClusterOptions options = ManagedNodes.loopback(3).setClusterName("shop");
+    List<Vertx> all = Stream.generate(() -> nodes.start(options)).limit(3).toList();
+    all.forEach(node -> consume(node, Stream.of("cache.invalidate", "orders.create", "orders.create")));
+    consume(all.get(1), Stream.of("mail.send", "orders.ship"));
+    consume(all.get(2), Stream.concat(Stream.of("orders.ship", "orders.cancel", "<img src=x>"),
+      IntStream.range(0, 1200).mapToObj(user -> "user." + user)));
+    HttpServer server = serve(all.get(0));
+    try (Browser browser = Browser.start(all.get(0), program, folder)) {
+      browser.open("http://127.0.0.1:" + server.actualPort() + "/cluster/");
+      shows(browser, "Works; can lose 1 of 3 voters", "3 nodes · 1,206 addresses · 1,214 consumers", "<img src=x>",
+        "orders.create\t6\tall", "mail.send\t1\t127.0.0.1:" + (options.getPort() + 1), "These are the first 100");
+      browser.write("#prefix", "orders.");
+      browser.until("document.querySelectorAll('#addresses tr').length === 3");
+      browser.pictures("cluster-manager", "light", "phone");
+      await(all.get(2).close());
+      shows(browser, "Works; no voter may die", "2 nodes · 4 addresses · 8 consumers");
+      assertEquals(List.of(), browser.errors());
+      await(server.close());
+      shows(browser, "Unknown: the node does not answer");
+    }
+  }
+
+  private static void shows(Browser browser, String... texts) {
+    Stream.of(texts).forEach(text -> browser.until("document.body.innerText.includes(" + Browser.quoted(text) + ")"));
+  }
+}
