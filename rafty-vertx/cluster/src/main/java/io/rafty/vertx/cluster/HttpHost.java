@@ -21,6 +21,7 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClosedException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -41,6 +42,10 @@ final class HttpHost implements Host {
 
   private static final String PRESENCE = "/presence";
   private static final int MOST_REPORTED = 100;
+
+  /** The default of a Raft node is too much for the heap of a small container. */
+  private static final long PENDING_BYTES =
+    Math.min(RaftOptions.DEFAULT_MAX_PENDING_BYTES, Runtime.getRuntime().maxMemory() / 8);
 
   private final Vertx vertx;
   private final Env env;
@@ -80,7 +85,7 @@ final class HttpHost implements Host {
     Future<Integer> free = options.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
       : Future.succeededFuture(from);
     return free.compose(port -> {
-      Ports ports = new Ports(options.serverOptions(nodeId).setPort(port));
+      Ports ports = new Ports(options.serverOptions(nodeId).setPort(port).setMaxPendingBytes(PENDING_BYTES));
       return ports.open(vertx).map(bound -> new HttpHost(vertx, options, bound, ports, resolver))
         .recover(failure -> ports.close().transform(closed -> options.onLoopback() && failure instanceof BindException
           ? open(vertx, nodeId, options, resolver, port + 1) : Future.failedFuture(failure)));
@@ -172,6 +177,10 @@ final class HttpHost implements Host {
         + " not running");
     } else if (answer.cause() instanceof MalformedMessageException) {
       return Optional.of("the server at " + address + " is not a cluster manager: check the port");
+    } else if (answer.cause() instanceof HttpClosedException && router.nodes().isEmpty()) {
+      // not a refusal that keeps this node from founding: a proxy does the same for a node that is not running
+      return Optional.of(address + " has closed the connection without an answer: unless that node is stopping, check"
+        + " that all nodes use TLS or none");
     }
     return Optional.of(answer.cause()).filter(RejectedException.class::isInstance).map(Throwable::getMessage);
   }
@@ -184,7 +193,8 @@ final class HttpHost implements Host {
   public RaftNode serve(String group, RaftOptions nodeOptions, Storage storage, StateMachines machines,
                         Supplier<List<String>> seeds) {
     PeersProvider connections = peers(group).group(group, List.of());
-    RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity());
+    RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity())
+      .setMaxPendingBytes(PENDING_BYTES);
     LocalNode node = LocalNode.create(env, secured, storage.log(), storage.snapshots(), machines, new PeersProvider() {
       @Override
       public Future<List<String>> addresses() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
@@ -185,8 +186,10 @@ public final class HttpPeers implements PeersProvider {
       long timer = vertx.setTimer(timeout, over -> request.reset());
       return request.exceptionHandler(broken -> { }).send().compose(response -> document(address, response))
         .onComplete(end -> vertx.cancelTimer(timer)).onFailure(failure -> request.reset());
-    }).recover(failure -> Future.failedFuture(failure instanceof SSLException
-      || failure.getCause() instanceof SSLException ? denied(address, "TLS: " + failure.getMessage()) : failure));
+    }).recover(failure -> Future.failedFuture(Stream.of(failure.getCause(), failure)
+      // only the cause says what is wrong; Netty appends all bytes that are not TLS
+      .filter(SSLException.class::isInstance).findFirst().<Throwable>map(tls -> denied(address,
+        ("TLS: " + tls.getMessage()).replaceFirst(": \\p{XDigit}+$", ""))).orElse(failure)));
   }
 
   private static Future<Buffer> document(String address, HttpClientResponse response) {

@@ -110,7 +110,9 @@ class HttpHostTest {
     Vertx first = nodes.start(options.setSecurity(keys.options("elsewhere").setVerifyHosts(false)));
     refused(options.setSecurity(keys.options("server")), "No subject alternative names");
     refused(options.setSecurity(keys.options("stranger").setVerifyHosts(false)), "TLS");
-    refused(options.setSecurity(new SecurityOptions()), "TLS");
+    Vertx alone = nodes.start(options.setSecurity(new SecurityOptions()));
+    assertEquals(1, log.with("check that all nodes use TLS or none").size());
+    await(alone.close());
     talk(first, nodes.start(options.setSecurity(keys.options("elsewhere").setVerifyHosts(false))),
       HERE + ":" + (options.getPort() + 1));
   }
