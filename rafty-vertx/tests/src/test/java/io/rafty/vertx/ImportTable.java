@@ -91,6 +91,7 @@ final class ImportTable {
   private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX, "HttpHost", PARTS,
     "Sidecar", "io\\.vertx\\.core\\.internal\\.VertxInternal",
     "ClusterManagerHealth", MANAGER, "ClusterManagerMeters", MANAGER, "ClusterManagerPage", MANAGER,
+    "HaBridge", "io\\.vertx\\.core\\.internal\\.VertxInternal",
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");
 
   private ImportTable() {

@@ -172,7 +172,7 @@ final class View {
   }
 
   void publish() {
-    now = new Moment(reachable().map(Listing::id).toList(), connected ? directory.maps() : Map.of());
+    now = new Moment(reachable().map(Listing::id).toList(), directory.maps());
   }
 
   private void log(String news) {
