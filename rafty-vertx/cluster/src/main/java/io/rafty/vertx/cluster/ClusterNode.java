@@ -84,7 +84,9 @@ final class ClusterNode implements Group.Owner<Directory> {
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
-    return listedSince.isEmpty() && !group.note().isEmpty() ? group.note() : ClusterException.noMajority().getMessage();
+    return listedSince.isPresent() || group.note().isEmpty() ? ClusterException.noMajority().getMessage()
+      : "a cluster answers, but has not admitted this node: check the firewall, option 'publicHost', and that all"
+        + " nodes have a secret or none (" + group.note() + ")";
   }
 
   private void tick() {

@@ -68,6 +68,8 @@ final class HttpHost implements Host {
     this.ports = ports;
     this.resolver = resolver;
     this.router = GroupRouter.create(vertx, bound, ports.security());
+    // or the timer that reloads keys would outlive the workers of Vert.x
+    env.whenOver(ports::close);
   }
 
   /**

@@ -122,7 +122,7 @@ class HttpHostTest {
     RaftClusterOptions options = loopback(2);
     nodes.start(options);
     refused(options.setSecurity(TestKeys.in(folder).options("server")), "TLS");
-    refused(options.setSecurity(secret("right")), "secret");
+    refused(options.setSecurity(secret("right")), "all nodes have a secret or none");
   }
 
   @Test
@@ -172,7 +172,6 @@ class HttpHostTest {
     for (long millis = 100; millis < 30_000 && !message.contains(why); millis *= 2) {
       message = failure(nodes.starting(new RaftClusterOptions(options).setJoinTimeout(millis), ofVertx));
     }
-    System.out.println("MSG " + message);
     assertTrue(message.contains(why), message);
   }
 

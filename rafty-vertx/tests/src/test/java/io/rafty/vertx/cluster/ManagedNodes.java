@@ -4,11 +4,13 @@ import static io.rafty.vertx.Waiting.await;
 
 import io.rafty.vertx.FreePorts;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -27,6 +29,17 @@ public final class ManagedNodes implements AfterEachCallback {
 
   public static ClusterOverview overview(Vertx node) {
     return await(RaftClusterManager.of(node).overview());
+  }
+
+  /** Blocks the thread of a node's manager meanwhile. */
+  public static void whileFrozen(Vertx node, Runnable story) {
+    CompletableFuture<Void> thawed = new CompletableFuture<>();
+    RaftClusterManager.of(node).call(own -> Future.succeededFuture(thawed.join()), Promise.promise());
+    try {
+      story.run();
+    } finally {
+      thawed.complete(null);
+    }
   }
 
   public Vertx start(RaftClusterOptions options) {

@@ -18,15 +18,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.healthchecks.Status;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The meters and the health check of a cluster manager. */
 class ClusterManagerMetersTest {
@@ -44,15 +41,10 @@ class ClusterManagerMetersTest {
     return await(Future.future(ClusterManagerHealth.readiness(node)));
   }
 
-  /** Another secret cuts the nodes off from each other. */
   @Test
-  void aNodeIsReadyExceptWhileItIsIsolatedAndAfterItHasLeft(@TempDir Path folder) throws IOException {
+  void aNodeIsReadyExceptWhileItIsIsolatedAndAfterItHasLeft() throws IOException {
     RaftClusterOptions options = ManagedNodes.loopback(2).setNodeTimeout(1000);
-    Path secret = folder.resolve("second");
-    options.getSecurity().setReloadInterval(100)
-      .setSecretPath(Files.writeString(folder.resolve("first"), "a".repeat(32)).toString());
     Vertx first = nodes.start(options);
-    options.getSecurity().setSecretPath(Files.writeString(secret, "a".repeat(32)).toString());
     Vertx second = nodes.start(options);
     Stream.of(first, second, second).forEach(node -> await(node.eventBus().consumer("news", any -> { }).completion()));
     await(second.eventBus().localConsumer("local", any -> { }).completion());
@@ -61,11 +53,12 @@ class ClusterManagerMetersTest {
     Map.of("ready", 1, "nodes", 2, "voters", 2, "addresses", 1, "registrations", 3, "own.registrations", 2)
       .forEach(this::shows);
 
-    Files.writeString(secret, "b".repeat(32));
-    until("it is down", () -> health(second).getData().getString("reason", "").contains("does not reach a majority"));
-    shows("ready", 0);
+    ManagedNodes.whileFrozen(first, () -> {
+      until("it is down", () -> !health(second).isOk());
+      shows("ready", 0);
+      until("it says why", () -> health(second).getData().getString("reason", "").contains("not reach a majority"));
+    });
     until("this is counted", () -> registry.get("rafty.cluster.isolations").functionCounter().count() > 0);
-    Files.writeString(secret, "a".repeat(32));
     until("it is up", () -> health(second).isOk());
 
     await(second.close());

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** An application without the optional dependencies for monitoring. */
@@ -37,7 +38,12 @@ class WithoutMicrometerTest {
       assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.rafty.vertx.cluster.RaftClusterManager"));
       Callable<?> application = (Callable<?>) bare.loadClass(BareApplication.class.getName())
         .getDeclaredConstructor().newInstance();
-      assertEquals("put, page of 200, NoClassDefFoundError", application.call());
+      // Vert.x looks for cluster managers through the class loader of the thread
+      FutureTask<?> run = new FutureTask<>(application);
+      Thread thread = new Thread(run);
+      thread.setContextClassLoader(bare);
+      thread.start();
+      assertEquals("put, page of 200, NoClassDefFoundError", run.get());
     }
   }
 }

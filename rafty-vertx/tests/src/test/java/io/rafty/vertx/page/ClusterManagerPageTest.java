@@ -72,7 +72,7 @@ class ClusterManagerPageTest {
         "orders.create\t6\tall", "mail.send\t1\t127.0.0.1:" + (options.getPort() + 1), "These are the first 100");
       browser.write("#prefix", "orders.");
       browser.until("document.querySelectorAll('#addresses tr').length === 3");
-      browser.pictures("cluster-manager", "light", "phone");
+      browser.pictures("cluster-manager", "light");
       await(all.get(2).close());
       shows(browser, "Works; no voter may die", "2 nodes · 4 addresses · 8 consumers");
       assertEquals(List.of(), browser.errors());
