@@ -21,8 +21,8 @@ import java.util.Objects;
  * @param witness    as {@link RaftOptions#isWitness()}
  * @param process    a random number for each start of the server. If two running processes have the same incarnation,
  *                   one uses a copy of the other's data folder
- * @param neverVoted true if the server has never had a vote, as far as its log shows. If its admission was never
- *                   committed, it may be admitted again
+ * @param neverVoted true if the server has never had a vote, as far as its log shows, and does not know that its
+ *                   admission was committed. If it was not, the server may be admitted again
  * @param application as {@link StateMachine#application()}
  * @param leaving    true if the server asks to be removed. The leader answers once that is committed
  */

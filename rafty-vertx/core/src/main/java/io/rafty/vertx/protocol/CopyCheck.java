@@ -47,8 +47,13 @@ final class CopyCheck {
   /** The introduction of this server, with the number of its process. */
   JoinRequest introduction(List<String> peers) {
     return new JoinRequest(replica.clusterId(), replica.self(), replica.options().getAddress(), peers,
-      replica.priority(), replica.options().isWitness(), process,
-      !met() && replica.membership().neverVoted(replica.self()), "", replica.leaving().wanted());
+      replica.priority(), replica.options().isWitness(), process, onProbation(), "", replica.leaving().wanted());
+  }
+
+  /** True if the admission of this server may have been truncated. Any other server that is not listed was removed. */
+  private boolean onProbation() {
+    return !met() && replica.membership().neverVoted(replica.self())
+      && replica.committed().member(replica.self()).isEmpty() && !replica.leaving().removed();
   }
 
   /** The answer to a server with this server's identity: the server itself, or a copy. */

@@ -16,6 +16,7 @@ final class Quiescence {
   private final int slowdown;
   private long lastBusy;
   private boolean slow;
+  private long slowSince;
 
   Quiescence(Replica replica, Followers followers) {
     this.replica = replica;
@@ -37,6 +38,7 @@ final class Quiescence {
     if (!nothing || !followers.all().stream().allMatch(each -> level(each) || down(each))) {
       end();
     } else if (timeoutFactor() > 1) {
+      slowSince = slow ? slowSince : replica.now();
       slow = followers.all().stream().allMatch(each -> each.timeoutFactor() > 1 || down(each));
     }
   }
@@ -77,8 +79,8 @@ final class Quiescence {
     return (beat + interval() + together - 1) / together * together;
   }
 
-  /** By how many milliseconds the answers of followers may come later than usual. */
+  /** By how many milliseconds the answers of followers may be late. Silence before the slowdown is not excused. */
   long allowance() {
-    return slow ? interval() + replica.options().getHeartbeatInterval() : 0;
+    return slow ? Math.min(interval() + replica.options().getHeartbeatInterval(), replica.now() - slowSince) : 0;
   }
 }

@@ -66,9 +66,18 @@ final class Seats {
     return seat(members, claim -> claim != Claim.NONE, leader);
   }
 
-  /** The same when the others stop in any case: absent voters then lose their votes, if they would block the rest. */
+  /**
+   * The same when the others stop in any case. If a voter is among those, absent voters that would block the rest lose
+   * their votes, but only after a roll call: to a leader that was paused, all voters seem absent.
+   */
   Optional<List<Member>> amongSurvivors(List<Member> members, Leadership leader) {
-    return among(members, leader).or(() -> seat(members, Claim::present, leader));
+    boolean voterGoes = voters(members).size() < replica.configuration().voters().size();
+    return among(members, leader).or(() -> seat(members, Claim::present, leader).filter(few -> voterGoes
+      && answerRollCall(few, leader) && replica.now() - calledAt >= replica.options().getHeartbeatInterval()));
+  }
+
+  private static List<Member> voters(List<Member> members) {
+    return members.stream().filter(member -> member.role().votes()).toList();
   }
 
   private Optional<List<Member>> seat(List<Member> members, Predicate<Claim> eligible, Leadership leader) {
@@ -124,18 +133,24 @@ final class Seats {
 
   /**
    * Calls the voters among these members. True once a majority has answered, and every learner that gets a vote: a
-   * server that was heard from a moment ago may have failed since.
+   * server that was heard from a moment ago may have failed since. Half of the present voters must answer too. A silent
+   * majority can elect another leader, but no longer once it has received a change that makes it depend on this one.
    */
   boolean answerRollCall(List<Member> members, Leadership leader) {
     leader.wake();
     if (!replica.recent(calledAt)) {
       calledAt = replica.now();
     }
-    List<Member> voters = members.stream().filter(member -> member.role().votes()).toList();
-    List<Member> missing = voters.stream().filter(voter -> leader.followers().touch(voter.serverId())
-      .filter(follower -> !answers(follower, leader)).isPresent()).toList();
-    return 2 * missing.size() < voters.size()
+    List<Member> before = voters(replica.configuration().members());
+    List<Member> after = voters(members);
+    List<Member> missing = missing(after, leader);
+    return 2 * missing(before, leader).size() <= before.size() && 2 * missing.size() < after.size()
       && missing.stream().allMatch(member -> replica.configuration().isVoter(member.id()));
+  }
+
+  private List<Member> missing(List<Member> called, Leadership leader) {
+    return called.stream().filter(voter -> leader.followers().touch(voter.serverId())
+      .filter(follower -> !answers(follower, leader)).isPresent()).toList();
   }
 
   private boolean answers(Progress follower, Leadership leader) {
