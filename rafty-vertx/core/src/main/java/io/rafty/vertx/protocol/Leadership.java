@@ -293,18 +293,18 @@ final class Leadership {
     long confirmation = reads.begin();
     quiescence.consider(replica.commitIndex() == replica.log().lastIndex() && transfer.isEmpty() && confirmation == 0);
     for (Member voter : followers.voters()) {
-      serve(voter, followers.of(voter), confirmation, quiescence.interval());
+      serve(voter, followers.of(voter), confirmation, replica.now());
     }
     // heartbeats that are due soon go along, or each learner would cause a sweep of its own
-    long interval = quiescence.interval() - (followers.timeIsUp() ? replica.options().getHeartbeatInterval() / 2 : 0);
+    long soon = replica.now() + (followers.timeIsUp() ? replica.options().getHeartbeatInterval() / 2 : 0);
     for (Member learner : followers.dueLearners()) {
       Progress follower = followers.of(learner);
-      serve(learner, follower, 0, interval);
+      serve(learner, follower, 0, soon);
       followers.served(deadline(follower), needsAfter(follower));
     }
   }
 
-  private void serve(Member member, Progress follower, long confirmation, long interval) {
+  private void serve(Member member, Progress follower, long confirmation, long dueBy) {
     if (follower.nextIndex() <= replica.log().baseIndex() && !follower.installing()) {
       // the log no longer has the next entry for the follower, so it gets a snapshot (section 7)
       follower.beginInstall();
@@ -313,7 +313,7 @@ final class Leadership {
     while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
       stream(member, follower);
     }
-    boolean due = replica.now() - follower.lastSent() >= interval || follower.mustBeCalled()
+    boolean due = quiescence.dueAfter(follower.lastSent()) <= dueBy || follower.mustBeCalled()
       || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
     boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
     if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
