@@ -139,6 +139,8 @@ public final class RaftClusterManager implements ClusterManager {
       (hasJoined ? Future.succeededFuture() : Future.<Void>future(this::leave))
         .onComplete(over -> open.sidecar.answer(() -> promise.complete(null, failure)));
     }), promise::fail);
+    // Starts a thread of the application, which keeps the JVM alive when main returns: the node's threads are daemons.
+    vertx.runOnContext(started -> { });
     // Not on a worker: Vert.x warns when an instance is created on a context.
     new Thread(() -> Future.succeededFuture().map(begun -> {
       if (leaving.get()) {
