@@ -43,7 +43,7 @@ class MistakenSilenceTest {
 
   @ParameterizedTest
   @CsvSource({"3, FOLLOWER, 2", "6, FOLLOWER, 5", "6, LEARNER, 5"})
-  void aPauseOfTheLeaderCostsNoVoteWhenAServerLeaves(int size, Role role, int voters) {
+  void aLeaderThatWasPausedDoesNotBecomeTheOnlyVoter(int size, Role role, int voters) {
     start(size);
     leader.pause();
     Future<Void> left = run.leave(all(role).get(0), TIMEOUT);
