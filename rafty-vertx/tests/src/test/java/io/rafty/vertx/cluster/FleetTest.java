@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,22 @@ class FleetTest {
 
     fleet.run(3000);
     assertEquals(Set.of("n1", "n2", "n3"), receivers(nodes.get(0)));
+  }
+
+  @Test
+  void aNodeThatWakesUpToReadItsOwnRemovalIsIsolatedFirst() {
+    clusterOf(5);
+    SimNode leader = fleet.leader(Directory.GROUP).orElseThrow();
+    List<SimNode> followers = fleet.nodes().stream().filter(node -> node != leader).toList();
+    SimNode sleeper = followers.get(0);
+    BooleanSupplier connected = sleeper.staysConnected();
+    fleet.kill(followers.get(1));
+    sleeper.freeze(2 * NODE_TIMEOUT);
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> fleet.rosters.removals(sleeper) > 0);
+
+    sleeper.host.env().resume();
+    fleet.settle();
+    assertFalse(connected.getAsBoolean());
   }
 
   @Test
