@@ -103,8 +103,8 @@ final class Group<M extends StateMachine> {
 
   /** Empty while the replica holds nothing for which others should wait. */
   Optional<Seat> seat() {
-    return replica.filter(own -> own.established() || own.configuration().isVoter(own.id())
-      || durable && !own.cluster().text().isEmpty()).map(own -> own.seat(name));
+    return replica.filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
+      .map(own -> own.seat(name));
   }
 
   /** What the replica waits for, or why the last one has failed; may be empty. */
@@ -171,7 +171,7 @@ final class Group<M extends StateMachine> {
       oldest.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
-      if (own.established() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
+      if (own.counts() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
         abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
       } else if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 final class Lookups {
 
-  private record Question(long number, Supplier<Boolean> found, Promise<Void> answer) {
+  private record Question(long number, long time, Supplier<Boolean> found, Promise<Void> answer) {
   }
 
   private final Env env;
@@ -41,7 +41,7 @@ final class Lookups {
     if (replica.get().isEmpty()) {
       return Future.succeededFuture();
     }
-    Question question = new Question(++asked, found, Promise.promise());
+    Question question = new Question(++asked, env.now(), found, Promise.promise());
     open.add(question);
     if (open.size() == 1) {
       confirm();
@@ -69,11 +69,14 @@ final class Lookups {
 
   /** Asks again at each tick: Raft would wait a whole node timeout for a lost answer. */
   void tick() {
-    if (replica.get().isEmpty()) {
-      answer(question -> true);
-    } else if (replica.get().get().node().state().leaderId().isEmpty()) {
-      answer(question -> question.found.get());
+    if (!open.isEmpty()) {
+      answer(question -> replica.get().filter(own -> mustWait(question, own)).isEmpty());
+      confirm();
     }
-    confirm();
+  }
+
+  /** Any later proof of a majority will do, so that no question waits longer than it takes to become isolated. */
+  private static boolean mustWait(Question question, Replica<Directory> own) {
+    return !own.confirmedAfter(question.time) && (own.node().state().leaderId().isPresent() || !question.found.get());
   }
 }

@@ -104,9 +104,18 @@ final class Replica<M extends StateMachine> {
     });
   }
 
+  boolean confirmedAfter(long time) {
+    return established && confirmedAt > time;
+  }
+
   /** True if this replica has been up to date once. */
   boolean established() {
     return established;
+  }
+
+  /** True if others may depend on this replica. It can get a vote before it has ever proved a majority. */
+  boolean counts() {
+    return established || configuration().isVoter(id());
   }
 
   /** Milliseconds since the last proof of a majority, or since the start. */

@@ -188,7 +188,8 @@ final class View {
     if (before.isEmpty()) {
       return;
     }
-    directory.nodes().stream().filter(node -> !before.contains(node.id()))
+    Set<String> known = new HashSet<>(before);
+    directory.nodes().stream().filter(node -> !known.contains(node.id()))
       .forEach(node -> log(node.id() + " at " + node.enrolled().address() + " has joined"));
     before.stream().filter(id -> directory.node(id).isEmpty()).forEach(id -> log(id + " has left"));
     List<String> nodes = new ArrayList<>(before);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.NodeState;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +41,7 @@ class FleetTest {
     clusterOf(3);
     SimNode guest = fleet.start(1).get(0);
     fleet.run(100);
-    assertTrue(guest.joined());
+    assertTrue(guest.joined(), () -> fleet.world.story(6));
 
     guest.leave();
     fleet.run(50);
@@ -133,6 +135,20 @@ class FleetTest {
   }
 
   @Test
+  void aNewcomerThatHasJustGotItsVoteMayContinueAlone() {
+    fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+    SimNode founder = clusterOf(1).get(0);
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.runUntil(NODE_TIMEOUT, () -> members(newcomer).members().size() == 2);
+    fleet.block(newcomer, founder);
+    fleet.runUntil(NODE_TIMEOUT, () -> members(newcomer).voters().size() == 2);
+    fleet.kill(founder);
+    assertFalse(newcomer.joined());
+
+    fleet.settle();
+  }
+
+  @Test
   void ofTwoClustersFoundedByMistakeTheOlderOneStays() {
     fleet.dns(1, asker -> Fleet.addresses(List.of(asker)));
     SimNode older = fleet.start(1).get(0);
@@ -159,6 +175,10 @@ class FleetTest {
   private Set<String> receivers(SimNode sender) {
     return sender.await(node -> fleet.consumers.lookUp(node, "a")).result().stream().map(RegistrationInfo::nodeId)
       .collect(Collectors.toSet());
+  }
+
+  private static Configuration members(SimNode node) {
+    return node.host.state(Directory.GROUP).map(NodeState::configuration).orElse(Configuration.NONE);
   }
 
   private long count(SimNode node) {

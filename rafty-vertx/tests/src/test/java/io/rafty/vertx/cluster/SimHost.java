@@ -99,7 +99,8 @@ final class SimHost implements Host {
   public RaftNode serve(String group, RaftOptions options, Storage storage, StateMachines machines,
                         Supplier<List<String>> seeds) {
     if (fleet.hasShortLogs()) {
-      options.setSnapshots(new SnapshotOptions().setLogBytes(4096).setChunkBytes(1024));
+      options.setSnapshots(new SnapshotOptions().setLogBytes(fleet.nodes().size() > 20 ? 200_000 : 4096)
+        .setChunkBytes(1024));
     }
     RaftNode node = LocalNode.create(env, options, storage.log(), storage.snapshots(),
       group.equals(Directory.GROUP) ? owner.watch(machines) : machines, new PeersProvider() {
