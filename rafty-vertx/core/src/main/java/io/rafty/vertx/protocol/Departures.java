@@ -8,9 +8,7 @@ import io.rafty.vertx.message.JoinResponse.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /**
  * The leader's part when servers leave. It removes all that have asked in one step, and answers them when that is
@@ -70,8 +68,8 @@ final class Departures {
 
   /** The members that stay, once they can do without the others. The leader stays until it has a successor. */
   Optional<List<Member>> remaining(Leadership leader) {
-    Set<ServerId> leavers = waiting.stream().map(Waiting::server).distinct().limit(Configuration.MOST_REMOVED - 1)
-      .collect(Collectors.toSet());
+    List<ServerId> leavers = waiting.stream().map(Waiting::server).distinct().limit(Configuration.MOST_REMOVED - 1)
+      .toList();
     List<Member> members = replica.configuration().members();
     List<Member> stay = members.stream().filter(member -> !leavers.contains(member.serverId())).toList();
     List<Member> heirs = stay.stream().filter(member -> !member.id().equals(replica.selfId())).toList();

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * <li><b>The order of answers that wait for the same write</b>: they are sent together, into a network without order.
  * <li><b>Which entries are in memory</b>: the others are read from the disk at once, and the whole log is included.
  * <li><b>The pace of commits</b>: no scope has enough of them to delay a notice to the followers.
- * <li><b>Parsed entries</b>, a cache; and <b>when a learner was up to date</b>: no scope sets maxVoters, or leaves.
+ * <li><b>Parsed entries</b>, a cache; and <b>what only matters when servers come and go</b>: no scope sets maxVoters,
+ * leaves, or has a new id at an old address.
  * <li><b>Options, priorities, notes for people, and random generators</b>, which are always the same or have no effect.
  * </ul>
  */
@@ -33,7 +34,8 @@ final class Fingerprint {
   static final long EPOCH = 1L << 60;
 
   private static final Set<String> LEFT_OUT = Set.of("RaftOptions", "LogTail", "Preference", "JoinClient.note",
-    "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt");
+    "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt", "Progress.added",
+    "Progress.failing", "Followers.slowestLearner", "Leaving");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;
