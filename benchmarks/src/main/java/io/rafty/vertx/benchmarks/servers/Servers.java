@@ -4,6 +4,7 @@ import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.Usage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +99,15 @@ public final class Servers implements AutoCloseable {
     }
   }
 
+  /** The JVM silently ignores an archive that does not fit, and then starts half as fast. Only Linux shows this. */
+  public void checkClassData() throws IOException {
+    Path maps = Path.of("/proc/" + pids().get(0) + "/maps");
+    if (product.equals(Example.byLauncher()) && Files.exists(maps) && !Files.readString(maps).contains("example.jsa")) {
+      throw new IllegalStateException("the example runs without its class-data archive; run ./mvnw -DskipTests package"
+        + " in this folder with this JDK, or choose example=java");
+    }
+  }
+
   public double millisToFirstWrite() {
     return millisToFirstWrite;
   }
@@ -138,16 +148,7 @@ public final class Servers implements AutoCloseable {
 
   /** The resident memory of the largest process, shared pages included; NaN unless the system is Linux. */
   public double residentMib() {
-    return pids().stream().mapToDouble(Servers::residentKib).max().orElseThrow() / 1_024;
-  }
-
-  private static double residentKib(long pid) {
-    try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
-      return lines.filter(line -> line.startsWith("VmRSS:"))
-        .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", ""))).findFirst().orElse(Double.NaN);
-    } catch (IOException e) {
-      return Double.NaN;
-    }
+    return pids().stream().mapToDouble(Usage::residentMib).max().orElseThrow();
   }
 
   /** The options that the JVM of a server really has, with files by their names alone. */

@@ -18,8 +18,11 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
 /**
@@ -155,6 +158,18 @@ public final class HttpPeers implements PeersProvider {
     };
   }
 
+  /**
+   * Creates the heartbeat that groups share. Run it at intervals, on the context on which this object was created.
+   *
+   * @param fellSilent gets the address of a server that has not answered from one run to the next
+   */
+  public Runnable pulse(Consumer<String> fellSilent) {
+    Pulse pulse = new Pulse(server -> Optional.ofNullable(shared.get(server))
+      .map(used -> used.link.call(new PendingCall<>(PendingCall.NO_GROUP, RaftCall.PULSE, 0L)))
+      .orElse(Future.succeededFuture()), fellSilent);
+    return () -> pulse.beat(shared.keySet());
+  }
+
   private Link take(String server) {
     return shared.compute(server, (address, found) -> found == null
       ? new Shared(link(context, address, WireLimits.ofGroups(options)), 1)
@@ -185,8 +200,10 @@ public final class HttpPeers implements PeersProvider {
       long timer = vertx.setTimer(timeout, over -> request.reset());
       return request.exceptionHandler(broken -> { }).send().compose(response -> document(address, response))
         .onComplete(end -> vertx.cancelTimer(timer)).onFailure(failure -> request.reset());
-    }).recover(failure -> Future.failedFuture(failure instanceof SSLException
-      || failure.getCause() instanceof SSLException ? denied(address, "TLS: " + failure.getMessage()) : failure));
+    }).recover(failure -> Future.failedFuture(Stream.of(failure.getCause(), failure)
+      // only the cause says what is wrong; Netty appends all bytes that are not TLS
+      .filter(SSLException.class::isInstance).findFirst().<Throwable>map(tls -> denied(address,
+        ("TLS: " + tls.getMessage()).replaceFirst(": \\p{XDigit}+$", ""))).orElse(failure)));
   }
 
   private static Future<Buffer> document(String address, HttpClientResponse response) {

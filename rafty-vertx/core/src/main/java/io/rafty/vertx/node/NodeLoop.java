@@ -143,6 +143,10 @@ final class NodeLoop {
     input();
   }
 
+  void wake() {
+    outbound.suspect();
+  }
+
   /** A request forwarded by another server. */
   Future<Buffer> command(CommandRequest request) {
     refuseForeign(request.clusterId());
