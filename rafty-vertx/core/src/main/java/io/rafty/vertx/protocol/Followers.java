@@ -97,8 +97,8 @@ final class Followers {
       nextSweep = Long.MAX_VALUE;
       slowestLearner = Long.MAX_VALUE;
       if (hasLearners()) {
-        Configuration electorate = replica.membership().electorate();
-        due = replica.membership().others().stream().filter(member -> !electorate.isVoter(member.id())).toList();
+        Configuration members = replica.configuration();
+        due = replica.membership().others().stream().filter(member -> !members.isVoter(member.id())).toList();
       }
     } else if (!touched.isEmpty()) {
       due = touched.stream().map(id -> replica.configuration().member(id).orElseThrow()).toList();

@@ -49,13 +49,13 @@ public final class Turnover {
       run.cluster.run(run.random.nextInt(2) * run.random.nextInt(500));
       switch (run.random.nextInt(run.members.size() < 3 ? 3 : 6)) {
         case 0, 1 -> run.join(1 + run.random.nextInt(4));
-        case 2 -> run.leave(run.some(run.random.nextInt(run.members.size())));
+        case 2 -> run.leave(run.some(run.random.nextInt(run.members.size())), run.random.nextInt(3_000));
         case 3 -> run.remove(run.any());
         case 4 -> run.bury(run.any());
         default -> run.buryAlive(run.any(), run.random.nextBoolean());
       }
     }
-    run.leave(run.members());
+    run.leave(run.members(), run.random.nextInt(3_000));
   }
 
   /** Everything happens at once, amid faults and clients. Afterwards the cluster must recover. */
@@ -164,7 +164,15 @@ public final class Turnover {
 
   /** Has servers leave at the same moment. */
   public void leave(List<SimServer> leavers) {
-    List<Future<Void>> ends = leavers.stream().map(server -> leave(server, 10 * TIMEOUT)).toList();
+    leave(leavers, 0);
+  }
+
+  private void leave(List<SimServer> leavers, int microsApart) {
+    List<Future<Void>> ends = new ArrayList<>();
+    for (SimServer server : leavers) {
+      cluster.runMicros(microsApart);
+      ends.add(leave(server, 10 * TIMEOUT));
+    }
     cluster.runUntil("all have left", ROUND_TRIPS, Future.all(ends)::succeeded);
     if (!members.isEmpty()) {
       awaitVoters(ROUND_TRIPS);

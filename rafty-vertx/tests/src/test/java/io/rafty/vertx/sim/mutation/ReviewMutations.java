@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.mutation;
 import static io.rafty.vertx.sim.mutation.Mutation.FUZZER;
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
+import io.rafty.vertx.sim.Focus;
 import java.util.List;
 
 /**
@@ -37,6 +38,6 @@ final class ReviewMutations {
       edit("Only one file has the hard state", REVIEW, "log/HardStateFile",
         "    copy.write(record.number() % 2 * SLOT, ByteBuffer.wrap(bytes));\n", "", "durability"),
       edit("A change of members that has begun is reported as rejected", REVIEW, "protocol/Reconfiguration",
-        "pending.entry == 0 && !leads", "!leads", "rejected changes"));
+        "pending.entry == 0 && !leads", "!leads", "rejected changes").by(Focus.CHANGES_OF_MEMBERS::run));
   }
 }

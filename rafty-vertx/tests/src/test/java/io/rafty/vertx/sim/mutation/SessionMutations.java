@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.mutation;
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
 import static io.rafty.vertx.sim.mutation.Mutation.edits;
 
+import io.rafty.vertx.sim.Focus;
 import java.util.List;
 
 /** Planted bugs in sessions (dissertation, section 6.3). */
@@ -24,7 +25,7 @@ final class SessionMutations {
         "unsettled = Optional.of(() -> table = restored);", "", "state machine safety",
         "equal replicas", "exactly once", "linearizability"),
       edit("A number that was given up is taken for a new one", "Dissertation 6.3", "session/Session",
-        "if (number < lowest) {", "if (number < 0) {", "exactly once", "linearizability"),
+        "if (number < lowest) {", "if (number < 0) {", "exactly once", "linearizability").by(Focus.LATE_COPIES::run),
       edit("A session that is forgotten is new to a command that was made before", "found by seed 6",
         "session/SessionMachine", "known.get().floor() : table.forgotten()", "known.get().floor() : 0",
         "exactly once", "linearizability"),
