@@ -130,6 +130,12 @@ final class Fleet {
     return folders.computeIfAbsent(address, empty -> Storage.inMemory());
   }
 
+  void swapFolders(String one, String other) {
+    Storage first = folder(one);
+    folders.put(one, folder(other));
+    folders.put(other, first);
+  }
+
   /** Cuts these nodes off from all others. */
   void isolate(List<SimNode> side) {
     happens("cut off", side);

@@ -1,0 +1,210 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.vertx.core.Future;
+import io.vertx.core.shareddata.Counter;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What becomes of shared data when simulated nodes stop, die, move, and lose their folders. */
+class DataGroupTest {
+
+  private static final int SEEDS = Integer.getInteger("rafty.data.seeds", 3);
+
+  private Fleet fleet;
+
+  private void eachSeed(Runnable story) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      fleet = new Fleet(seed);
+      fleet.shortLogs(seed % 2 == 1);
+      try {
+        story.run();
+      } catch (RuntimeException | AssertionError e) {
+        throw new AssertionError("seed " + seed + ": " + e, e);
+      }
+    }
+  }
+
+  private List<SimNode> start(int count) {
+    List<SimNode> nodes = fleet.start(count);
+    fleet.awaitJoins();
+    return nodes;
+  }
+
+  private static Future<Long> count(SimNode node) {
+    return node.await(on -> on.manager.sharedData().compose(data -> data.getCounter("counter"))
+      .compose(Counter::incrementAndGet));
+  }
+
+  private static void counts(long expected, SimNode node) {
+    Future<Long> count = count(node);
+    assertEquals(expected, count.result(), () -> node + ": " + count.cause());
+  }
+
+  private static void refuses(String why, SimNode node) {
+    ClusterException failure = assertInstanceOf(ClusterException.class, count(node).cause());
+    assertEquals(Reason.NO_MAJORITY, failure.reason());
+    assertTrue(failure.getMessage().contains(why), failure.getMessage());
+  }
+
+  private static long token(SimNode node) {
+    return node.await(on -> on.manager.sharedData()
+      .compose(data -> data.withLock("lock", lock -> Future.succeededFuture(lock.token())))).await();
+  }
+
+  private void pass(int nodeTimeouts) {
+    fleet.run(nodeTimeouts * Fleet.NODE_TIMEOUT);
+  }
+
+  @Test
+  void foldersSurviveFullStopsInAnyOrderAtEachOthersAddresses() {
+    eachSeed(() -> {
+      fleet.options.setDataFolder("data");
+      int size = start(fleet.random.nextInt(1, 7)).size();
+      long count = 0;
+      for (int stop = 0; stop < 3; stop++) {
+        for (int i = 0; i < 30; i++) {
+          counts(++count, fleet.any(fleet.nodes()));
+        }
+        List<String> addresses = new ArrayList<>(fleet.some(size).stream().map(node -> node.address).toList());
+        boolean killed = fleet.random.nextBoolean();
+        int pause = fleet.any(List.of(1, 300, 4000));
+        for (SimNode node : fleet.some(size)) {
+          Runnable end = killed ? () -> fleet.kill(node) : node::leave;
+          end.run();
+          fleet.run(fleet.random.nextInt(pause));
+        }
+        pass(2);
+        for (int i = 0; i < size; i++) {
+          String next = fleet.random.nextBoolean() ? fleet.any(addresses) : "moved" + stop + i + ":7700";
+          fleet.swapFolders(addresses.get(i), next);
+          addresses.set(i, addresses.contains(next) ? addresses.get(i) : next);
+        }
+        for (String address : addresses) {
+          fleet.startAt(address);
+          fleet.run(fleet.random.nextInt(pause));
+        }
+        fleet.awaitJoins();
+      }
+      counts(++count, fleet.any(fleet.nodes()));
+    });
+  }
+
+  @Test
+  void anEmptyFolderThatStartsFirstWaitsForTheOthers() {
+    eachSeed(() -> {
+      List<String> peers = List.of("a:7700", "b:7700", "c:7700");
+      fleet.options.setDataFolder("data").setDns("").setPeers(peers);
+      peers.forEach(fleet::startAt);
+      fleet.awaitJoins();
+      counts(1, fleet.any(fleet.nodes()));
+      pass(1);
+      fleet.nodes().forEach(fleet::kill);
+      fleet.swapFolders(peers.get(0), "lost");
+      SimNode empty = fleet.startAt(peers.get(0));
+      fleet.awaitJoins();
+      refuses("Start 2 nodes", empty);
+      SimNode second = fleet.startAt(peers.get(1));
+      fleet.awaitJoins();
+      refuses(peers.get(2), second);
+      fleet.startAt(peers.get(2));
+      counts(2, empty);
+    });
+  }
+
+  @Test
+  void anEmptyFolderThatIsLeftAloneDoesNotBeginAnew() {
+    eachSeed(() -> {
+      fleet.options.setDataFolder("data");
+      List<SimNode> old = start(2);
+      counts(1, old.get(0));
+      old.get(0).leave();
+      pass(2);
+      SimNode empty = start(1).get(0);
+      old.get(1).leave();
+      pass(2);
+      refuses("all nodes that have it are away", empty);
+      old.forEach(node -> fleet.startAt(node.address));
+      counts(2, empty);
+    });
+  }
+
+  @Test
+  void foldersThatHaveMovedAndStartApartFindEachOther() {
+    eachSeed(() -> {
+      fleet.options.setDataFolder("data");
+      List<SimNode> old = start(2);
+      counts(1, old.get(0));
+      for (SimNode node : old) {
+        fleet.kill(node);
+        fleet.swapFolders(node.address, "new" + node.address);
+      }
+      fleet.dns(1, asker -> Fleet.addresses(List.of(asker)));
+      old.forEach(node -> fleet.startAt("new" + node.address));
+      fleet.awaitJoins();
+      fleet.heal();
+      pass(3);
+      counts(2, fleet.any(fleet.nodes()));
+    });
+  }
+
+  @Test
+  void aRollingRestartWithoutPausesKeepsDataInMemory() {
+    eachSeed(() -> {
+      long count = 0;
+      for (SimNode old : start(fleet.random.nextInt(1, 6))) {
+        counts(++count, old);
+        SimNode next = start(1).get(0);
+        old.leave();
+        counts(++count, next);
+      }
+    });
+  }
+
+  @Test
+  void oneOfTwoNodesNamesTheOtherUntilThatIsRestarted() {
+    eachSeed(() -> {
+      List<SimNode> two = start(2);
+      counts(1, fleet.any(two));
+      fleet.kill(two.get(0));
+      pass(1);
+      refuses(two.get(0).address, two.get(1));
+      SimNode restarted = fleet.startAt(two.get(0).address);
+      fleet.awaitJoins();
+      counts(2, restarted);
+    });
+  }
+
+  @Test
+  void tokensGrowAcrossAFullStopWithoutFolders() {
+    eachSeed(() -> {
+      long before = token(start(2).get(0));
+      fleet.nodes().forEach(fleet::kill);
+      assertTrue(token(start(2).get(0)) > before);
+    });
+  }
+
+  @Test
+  void tokensGrowWhenAMinorityContinuesAndWhenItReturns() {
+    eachSeed(() -> {
+      fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+      List<SimNode> three = start(3);
+      counts(1, three.get(0));
+      fleet.isolate(three.subList(0, 1));
+      pass(3);
+      long ofMajority = token(three.get(1));
+      counts(2, three.get(0));
+      long ofMinority = token(three.get(0));
+      assertTrue(ofMinority > ofMajority);
+      fleet.heal();
+      pass(4);
+      assertTrue(token(three.get(1)) > ofMinority);
+    });
+  }
+}
