@@ -168,7 +168,8 @@ final class SharedServices {
     Set<String> ids = ids(found);
     Set<String> listed = new TreeSet<>();
     offers.forEach((id, offer) -> {
-      if (offer.open() && members.contains(offer.process.server())) {
+      // a server that does not vote may be a learner, or removed
+      if (offer.open() && (members.contains(offer.process.server()) || ids.contains(id))) {
         listed.add(id);
       }
     });
