@@ -52,6 +52,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private long nextResume;
   private DataPlan plan = DataPlan.NONE;
   private long plannedAt;
+  private int nodesAtPlan;
   /** This node founds the group if the plan has this origin, and only once. */
   private String ownOrigin;
   private Future<?> proposal = Future.succeededFuture();
@@ -193,6 +194,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (news) {
       plan = nodes.machine().dataPlan();
       plannedAt = host.env().now();
+      nodesAtPlan = addresses().size();
     }
     Optional<String> held = stored.or(() -> group.seat().map(seat -> seat.cluster().origin()));
     stored = held.filter(origin -> durable);
@@ -254,7 +256,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Absent nodes may have the data on their disks, or still grant its locks behind a cut network. */
   private String reasonNotToBegin() {
     RaftClusterOptions options = self.options();
-    if (plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
+    boolean founderAway = durable && addresses().size() < nodesAtPlan;
+    if (founderAway || plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
       return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
     }
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes() : options.getPeers().size() / 2 + 1;

@@ -11,6 +11,7 @@ import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.tool.Program;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -147,5 +148,19 @@ class ClusterDataTest {
     assertEquals(Reason.DATA_FOLDER,
       assertThrows(ClusterException.class, () -> await(node(1, disk.resolve("old").toString()))).reason());
     assertEquals("new", await(map(0).get("key")));
+  }
+
+  @Test
+  void theLastFolderCanBeRecovered(@TempDir Path disk) {
+    Path last = disk.resolve("last");
+    start(last, disk.resolve("lost"));
+    await(map(0).put("key", "value"));
+    stopAll();
+    String survivor = Program.run("recover", last, "--dry-run", "--offline").out().trim();
+    Program recovery = Program.run("recover", last, "--offline", "--survivors", survivor, "--accept-data-loss",
+      "--reason", "fire");
+    assertEquals(0, recovery.code(), recovery::toString);
+    start(last, disk.resolve("empty"));
+    assertEquals("value", await(map(1).get("key")));
   }
 }

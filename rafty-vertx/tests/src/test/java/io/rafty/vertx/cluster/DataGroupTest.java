@@ -155,6 +155,23 @@ class DataGroupTest {
   }
 
   @Test
+  void theNodeThatUsesDataFirstMayDieAtAnyMomentAndReturnWithItsFolder() {
+    eachSeed(() -> {
+      fleet.options.setDataFolder("data");
+      SimNode first = fleet.any(start(3));
+      pass(1);
+      first.run(first.manager::sharedData);
+      fleet.run(fleet.random.nextInt(fleet.any(List.of(10, 200))));
+      fleet.kill(first);
+      pass(1);
+      boolean counted = count(fleet.any(fleet.nodes())).succeeded();
+      SimNode back = fleet.startAt(first.address);
+      fleet.awaitJoins();
+      counts(counted ? 2 : 1, back);
+    });
+  }
+
+  @Test
   void aRollingRestartWithoutPausesKeepsDataInMemory() {
     eachSeed(() -> {
       long count = 0;
