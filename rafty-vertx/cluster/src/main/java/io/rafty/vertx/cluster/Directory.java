@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The state machine of nodes, their consumers, and the map of HA. Registrations are part of their node's listing, so
+ * The state machine of nodes, their consumers, and the maps of HA. Registrations are part of their node's listing, so
  * none can outlive its node.
  */
 final class Directory implements StateMachine {
@@ -64,12 +64,8 @@ final class Directory implements StateMachine {
     }
   }
 
-  /**
-   * A join or leave. A node that catches up by a snapshot still reports each of them.
-   *
-   * @param maps the sync maps at that moment; after a snapshot, those of the snapshot
-   */
-  record Event(long number, String nodeId, boolean added, Map<String, Map<String, String>> maps) {
+  /** A join or leave. A node that catches up by a snapshot still reports each of them. */
+  record Event(long number, String nodeId, boolean added) {
   }
 
   /** In the order in which they joined. */
@@ -147,7 +143,7 @@ final class Directory implements StateMachine {
     }
     if (!nodes.containsKey(id)) {
       nodes.put(id, new Listing());
-      remember(events, new Event(lastEvent() + 1, id, true, maps));
+      remember(events, new Event(lastEvent() + 1, id, true));
     }
     nodes.get(id).enrolled = enroll;
     nodes.get(id).batch = 0;
@@ -197,7 +193,7 @@ final class Directory implements StateMachine {
     remember(removed, remove);
     node(remove.nodeId()).filter(node -> node.enrolled.epoch() <= remove.epoch()).ifPresent(node -> {
       nodes.remove(node.id());
-      remember(events, new Event(lastEvent() + 1, node.id(), false, maps));
+      remember(events, new Event(lastEvent() + 1, node.id(), false));
       watcher.accept(node.registrations);
     });
   }
@@ -259,7 +255,7 @@ final class Directory implements StateMachine {
       removed.addAll(line.list("removed", Remove::of));
       line.list("maps", Change::of).forEach(entry -> put((Change.Put) entry));
       events.addAll(line.list("events",
-        event -> new Event(event.number("number"), event.text("node"), event.flag("added"), maps)));
+        event -> new Event(event.number("number"), event.text("node"), event.flag("added"))));
     }
   }
 }

@@ -27,8 +27,8 @@ final class Listeners implements View.Observer {
   }
 
   @Override
-  public void nodeChanged(String nodeId, boolean added, View.Moment after) {
-    events.report(nodeId, added, after.nodes());
+  public void nodeChanged(String nodeId, boolean added, List<String> after) {
+    events.report(nodeId, added, after);
   }
 
   @Override

@@ -25,16 +25,13 @@ final class View {
 
   /** The nodes and the sync maps at one moment. */
   record Moment(List<String> nodes, Map<String, Map<String, String>> maps) {
-
-    /** What an isolated node can vouch for. */
-    static final Moment NOTHING = new Moment(List.of(), Map.of());
   }
 
   /** Called on the node's thread. */
   interface Observer {
 
     /** When this node is isolated, it leaves, and then all others; when it is back, all are added again. */
-    void nodeChanged(String nodeId, boolean added, Moment after);
+    void nodeChanged(String nodeId, boolean added, List<String> after);
 
     boolean wantsUpdatesFor(String address);
 
@@ -55,7 +52,7 @@ final class View {
   private long lastReported;
   private boolean connected;
   private boolean flushDue;
-  private volatile Moment now = Moment.NOTHING;
+  private volatile Moment now = new Moment(List.of(), Map.of());
 
   /** {@code changed} is called after changes of the directory. */
   View(Self self, NavigableSet<Registration> own, Observer observer, Runnable changed) {
@@ -115,8 +112,7 @@ final class View {
       && replica.configuration().member(node.enrolled().memberId()).isEmpty());
     connected = true;
     publish();
-    Moment before = new Moment(reported, directory.maps());
-    reported.forEach(id -> observer.nodeChanged(id, true, before));
+    reported.forEach(id -> observer.nodeChanged(id, true, reported));
     reportNodes();
   }
 
@@ -124,7 +120,7 @@ final class View {
     connected = false;
     publish();
     reported.stream().sorted(Comparator.comparing(id -> !id.equals(self.id())))
-      .forEach(id -> observer.nodeChanged(id, false, Moment.NOTHING));
+      .forEach(id -> observer.nodeChanged(id, false, List.of()));
   }
 
   /** Leaves out the nodes that have not answered. */
@@ -197,15 +193,14 @@ final class View {
     for (Directory.Event event : events) {
       fits &= !event.nodeId().equals(self.id())
         && (event.added() ? nodes.add(event.nodeId()) : nodes.remove(event.nodeId()));
-      Moment after = new Moment(List.copyOf(nodes), event.maps());
+      List<String> after = List.copyOf(nodes);
       reports.add(() -> observer.nodeChanged(event.nodeId(), event.added(), after));
     }
     if (fits && nodes.equals(reported)) {
       reports.forEach(Runnable::run);
     } else {
-      Moment after = new Moment(reported, directory.maps());
-      reported.stream().filter(id -> !before.contains(id)).forEach(id -> observer.nodeChanged(id, true, after));
-      before.stream().filter(id -> !reported.contains(id)).forEach(id -> observer.nodeChanged(id, false, after));
+      reported.stream().filter(id -> !before.contains(id)).forEach(id -> observer.nodeChanged(id, true, reported));
+      before.stream().filter(id -> !reported.contains(id)).forEach(id -> observer.nodeChanged(id, false, reported));
     }
   }
 }

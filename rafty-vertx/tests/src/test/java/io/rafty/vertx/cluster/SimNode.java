@@ -161,7 +161,7 @@ final class SimNode implements View.Observer {
   }
 
   @Override
-  public void nodeChanged(String nodeId, boolean added, View.Moment after) {
+  public void nodeChanged(String nodeId, boolean added, List<String> after) {
     if (leaving) {
       return;
     }
@@ -173,7 +173,7 @@ final class SimNode implements View.Observer {
       fleet.coverage.count("isolated");
       fleet.check(!fleet.gentle(), Guarantee.MAJORITY, () -> id + " is isolated");
     } else if (connected) {
-      replica.reported(nodeId, after.nodes());
+      replica.reported(nodeId, after);
       if (!added) {
         selectors.values().forEach(all -> fleet.consumers.checkListed(this, all));
       }
