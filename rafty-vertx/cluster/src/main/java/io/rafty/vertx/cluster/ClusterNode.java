@@ -49,7 +49,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     this.view = new View(self, enrollment.registrations(), observer, this::changed);
     this.lookups = new Lookups(self, enrollment::listedAt);
     this.reaper = new Reaper(self, this::expel);
-    this.data = new DataGroup(self, enrollment::listedAt);
+    this.data = new DataGroup(self, enrollment::listedAt, this::changed);
   }
 
   Self self() {

@@ -43,6 +43,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Host host;
   private final Supplier<Optional<Replica<Directory>>> directory;
   private final Group<SharedStateMachine> group;
+  private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
   private final Deque<Caller> waiting = new ArrayDeque<>();
@@ -60,11 +61,12 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private String obstacle = "";
   private boolean closed;
 
-  /** {@code directory} is empty while the node is not listed. */
-  DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory) {
+  /** {@code directory} is empty while the node is not listed. {@code opened} is called when a replica is usable. */
+  DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, Runnable opened) {
     this.self = self;
     this.host = self.host();
     this.directory = directory;
+    this.opened = opened;
     this.durable = !self.options().getDataFolder().isEmpty();
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
@@ -186,7 +188,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
    */
   private Access raiseTokens(Replica<SharedStateMachine> replica, RaftSharedData data) {
     return new Access(replica, data, data.raiseTokens(host.wallClock() * TOKENS_PER_MILLI)
-      .onSuccess(raised -> host.env().execute(this::changed)));
+      .onSuccess(raised -> host.env().execute(opened)));
   }
 
   private void follow(Replica<Directory> nodes) {

@@ -41,7 +41,7 @@ class FleetTest {
     clusterOf(3);
     SimNode guest = fleet.start(1).get(0);
     fleet.run(100);
-    assertTrue(guest.joined(), () -> fleet.world.story(6));
+    assertTrue(guest.joined());
 
     guest.leave();
     fleet.run(50);
