@@ -57,6 +57,7 @@ final class HttpHost implements Host {
   /** By group: a snapshot of large maps must not be ahead of registrations on a connection. */
   private final Map<String, HttpPeers> peers = new HashMap<>();
   private final Set<String> reported = new HashSet<>();
+  private boolean closed;
   private Future<List<String>> lookup = Future.succeededFuture();
 
   private HttpHost(Vertx vertx, RaftClusterOptions options, RaftOptions bound, Ports ports,
@@ -68,8 +69,11 @@ final class HttpHost implements Host {
     this.ports = ports;
     this.resolver = resolver;
     this.router = GroupRouter.create(vertx, bound, ports.security());
-    // or the timer that reloads keys would outlive the workers of Vert.x
-    env.whenOver(ports::close);
+    env.whenOver(() -> {
+      closed = true;
+      // or the timer that reloads keys would outlive the workers of Vert.x
+      ports.close();
+    });
   }
 
   /**
@@ -164,8 +168,18 @@ final class HttpHost implements Host {
   @Override
   public Future<Presence> ask(String address) {
     return peers(Directory.GROUP).get(address, PRESENCE).map(body -> Presence.of(Fields.of(body)))
-      .andThen(answer -> mistake(address, answer).filter(text -> reported.size() < MOST_REPORTED && reported.add(text))
+      // TLS 1.3 refuses a certificate after the handshake, and the alert that says so may be lost
+      .recover(failure -> Future.failedFuture(!options.getSecurity().isTls() || !hungUpOnNewcomer(failure) ? failure
+        : new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " has closed the connection after the"
+          + " TLS handshake: check that it trusts this node's certificate")))
+      .andThen(answer -> mistake(address, answer)
+        .filter(text -> !closed && reported.size() < MOST_REPORTED && reported.add(text))
         .ifPresent(text -> log(options.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
+  }
+
+  private boolean hungUpOnNewcomer(Throwable failure) {
+    return router.nodes().isEmpty() && (failure instanceof HttpClosedException
+      || String.valueOf(failure.getMessage()).matches("Connection reset.*|Broken pipe"));
   }
 
   /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
@@ -179,7 +193,7 @@ final class HttpHost implements Host {
         + " not running");
     } else if (answer.cause() instanceof MalformedMessageException) {
       return Optional.of("the server at " + address + " is not a cluster manager: check the port");
-    } else if (answer.cause() instanceof HttpClosedException && router.nodes().isEmpty()) {
+    } else if (hungUpOnNewcomer(answer.cause())) {
       // not a refusal that keeps this node from founding: a proxy does the same for a node that is not running
       return Optional.of(address + " has closed the connection without an answer: unless that node is stopping, check"
         + " that all nodes use TLS or none");
