@@ -100,6 +100,7 @@ final class Operators {
       removals.add(change);
     }
     return asked.node().changeMembers(change).andThen(end -> removals.remove(change)).onFailure(failure -> {
+      count(failure, RejectedException.Reason.CHANGE_IN_PROGRESS, "changes put off");
       if (failure instanceof RejectedException) {
         possible.remove(change);
       }
@@ -152,10 +153,7 @@ final class Operators {
         boolean itself = wanted.remove().contains(leader.name());
         change(asked, wanted)
           .onSuccess(done -> cluster.coverage().count(itself ? "leaders replaced" : "members replaced in one step"))
-          .onFailure(failure -> {
-            count(failure, RejectedException.Reason.INVALID_CHANGE, "changes refused");
-            count(failure, RejectedException.Reason.CHANGE_IN_PROGRESS, "changes put off");
-          });
+          .onFailure(failure -> count(failure, RejectedException.Reason.INVALID_CHANGE, "changes refused"));
       }));
   }
 
