@@ -30,7 +30,8 @@ final class ClusterNode implements Group.Owner<Directory> {
   private final Reaper reaper;
   private final DataGroup data;
   private final Promise<Void> joined = Promise.promise();
-  private Optional<Future<Void>> left = Optional.empty();
+  private Optional<Future<Void>> leaving = Optional.empty();
+  private boolean left;
   private Optional<Long> listedSince = Optional.empty();
   private List<String> discovered = List.of();
   private String discoveryFailure = "";
@@ -75,7 +76,7 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   /** Why this node is not ready; empty if it is. */
   private String trouble() {
-    if (left.isPresent()) {
+    if (left) {
       return ClusterException.left().getMessage();
     }
     if (view.connected()) {
@@ -85,12 +86,12 @@ final class ClusterNode implements Group.Owner<Directory> {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
     return listedSince.isPresent() || group.note().isEmpty() ? ClusterException.noMajority().getMessage()
-      : "a cluster answers, but has not admitted this node: check the firewall, option 'publicHost', and that all"
-        + " nodes have a secret or none (" + group.note() + ")";
+      : "a cluster answers, but has not admitted this node: check the firewall and option 'publicHost' ("
+        + group.note() + ")";
   }
 
   private void tick() {
-    if (left.isPresent()) {
+    if (left) {
       return;
     }
     host.env().schedule(options.timing().tick(), this::tick);
@@ -116,7 +117,7 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   @Override
   public void changed() {
-    if (left.isPresent()) {
+    if (left) {
       return;
     }
     if (group.hasMajority()) {
@@ -196,9 +197,13 @@ final class ClusterNode implements Group.Owner<Directory> {
     }
   }
 
-  /** A former member that finds no other node may merely be cut off. */
+  /**
+   * A former member that finds no cluster may merely be cut off. But if all nodes have given up theirs for an older
+   * one that is gone, there is none to wait for.
+   */
   private boolean founds() {
-    return left.isEmpty() && (listedSince.isEmpty() || options.getOnLostMajority() == OnLostMajority.CONTINUE);
+    return !left && (listedSince.isEmpty() || options.getOnLostMajority() == OnLostMajority.CONTINUE
+      || group.yielded() && view.allAnswer());
   }
 
   Presence presence(String callerHost) {
@@ -207,7 +212,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   Future<Void> addRegistration(String address, RegistrationInfo info) {
-    if (left.isPresent()) {
+    if (left) {
       return Future.failedFuture(ClusterException.left());
     }
     Registration registration = new Registration(address, info.seq());
@@ -292,16 +297,22 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */
   Future<Void> leave() {
-    if (left.isEmpty()) {
+    if (leaving.isEmpty()) {
       Promise<Void> done = Promise.promise();
-      left = Optional.of(done.future());
-      joined.tryFail(ClusterException.left());
+      leaving = Optional.of(done.future());
+      long now = host.env().now();
       long millis = options.getLeaveTimeout();
-      Future<Void> unlisted = host.atMost(millis / 3, enrollment.leave());
-      lookups.tick();
-      host.atMost(millis, Future.join(data.leave(millis), unlisted.compose(over -> group.leave(millis * 2 / 3))))
-        .onComplete(done);
+      data.whenShared(now + millis / 2,
+        () -> depart(Math.max(millis / 3, now + millis - host.env().now())).onComplete(done));
     }
-    return left.get();
+    return leaving.get();
+  }
+
+  private Future<Void> depart(long millis) {
+    left = true;
+    joined.tryFail(ClusterException.left());
+    Future<Void> unlisted = host.atMost(millis / 3, enrollment.leave());
+    lookups.tick();
+    return host.atMost(millis, Future.join(data.leave(millis), unlisted.compose(over -> group.leave(millis * 2 / 3))));
   }
 }

@@ -291,6 +291,21 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     return cluster.origin().equals(plan.origin());
   }
 
+  /** Waits for a node that is joining to enter this group, or it would inherit a cluster whose data is gone. */
+  void whenShared(long deadline, Runnable leave) {
+    long rest = deadline - host.env().now();
+    if (rest > 0 && !durable && usable().isPresent() && directory.get().filter(this::isOnlyCopyAmong).isPresent()) {
+      host.env().schedule(Math.min(rest, self.options().timing().tick() / 10), () -> whenShared(deadline, leave));
+    } else {
+      leave.run();
+    }
+  }
+
+  private boolean isOnlyCopyAmong(Replica<Directory> nodes) {
+    return nodes.configuration().members().size() > 1
+      && group.replica().filter(own -> own.configuration().members().size() == 1).isPresent();
+  }
+
   /** Releases this node's locks, then its vote. */
   Future<Void> leave(long millis) {
     Future<Void> released = usable().map(RaftSharedData::close).orElse(Future.succeededFuture());

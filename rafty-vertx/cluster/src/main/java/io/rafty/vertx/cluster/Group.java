@@ -72,6 +72,7 @@ final class Group<M extends StateMachine> {
   private long nextCall;
   private long nextSurvey;
   private boolean calling;
+  private boolean yielded;
   private boolean closed;
 
   /** With {@code durable}, the replica is in the data folder: it keeps its id, and is never given up. */
@@ -97,14 +98,19 @@ final class Group<M extends StateMachine> {
     return replica.isEmpty() && transition.isComplete() && !closed;
   }
 
+  /** True if this node has given up its cluster for an older one, and has been in none since. */
+  boolean yielded() {
+    return yielded;
+  }
+
   boolean hasMajority() {
     return replica.filter(Replica::hasMajority).isPresent();
   }
 
   /** Empty while the replica holds nothing for which others should wait. */
   Optional<Seat> seat() {
-    return replica.filter(own -> own.established() || own.configuration().isVoter(own.id())
-      || durable && !own.cluster().text().isEmpty()).map(own -> own.seat(name));
+    return replica.filter(own -> own.admitted() || durable && !own.cluster().text().isEmpty())
+      .map(own -> own.seat(name));
   }
 
   /** What the replica waits for, or why the last one has failed; may be empty. */
@@ -129,6 +135,7 @@ final class Group<M extends StateMachine> {
   private void confirm() {
     nextContact = host.env().now() + timing.contact();
     replica.ifPresent(own -> own.confirm().onSuccess(confirmed -> {
+      yielded &= !hasMajority();
       lostMajority.regained();
       host.env().execute(owner::changed);
     }));
@@ -172,6 +179,7 @@ final class Group<M extends StateMachine> {
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
       if (own.established() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
+        yielded = true;
         abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
       } else if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,

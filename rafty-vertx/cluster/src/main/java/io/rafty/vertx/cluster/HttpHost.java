@@ -117,9 +117,15 @@ final class HttpHost implements Host {
     log(Env.Level.INFO, "listening on " + Self.address(options.bindHost(), port()) + ", and looking for nodes "
       + (options.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
       : "at " + options.getDns() + String.join(", ", options.getPeers())));
-    ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context ->
-      context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson()));
     SecurityOptions security = options.getSecurity();
+    ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context -> {
+      if (security.getSecretPath().isEmpty() && context.request().headers().contains("Authorization")) {
+        // The caller might give up its cluster for this one, whose leader it would then refuse.
+        context.response().setStatusCode(401).end();
+      } else {
+        context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
+      }
+    });
     if (security.isClientPortOwn() || !security.getClientSecretPath().isEmpty()) {
       ports.routers().mount(router::mountPeers, ports::guard, Optional.empty(), router::mountClients);
     } else {

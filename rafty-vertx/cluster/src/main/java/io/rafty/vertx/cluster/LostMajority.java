@@ -48,7 +48,7 @@ final class LostMajority {
       return Optional.of("the leader no longer lists it").filter(why -> lasts() && fellows.stream()
         .anyMatch(seat -> seat.hasLeader() && !seat.members().isEmpty() && !seat.members().contains(own.id())));
     }
-    if (!own.established() && !own.configuration().isVoter(own.id())) {
+    if (!own.admitted()) {
       // A replica knows no cluster while its first snapshot arrives, but it knows the leader.
       return Optional.of("it was not admitted: " + own.node().state().note())
         .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (oldest.isEmpty() || lasts()));
@@ -65,7 +65,7 @@ final class LostMajority {
       || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
     boolean canElect = isMajority(members.voters(), answers)
       && (!members.joint() || isMajority(members.outgoingVoters(), answers));
-    if (!own.established() || canElect || fellows.stream().anyMatch(Seat::hasLeader)) {
+    if (!own.admitted() || canElect || fellows.stream().anyMatch(Seat::hasLeader)) {
       return Optional.empty();
     }
     List<Member> missing = members.everybody().stream().filter(member -> !answers.test(member.id())).toList();

@@ -109,6 +109,11 @@ final class Replica<M extends StateMachine> {
     return established;
   }
 
+  /** True if other members may depend on this replica. Its vote can arrive before its first proof of a majority. */
+  boolean admitted() {
+    return established || configuration().isVoter(id());
+  }
+
   /** Milliseconds since the last proof of a majority, or since the start. */
   long silence() {
     return env.now() - confirmedAt;

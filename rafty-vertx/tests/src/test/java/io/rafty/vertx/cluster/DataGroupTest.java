@@ -185,6 +185,57 @@ class DataGroupTest {
   }
 
   @Test
+  void theOnlyNodeWithDataLeavesItToOneThatIsStillJoining() {
+    eachSeed(() -> {
+      SimNode old = start(1).get(0);
+      counts(1, old);
+      SimNode next = fleet.start(1).get(0);
+      fleet.runUntil(Fleet.NODE_TIMEOUT,
+        () -> old.host.state(Directory.GROUP).orElseThrow().configuration().members().size() == 2);
+      fleet.run(fleet.random.nextInt(3));
+      old.leave();
+      fleet.awaitJoins();
+      pass(1);
+      counts(2, next);
+    });
+  }
+
+  @Test
+  void nodesThatYieldToAnOlderClusterKeepTheirDataIfThatDiesFirst() {
+    eachSeed(() -> {
+      SimNode older = start(1).get(0);
+      fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream().filter(node -> node != older).toList()));
+      List<SimNode> younger = start(3);
+      counts(1, younger.get(0));
+      fleet.heal();
+      younger.forEach(node -> fleet.block(older, node));
+      pass(2);
+      assertTrue(younger.stream().noneMatch(SimNode::connected));
+      fleet.kill(older);
+      pass(4);
+      assertTrue(younger.stream().allMatch(SimNode::connected));
+      counts(2, fleet.any(younger));
+    });
+  }
+
+  @Test
+  void aNodeThatHasOnlyJustGotItsVoteContinuesWithTheData() {
+    eachSeed(() -> {
+      fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+      SimNode old = start(1).get(0);
+      counts(1, old);
+      SimNode next = fleet.start(1).get(0);
+      fleet.runUntil(Fleet.NODE_TIMEOUT,
+        () -> old.host.state(DataGroup.NAME).orElseThrow().configuration().members().size() == 2);
+      fleet.block(next, old);
+      fleet.run(1000);
+      fleet.kill(old);
+      pass(4);
+      counts(2, next);
+    });
+  }
+
+  @Test
   void oneOfTwoNodesNamesTheOtherUntilThatIsRestarted() {
     eachSeed(() -> {
       List<SimNode> two = start(2);

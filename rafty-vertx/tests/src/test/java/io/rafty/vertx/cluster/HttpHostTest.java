@@ -122,7 +122,7 @@ class HttpHostTest {
     RaftClusterOptions options = loopback(2);
     nodes.start(options);
     refused(options.setSecurity(TestKeys.in(folder).options("server")), "TLS");
-    refused(options.setSecurity(secret("right")), "all nodes have a secret or none");
+    refused(options.setSecurity(secret("right")), "denies access (status 401)");
   }
 
   @Test
