@@ -109,7 +109,7 @@ final class Group<M extends StateMachine> {
 
   /** Empty while the replica holds nothing for which others should wait. */
   Optional<Seat> seat() {
-    return replica.filter(own -> own.admitted() || durable && !own.cluster().text().isEmpty())
+    return replica.filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
       .map(own -> own.seat(name));
   }
 
@@ -178,8 +178,7 @@ final class Group<M extends StateMachine> {
       oldest.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
-      if (own.established() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
-        yielded = true;
+      if (own.counts() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
         abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
       } else if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,

@@ -104,13 +104,17 @@ final class Replica<M extends StateMachine> {
     });
   }
 
+  boolean confirmedAfter(long time) {
+    return established && confirmedAt > time;
+  }
+
   /** True if this replica has been up to date once. */
   boolean established() {
     return established;
   }
 
-  /** True if other members may depend on this replica. Its vote can arrive before its first proof of a majority. */
-  boolean admitted() {
+  /** True if others may depend on this replica. It can get a vote before it has ever proved a majority. */
+  boolean counts() {
     return established || configuration().isVoter(id());
   }
 
