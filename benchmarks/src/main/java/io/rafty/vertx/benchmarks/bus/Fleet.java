@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 public final class Fleet implements AutoCloseable {
 
   /** Many JVMs share few cores, which optimising compilers and parallel collectors would take. */
-  public static final List<String> JVM = List.of("-Xms64m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+  public static final List<String> JVM =
+    List.of("-Xms256m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
   private static final int FIRST_PORT = 17_700;
   private static final int POLL_MILLIS = 200;
@@ -73,7 +74,9 @@ public final class Fleet implements AutoCloseable {
 
     /** Waits for the answer; NaN if the order fails, or takes too long. */
     double ask(Order order, String address, int number) {
-      return order(order, address, number).orTimeout(patience, TimeUnit.SECONDS).exceptionally(failure -> {
+      CompletableFuture<Double> answer = order(order, address, number);
+      process.onExit().thenRun(() -> answer.completeExceptionally(new IllegalStateException("its process has ended")));
+      return answer.orTimeout(patience, TimeUnit.SECONDS).exceptionally(failure -> {
         System.err.println(manager + ": " + order + " failed on host " + host + ": " + failure);
         return Double.NaN;
       }).join();
@@ -123,7 +126,9 @@ public final class Fleet implements AutoCloseable {
   /** Starts a cluster on the first hosts. */
   void found(int count) throws IOException, InterruptedException {
     for (int host = 0; host < count; host++) {
-      start(host).ask(Order.JOIN);
+      if (Double.isNaN(start(host).ask(Order.JOIN))) {
+        throw new IllegalStateException("the node on host " + host + " has not joined; " + Child.ADVICE);
+      }
     }
     awaitReady();
   }

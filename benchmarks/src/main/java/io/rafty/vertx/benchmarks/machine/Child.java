@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -134,6 +135,10 @@ public final class Child implements AutoCloseable {
   /** Sends a signal: {@code -STOP}, say. */
   public void signal(String signal) throws IOException, InterruptedException {
     new ProcessBuilder("kill", signal, Long.toString(pid())).start().waitFor();
+  }
+
+  public CompletableFuture<?> onExit() {
+    return process.onExit();
   }
 
   public long pid() {
