@@ -6,6 +6,8 @@ import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import io.rafty.vertx.benchmarks.machine.Usage;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -94,6 +96,15 @@ public final class Servers implements AutoCloseable {
   public void checkAlive() {
     if (!processes.stream().allMatch(Process::isAlive)) {
       throw new IllegalStateException("a server of " + product.name() + " has ended; " + Child.ADVICE);
+    }
+  }
+
+  /** The JVM silently ignores an archive that does not fit, and then starts half as fast. Only Linux shows this. */
+  public void checkClassData() throws IOException {
+    Path maps = Path.of("/proc/" + pids().get(0) + "/maps");
+    if (product.equals(Example.byLauncher()) && Files.exists(maps) && !Files.readString(maps).contains("example.jsa")) {
+      throw new IllegalStateException("the example runs without its class-data archive; run ./mvnw -DskipTests package"
+        + " in this folder with this JDK, or choose example=java");
     }
   }
 

@@ -37,6 +37,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private String obstacle = "discovery has not answered";
   private int ticksWithoutMajority;
   private int ticksWithTwoNodes;
+  private int isolations;
 
   ClusterNode(String id, Host host, RaftClusterOptions options, View.Observer observer) {
     this.self = new Self(id, host, options);
@@ -78,12 +79,14 @@ final class ClusterNode implements Group.Owner<Directory> {
       return ClusterException.left().getMessage();
     }
     if (view.connected()) {
-      return data.ready() ? "" : "this node's copy of the shared data is not up to date, or has no majority";
+      return data.ready() ? "" : data.unavailable().getMessage();
     }
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
-    return listedSince.isEmpty() && !group.note().isEmpty() ? group.note() : ClusterException.noMajority().getMessage();
+    return listedSince.isPresent() || group.note().isEmpty() ? ClusterException.noMajority().getMessage()
+      : "a cluster answers, but has not admitted this node: check the firewall, option 'publicHost', and that all"
+        + " nodes have a secret or none (" + group.note() + ")";
   }
 
   private void tick() {
@@ -101,11 +104,11 @@ final class ClusterNode implements Group.Owner<Directory> {
     adviseOnTwoNodes();
   }
 
-  /** Only after a while: most clusters have two nodes for a moment. */
+  /** Only after a while: most clusters have two nodes for a moment. Two on a developer's machine are fine. */
   private void adviseOnTwoNodes() {
     ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
     if (ticksWithTwoNodes == options.getNodeTimeout() / options.timing().tick()
-      && options.getOnLostMajority() == OnLostMajority.WAIT) {
+      && options.getOnLostMajority() == OnLostMajority.WAIT && !options.onLoopback()) {
       host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
         + " only as a witness: a clustered Vert.x instance without verticles");
     }
@@ -118,14 +121,15 @@ final class ClusterNode implements Group.Owner<Directory> {
     }
     if (group.hasMajority()) {
       enrollment.maintain(group.replica().orElseThrow());
-    } else if (ticksWithoutMajority > 1 || !enrollment.listedAt().equals(group.replica())) {
-      // A process that has stood still gets one tick to prove its majority.
+    } else if (ticksWithoutMajority > 1 || group.replica().filter(enrollment::isListedAt).isEmpty()) {
+      // A process that has stood still gets one tick to prove its majority, unless it reads that it was removed.
       enrollment.suspend();
     }
     if (view.connected() != enrollment.listedAt().isPresent()) {
       enrollment.listedAt().ifPresentOrElse(this::connect, this::disconnect);
     }
     data.changed();
+    data.foreignFolder().ifPresent(joined::tryFail);
     // A rolling restart stops the next old node when this one is up, so it should have the shared data by then.
     if (view.connected() && (data.ready() || host.env().now() - listedSince.get() > options.getNodeTimeout())) {
       joined.tryComplete();
@@ -133,8 +137,9 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   private void connect(Replica<Directory> replica) {
-    host.log(Env.Level.INFO, "node " + self.id() + " at " + self.address() + (listedSince.isEmpty() ? " has joined"
-      : " is back in") + " cluster '" + options.getClusterName() + "'; nodes: " + replica.machine().nodes().size());
+    host.log(Env.Level.INFO, "this node " + (listedSince.isEmpty() ? "has joined" : "is back in") + " cluster '"
+      + options.getClusterName() + "' as " + self.id() + " at " + self.address() + "; nodes: "
+      + replica.machine().nodes().size());
     listedSince = Optional.of(host.env().now());
     view.connect(replica);
   }
@@ -142,6 +147,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private void disconnect() {
     host.log(Env.Level.WARNING, "node " + self.id() + " is isolated: until it is back, only the event bus works,"
       + " between the nodes that answer");
+    isolations++;
     view.disconnect();
   }
 
@@ -197,7 +203,7 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   Presence presence(String callerHost) {
     return new Presence(options.getClusterName(), self.id(), callerHost, founds(), !options.getDataFolder().isEmpty(),
-      Stream.concat(group.seat().stream(), data.group().seat().stream()).toList());
+      Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }
 
   Future<Void> addRegistration(String address, RegistrationInfo info) {
@@ -253,9 +259,14 @@ final class ClusterNode implements Group.Owner<Directory> {
     });
   }
 
-  /** Succeeds when the view shows the entry. */
-  Future<Void> put(Change.Put put) {
-    return enrollment.write(put).compose(written -> latest()).mapEmpty();
+  /** Succeeds when the view shows the change. */
+  Future<Void> write(Change change) {
+    return enrollment.write(change).compose(written -> latest()).mapEmpty();
+  }
+
+  /** The cluster that lists this node; empty while the node is isolated. */
+  Optional<ClusterId> cluster() {
+    return enrollment.listedAt().filter(own -> view.connected()).map(Replica::cluster);
   }
 
   Future<RaftSharedData> sharedData() {
@@ -272,9 +283,11 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   ClusterOverview overview() {
     Configuration members = group.replica().map(Replica::configuration).orElse(Configuration.NONE);
-    return new ClusterOverview(self.id(), trouble(), view.directory().nodes().stream().map(node ->
+    List<ClusterOverview.Node> nodes = view.directory().nodes().stream().map(node ->
       new ClusterOverview.Node(node.id(), node.enrolled().address(), node.enrolled().memberId(), node.info(),
-        members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList());
+        members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList();
+    return new ClusterOverview(options.getClusterName(), self.id(), trouble(), nodes, view.addresses().count(),
+      isolations);
   }
 
   /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */

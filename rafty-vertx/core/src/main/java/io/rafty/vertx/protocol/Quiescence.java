@@ -10,17 +10,24 @@ final class Quiescence {
 
   /** A leader becomes idle after so many maximum election timeouts without work. */
   private static final int TIMEOUTS = 3;
+  /** Idle groups are spread over so many beats, so that thousands of them do not hold up an event loop at once. */
+  private static final int IDLE_BEATS = 5;
+  /** With one beat in an interval, a heartbeat could closely follow the entries of a busy group. */
+  private static final int BEATS = 2;
 
   private final Replica replica;
   private final Followers followers;
   private final int slowdown;
+  private final Beat beat;
   private long lastBusy;
   private boolean slow;
+  private long slowSince;
 
   Quiescence(Replica replica, Followers followers) {
     this.replica = replica;
     this.followers = followers;
     this.slowdown = Math.max(1, replica.options().getIdleSlowdown());
+    this.beat = Beat.of(replica.options());
     this.lastBusy = replica.now();
   }
 
@@ -37,6 +44,7 @@ final class Quiescence {
     if (!nothing || !followers.all().stream().allMatch(each -> level(each) || down(each))) {
       end();
     } else if (timeoutFactor() > 1) {
+      slowSince = slow ? slowSince : replica.now();
       slow = followers.all().stream().allMatch(each -> each.timeoutFactor() > 1 || down(each));
     }
   }
@@ -67,18 +75,23 @@ final class Quiescence {
   }
 
   /** Milliseconds between heartbeats. */
-  long interval() {
+  private long interval() {
     return replica.options().getHeartbeatInterval() * (slow ? slowdown : 1);
   }
 
-  /** When to send the next heartbeat. Idle leaders in one process send theirs together, which saves packets. */
-  long nextAfter(long beat) {
-    long together = slow ? replica.options().getHeartbeatInterval() : 1;
-    return (beat + interval() + together - 1) / together * together;
+  /** From when on a heartbeat is due, after a message at that time. */
+  long dueAfter(long sent) {
+    return beat.atOrBefore(sent + interval(), interval() / (slow ? IDLE_BEATS : BEATS));
   }
 
-  /** By how many milliseconds the answers of followers may come later than usual. */
+  /** When to wake up for that heartbeat. Idle leaders in one process do so together, even outside groups. */
+  long nextAfter(long sent) {
+    long together = slow ? replica.options().getHeartbeatInterval() : 1;
+    return (dueAfter(sent) + together - 1) / together * together;
+  }
+
+  /** By how many milliseconds the answers of followers may be late. Silence before the slowdown is not excused. */
   long allowance() {
-    return slow ? interval() + replica.options().getHeartbeatInterval() : 0;
+    return slow ? Math.min(interval() + replica.options().getHeartbeatInterval(), replica.now() - slowSince) : 0;
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 /** An application without the optional dependencies for monitoring. */
@@ -29,14 +30,20 @@ class WithoutMicrometerTest {
   }
 
   @Test
-  void aServerRunsWithoutMicrometerAndHealthChecks() throws Exception {
-    try (URLClassLoader bare = new URLClassLoader(classPathWithout("micrometer", "vertx-health-check"),
-      ClassLoader.getPlatformClassLoader())) {
+  void aServerRunsWithoutMicrometerHealthChecksAndTheClusterManager() throws Exception {
+    try (URLClassLoader bare = new URLClassLoader(classPathWithout("micrometer", "vertx-health-check",
+      "rafty-vertx/cluster/", "rafty-vertx-cluster"), ClassLoader.getPlatformClassLoader())) {
       assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.micrometer.core.instrument.Meter"));
       assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.vertx.ext.healthchecks.Status"));
+      assertThrows(ClassNotFoundException.class, () -> bare.loadClass("io.rafty.vertx.cluster.RaftClusterManager"));
       Callable<?> application = (Callable<?>) bare.loadClass(BareApplication.class.getName())
         .getDeclaredConstructor().newInstance();
-      assertEquals("put, page of 200, NoClassDefFoundError", application.call());
+      // Vert.x looks for cluster managers through the class loader of the thread
+      FutureTask<?> run = new FutureTask<>(application);
+      Thread thread = new Thread(run);
+      thread.setContextClassLoader(bare);
+      thread.start();
+      assertEquals("put, page of 200, NoClassDefFoundError", run.get());
     }
   }
 }

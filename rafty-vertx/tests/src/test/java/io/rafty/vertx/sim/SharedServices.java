@@ -168,12 +168,14 @@ final class SharedServices {
     Set<String> ids = ids(found);
     Set<String> listed = new TreeSet<>();
     offers.forEach((id, offer) -> {
-      if (offer.open() && members.contains(offer.process.server())) {
+      // a server that does not vote may be a learner, or removed
+      if (offer.open() && (members.contains(offer.process.server()) || ids.contains(id))) {
         listed.add(id);
       }
     });
     if (!ids.equals(listed)) {
-      throw new Violation("discovery", ids + " are found at the end, but open are " + listed);
+      throw new Violation("discovery", ids + " are found at the end, but open are " + listed + " at "
+        + members.stream().map(SimServer::id).toList());
     }
     lastTold.forEach((process, told) -> {
       if (process.alive() && members.contains(process.server()) && !told.equals(ids)) {
