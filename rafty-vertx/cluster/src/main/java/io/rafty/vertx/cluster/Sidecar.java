@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -7,14 +8,18 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -24,11 +29,15 @@ import java.util.function.Supplier;
  */
 final class Sidecar {
 
+  private static final int CALLS_PER_TURN = 500;
+
   private final Context answers;
   private final Vertx own;
-  private final Context loop;
+  private final ContextInternal loop;
   /** A closed Vertx drops its timers and tasks, so calls that wait for them would never end. */
   private final Set<Promise<?>> open = ConcurrentHashMap.newKeySet();
+  private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger backlog = new AtomicInteger();
   private volatile boolean closed;
 
   /** Blocks. */
@@ -67,10 +76,30 @@ final class Sidecar {
       open.remove(once);
       result.complete(value, failure);
     });
-    if (closed || !runs(loop, () -> Future.succeededFuture().compose(begun -> work.get())
+    if (closed || !queued(() -> Future.succeededFuture().compose(begun -> work.get())
       .onComplete(once::tryComplete, once::tryFail))) {
       once.tryFail(ClusterException.left());
     }
+  }
+
+  private boolean queued(Runnable call) {
+    calls.add(call);
+    return backlog.getAndIncrement() > 0 || runs(loop, this::takeTurn);
+  }
+
+  /**
+   * A closing Vertx removes all its consumers at once. Netty would run all those tasks before it looks at sockets and
+   * timers, and the node would look dead; so the rest of a flood waits for a timer.
+   */
+  private void takeTurn() {
+    for (int i = 0; i < CALLS_PER_TURN; i++) {
+      // reports what a call throws, and goes on
+      loop.dispatch(calls.remove());
+      if (backlog.decrementAndGet() == 0) {
+        return;
+      }
+    }
+    Env.of(own).schedule(1, this::takeTurn);
   }
 
   /** Blocks until work on the node's thread is done. {@code Future.await} is not allowed on a worker. */
