@@ -24,12 +24,14 @@ public record ClusterReport(Results results, List<String> managers) {
     `java -jar benchmarks/target/benchmarks.jar cluster` runs ten processes on one machine, each in its own network
     namespace. They are restarted one by one, each when the last is ready. Then the leader (for Hazelcast, the master)
     and the oldest other node are killed; then the leader is frozen; then the leader and the oldest other node are cut
-    off. Each fault happens once, and lasts 12 s.
+    off. Each fault happens once and lasts 12 s, so a time near 12 s means "throughout". All faults hit the same
+    cluster, so damage that outlasts one counts in the next; `faults=cut` runs one alone.
 
     In each second, the healthy nodes send 100 numbered messages to each other, and 100 to an address that all nodes
     consume, dying and closing ones included. They also register 20 consumers at fresh addresses, to each of which
-    another node sends right after `completion()`. A message that never arrives has _failed_ if the sender was told so,
-    and is _lost_ otherwise. A _late_ one took more than a second. The bus is _whole_ when all nodes list each other and
+    another node sends right after `completion()`. A message that has not arrived by the end of the run has
+    _failed_ if the sender was told so, and is _lost_ otherwise. A _late_ one took more than a second. The same goes
+    for the `completion()` of new consumers. The bus is _whole_ when all nodes list each other and
     messages have passed both ways between each returning node and each healthy one; this is checked every 0.2 s.
 
     rafty-vertx has its defaults. vertx-hazelcast 5.2.3 (Hazelcast 5.6.0) has its own, which keep one backup, with a
@@ -61,7 +63,7 @@ public record ClusterReport(Results results, List<String> managers) {
   }
 
   private List<Plot> plots() {
-    return Stream.of(plot("cluster-kill.svg", Names.KILL), plot("cluster-cut.svg", Names.CUT))
+    return Stream.of(plot("cluster-kill.svg", Names.KILL), plot("cluster-freeze.svg", Names.FREEZE))
       .filter(plot -> !plot.curves().isEmpty()).toList();
   }
 
