@@ -43,6 +43,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Host host;
   private final Supplier<Optional<Replica<Directory>>> directory;
   private final Group<SharedStateMachine> group;
+  private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
   private final Deque<Caller> waiting = new ArrayDeque<>();
@@ -52,6 +53,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private long nextResume;
   private DataPlan plan = DataPlan.NONE;
   private long plannedAt;
+  private int nodesAtPlan;
   /** This node founds the group if the plan has this origin, and only once. */
   private String ownOrigin;
   private Future<?> proposal = Future.succeededFuture();
@@ -59,11 +61,12 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private String obstacle = "";
   private boolean closed;
 
-  /** {@code directory} is empty while the node is not listed. */
-  DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory) {
+  /** {@code directory} is empty while the node is not listed. {@code opened} is called when a replica is usable. */
+  DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, Runnable opened) {
     this.self = self;
     this.host = self.host();
     this.directory = directory;
+    this.opened = opened;
     this.durable = !self.options().getDataFolder().isEmpty();
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
@@ -185,7 +188,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
    */
   private Access raiseTokens(Replica<SharedStateMachine> replica, RaftSharedData data) {
     return new Access(replica, data, data.raiseTokens(host.wallClock() * TOKENS_PER_MILLI)
-      .onSuccess(raised -> host.env().execute(this::changed)));
+      .onSuccess(raised -> host.env().execute(opened)));
   }
 
   private void follow(Replica<Directory> nodes) {
@@ -193,6 +196,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (news) {
       plan = nodes.machine().dataPlan();
       plannedAt = host.env().now();
+      nodesAtPlan = addresses().size();
     }
     Optional<String> held = stored.or(() -> group.seat().map(seat -> seat.cluster().origin()));
     stored = held.filter(origin -> durable);
@@ -254,7 +258,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Absent nodes may have the data on their disks, or still grant its locks behind a cut network. */
   private String reasonNotToBegin() {
     RaftClusterOptions options = self.options();
-    if (plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
+    boolean founderAway = durable && addresses().size() < nodesAtPlan;
+    if (founderAway || plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
       return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
     }
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes() : options.getPeers().size() / 2 + 1;
