@@ -53,7 +53,9 @@ final class LostMajority {
       return Optional.of("it was not admitted: " + own.node().state().note())
         .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (oldest.isEmpty() || lasts()));
     }
-    return oldest.filter(seat -> seat.cluster().origin().equals(own.cluster().origin()) || continues && lasts())
+    // This node's own answer may still name a leader, if the process stood still during the roll call.
+    return oldest.filter(seat -> !seat.cluster().equals(own.cluster()))
+      .filter(seat -> seat.cluster().origin().equals(own.cluster().origin()) || continues && lasts())
       .map(seat -> "the cluster continues at " + seat.leader());
   }
 

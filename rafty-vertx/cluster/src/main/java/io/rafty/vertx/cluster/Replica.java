@@ -113,9 +113,10 @@ final class Replica<M extends StateMachine> {
     return established;
   }
 
-  /** True if others may depend on this replica. It can get a vote before it has ever proved a majority. */
+  /** True if others may depend on this replica. Once its admission is committed, it may have a vote unawares. */
   boolean counts() {
-    return established || configuration().isVoter(id());
+    return established || configuration().isVoter(id())
+      || configuration().member(id()).filter(own -> own.since() <= node.state().commitIndex()).isPresent();
   }
 
   /** Milliseconds since the last proof of a majority, or since the start. */

@@ -40,6 +40,7 @@ final class Consumers {
     /** When, and by which cluster, the latest call was acknowledged. */
     private long acknowledged = NEVER;
     private String cluster = "";
+    private String memberId = "";
     private int openCalls;
 
     private Consumer(SimNode node, String address, RegistrationInfo info, int removalsOfNode) {
@@ -115,6 +116,7 @@ final class Consumers {
   private void acknowledged(Consumer consumer) {
     consumer.acknowledged = ++clock;
     consumer.cluster = consumer.node.replica().cluster();
+    consumer.memberId = consumer.node.host.state(Directory.GROUP).map(NodeState::id).orElse("");
     SimNode sender = fleet.any(fleet.nodes());
     if (sender.joined()) {
       sender.host.env().execute(() -> lookUp(sender, consumer.address));
@@ -136,6 +138,12 @@ final class Consumers {
     return consumer.removing == NEVER && consumer.removalsOfNode == fleet.rosters.removals(consumer.node);
   }
 
+  /** A node that goes to an older cluster leaves its Raft group at once, and the list only after the node timeout. */
+  private static boolean hasMovedAway(Consumer consumer, SimNode asker) {
+    return !consumer.node.replica().cluster().equals(consumer.cluster)
+      && asker.host.state(Directory.GROUP).flatMap(state -> state.configuration().member(consumer.memberId)).isEmpty();
+  }
+
   /** A first send. */
   Future<List<RegistrationInfo>> lookUp(SimNode node, String address) {
     long asked = ++clock;
@@ -151,7 +159,8 @@ final class Consumers {
         byAddress.get(address).stream()
           .filter(each -> each.acknowledged < asked && each.cluster.equals(node.replica().cluster())).forEach(each -> {
             boolean there = found.contains(each.info);
-            fleet.check(there || !isDue(each), Guarantee.CONSUMER_FOUND, () -> node + " does not find " + each);
+            fleet.check(there || !isDue(each) || hasMovedAway(each, node), Guarantee.CONSUMER_FOUND,
+              () -> node + " does not find " + each);
             fleet.check(!there || each.removing == NEVER, Guarantee.OWN_ORDER, () -> node + " finds removed " + each);
           });
       }

@@ -28,6 +28,12 @@ class FleetTest {
     FleetSeeds.run(ordeal.name(), 1, ordeal == Ordeal.CROWD ? 1 : 2);
   }
 
+  /** A lookup missed a brief majority; a node that stood still took its own answer for another cluster's. */
+  @Test
+  void stormsThatHaveFoundBugsPass() {
+    List.of(51, 525).forEach(seed -> FleetSeeds.run("STORM", seed, 1));
+  }
+
   @Test
   void theSameSeedGivesTheSameRun() {
     Fleet again = new Fleet(1);
@@ -144,6 +150,19 @@ class FleetTest {
     fleet.runUntil(NODE_TIMEOUT, () -> members(newcomer).voters().size() == 2);
     fleet.kill(founder);
     assertFalse(newcomer.joined());
+
+    fleet.settle();
+  }
+
+  @Test
+  void aNewcomerThatIsCutOffBeforeItHearsOfItsVoteKeepsIt() {
+    SimNode founder = clusterOf(1).get(0);
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.runUntil(NODE_TIMEOUT, () -> members(newcomer).members().size() == 2);
+    fleet.block(newcomer, founder);
+    fleet.runUntil(NODE_TIMEOUT, () -> members(founder).voters().size() == 2);
+    fleet.isolate(List.of(founder));
+    fleet.run(2 * NODE_TIMEOUT);
 
     fleet.settle();
   }

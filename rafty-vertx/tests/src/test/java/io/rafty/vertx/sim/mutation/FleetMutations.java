@@ -12,7 +12,7 @@ final class FleetMutations {
 
   record Bug(String name, Edit edit, String ordeal, String guarantees) {
 
-    private static final long MOST_SEEDS = 200;
+    private static final long MOST_SEEDS = 1000;
 
     void mustBeCaught() throws ReflectiveOperationException {
       Optional<?> found = (Optional<?>) new MutantLoader(MutatedSources.compile(List.of(edit)))
