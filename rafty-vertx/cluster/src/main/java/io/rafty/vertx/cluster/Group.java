@@ -179,6 +179,7 @@ final class Group<M extends StateMachine> {
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
       if (own.counts() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
+        yielded = true;
         abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
       } else if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,

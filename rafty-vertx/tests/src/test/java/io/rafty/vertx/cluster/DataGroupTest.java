@@ -226,7 +226,7 @@ class DataGroupTest {
       counts(1, old);
       SimNode next = fleet.start(1).get(0);
       fleet.runUntil(Fleet.NODE_TIMEOUT,
-        () -> old.host.state(DataGroup.NAME).orElseThrow().configuration().members().size() == 2);
+        () -> next.host.state(DataGroup.NAME).filter(own -> own.configuration().members().size() == 2).isPresent());
       fleet.block(next, old);
       fleet.run(1000);
       fleet.kill(old);
