@@ -22,6 +22,7 @@ import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -164,6 +165,32 @@ class ManagerLifecycleTest {
         .map(call -> call.transform(end -> Future.succeededFuture(Vertx.currentContext().owner()))).toList();
       node.thaw();
       owners.forEach(owner -> assertSame(node.vertx, await(owner)));
+    }
+  }
+
+  /** A cache of its own would be in the temporary folder, which a container may not be allowed to write to. */
+  @Test
+  void theManagerUsesTheFileCacheOfTheApplicationAndLeavesItOpen() {
+    String inJar = "META-INF/vertx/vertx-version.txt";
+    VertxInternal application = (VertxInternal) Vertx.vertx();
+    Sidecar sidecar = new Sidecar(application);
+    File ours = ((VertxInternal) sidecar.vertx()).fileResolver().resolve(inJar);
+    File theirs = application.fileResolver().resolve(inJar);
+    await(sidecar.close());
+    boolean kept = theirs.exists();
+    await(application.close());
+    assertEquals(theirs, ours);
+    assertTrue(kept);
+  }
+
+  @Test
+  void aSyncMapFindsEqualKeysAndCanBeCleared() throws IOException {
+    try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
+      Map<Object, Object> map = nodes.start().manager.getSyncMap("m");
+      map.put(JsonObject.of("a", 1, "b", 2), "value");
+      assertEquals("value", map.get(JsonObject.of("b", 2, "a", 1)));
+      map.clear();
+      assertEquals(Map.of(), map);
     }
   }
 
