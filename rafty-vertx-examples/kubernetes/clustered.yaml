@@ -4,7 +4,7 @@ metadata:
   name: greetings
 data:
   # expectedNodes is more than half of replicas, so that only one side of a cut network can found a cluster
-  rafty-cluster.json: '{"dns": "greetings-nodes", "expectedNodes": 2}'
+  rafty-cluster.json: '{"clusterName": "greetings", "dns": "greetings-nodes", "expectedNodes": 2}'
 ---
 apiVersion: v1
 kind: Service

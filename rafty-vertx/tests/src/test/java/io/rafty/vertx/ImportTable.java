@@ -89,7 +89,7 @@ final class ImportTable {
   /** Only these three classes may need the optional module of the cluster manager. */
   private static final String MANAGER = "io\\.rafty\\.vertx\\.(cluster\\..*|node\\.Env)";
   private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX, "HttpHost", PARTS,
-    "Sidecar", "io\\.vertx\\.core\\.internal\\.VertxInternal",
+    "Sidecar", "io\\.vertx\\.core\\.internal\\.Vertx(Internal|Bootstrap)",
     "ClusterManagerHealth", MANAGER, "ClusterManagerMeters", MANAGER, "ClusterManagerPage", MANAGER,
     "HaBridge", "io\\.vertx\\.core\\.internal\\.VertxInternal",
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");

@@ -31,7 +31,9 @@ final class Founding {
     }
     if (!present.contains(self.id())) {
       return Optional.of("no cluster answers at " + roll.asked() + ", and only a node at one of these addresses can"
-        + " found one. In Kubernetes, the Service must be headless, with publishNotReadyAddresses");
+        + " found one. " + (options.getDns().isEmpty()
+        ? "This node listens on port " + self.host().port() + ": check option 'port', or add this node to 'peers'"
+        : "In Kubernetes, the Service must be headless, with publishNotReadyAddresses"));
     }
     if (present.size() < options.getExpectedNodes()) {
       return Optional.of("only the nodes at " + roll.answers().keySet() + " answer, and option 'expectedNodes' is "

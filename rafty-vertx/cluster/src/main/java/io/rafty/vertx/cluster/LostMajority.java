@@ -80,8 +80,10 @@ final class LostMajority {
     if (!continues && !advised) {
       advised = true;
       self.host().log(Env.Level.WARNING, "group '" + group + "' has no majority without the nodes at " + addresses
-        + ", and waits for them. If they were killed, stop all other nodes and start them again; see also option"
-        + " 'onLostMajority'");
+        + ", and waits for them. " + (members.everybody().size() == 2
+        ? "If the other node was killed, start it again at the same address. Failing that," : "If they were killed,")
+        + " stop all remaining nodes, then start them again, which loses the shared data unless it is in a"
+        + " 'dataFolder'. See also option 'onLostMajority'");
     }
     return Optional.of("the nodes at " + addresses + " do not answer, and option 'onLostMajority' is CONTINUE")
       .filter(why -> continues && fellows.stream().allMatch(seat -> BY_LOG.compare(seat, own.seat(group)) < 0));

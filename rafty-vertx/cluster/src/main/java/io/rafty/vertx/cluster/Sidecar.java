@@ -7,8 +7,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.file.FileResolver;
+import java.io.File;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +27,19 @@ import java.util.function.Supplier;
  */
 final class Sidecar {
 
+  /** A resolver of its own would need a temporary folder, which the application may have moved or turned off. */
+  private record BorrowedFiles(FileResolver lender) implements FileResolver {
+
+    @Override
+    public File resolve(String name) {
+      return lender.resolve(name);
+    }
+
+    @Override
+    public void close() {
+    }
+  }
+
   private final Context answers;
   private final Vertx own;
   private final Context loop;
@@ -35,11 +51,12 @@ final class Sidecar {
   Sidecar(Vertx application) {
     VertxInternal theirs = (VertxInternal) application;
     this.answers = theirs.createEventLoopContext();
-    this.own = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1)
+    this.own = VertxBootstrap.create().options(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1)
       .setInternalBlockingPoolSize(1).setUseDaemonThread(true)
       // pods come and go sooner than their records expire
       .setAddressResolverOptions(new AddressResolverOptions(theirs.nameResolver().options())
-        .setCacheMinTimeToLive(0).setCacheMaxTimeToLive(1).setCacheNegativeTimeToLive(0)));
+        .setCacheMinTimeToLive(0).setCacheMaxTimeToLive(1).setCacheNegativeTimeToLive(0)))
+      .fileResolver(new BorrowedFiles(theirs.fileResolver())).init().vertx();
     this.loop = ((VertxInternal) own).createEventLoopContext();
   }
 

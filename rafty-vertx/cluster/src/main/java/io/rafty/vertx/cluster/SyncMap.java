@@ -26,27 +26,32 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
 
   @Override
   public V get(Object key) {
-    String value = entries().get(encode(key));
+    String value = entries().get(encodeKey(key));
     return value == null ? null : decode(value);
   }
 
   @Override
   public boolean containsKey(Object key) {
-    return entries().containsKey(encode(key));
+    return entries().containsKey(encodeKey(key));
   }
 
   @Override
   public V put(K key, V value) {
     V before = get(key);
-    write.accept(new Change.Put(name, encode(key), Optional.of(encode(value))));
+    write.accept(new Change.Put(name, encodeKey(key), Optional.of(encode(value))));
     return before;
   }
 
   @Override
   public V remove(Object key) {
     V before = get(key);
-    write.accept(new Change.Put(name, encode(key), Optional.empty()));
+    write.accept(new Change.Put(name, encodeKey(key), Optional.empty()));
     return before;
+  }
+
+  @Override
+  public void clear() {
+    entries().keySet().forEach(key -> write.accept(new Change.Put(name, key, Optional.empty())));
   }
 
   @Override
@@ -58,6 +63,10 @@ final class SyncMap<K, V> extends AbstractMap<K, V> {
 
   private Map<String, String> entries() {
     return read.get().maps().getOrDefault(name, Map.of());
+  }
+
+  private static String encodeKey(Object key) {
+    return Base64.getEncoder().encodeToString(Serialization.encodeKey(key).getBytes());
   }
 
   private static String encode(Object value) {
