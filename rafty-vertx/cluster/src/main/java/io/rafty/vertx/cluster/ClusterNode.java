@@ -101,6 +101,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     data.tick();
     group.replica().ifPresent(own -> reaper.tick(own,
       () -> own.machine().nodes().stream().map(node -> node.enrolled().memberId()).toList()));
+    group.replica().filter(own -> own.hasMajority() && own.node().state().isLeader()).ifPresent(this::expelReplaced);
     adviseOnTwoNodes();
   }
 
@@ -149,6 +150,16 @@ final class ClusterNode implements Group.Owner<Directory> {
       + " between the nodes that answer");
     isolations++;
     view.disconnect();
+  }
+
+  /** A cluster that was founded anew still lists the dead. No timeout is needed if a new member has their address. */
+  private void expelReplaced(Replica<Directory> own) {
+    Configuration members = own.configuration();
+    own.machine().nodes().stream().map(Directory.Listing::enrolled)
+      .filter(node -> members.member(node.memberId()).isEmpty() && members.members().stream().anyMatch(member ->
+        Replica.nodeAddress(member).equals(node.address()) && !member.id().startsWith(node.nodeId() + ".")))
+      .toList()
+      .forEach(dead -> own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer()));
   }
 
   private Future<?> expel(List<String> memberIds) {

@@ -100,6 +100,9 @@ final class HttpHost implements Host {
 
   /** Faster than trying to listen, which waits for a port to become free. */
   private static int freePort(RaftClusterOptions options, int from) throws IOException {
+    if (!isFree(options.bindHost(), 0)) {
+      throw new BindException("option 'host' is '" + options.bindHost() + "'; allowed: an address of this machine");
+    }
     int last = options.getPort() + options.getLoopbackPorts() - 1;
     return IntStream.rangeClosed(from, last).filter(port -> isFree(options.bindHost(), port)).findFirst()
       .orElseThrow(() -> new BindException("no port from " + options.getPort() + " to " + last + " is free on "

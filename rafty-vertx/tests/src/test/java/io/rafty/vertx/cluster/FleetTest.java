@@ -104,6 +104,17 @@ class FleetTest {
   }
 
   @Test
+  void aRestartedNodeOfTwoDoesNotKeepSendingToItsFormerSelf() {
+    SimNode killed = clusterOf(2).get(1);
+    fleet.kill(killed);
+    fleet.run(2 * NODE_TIMEOUT);
+    SimNode restarted = fleet.startAt(killed.address);
+    fleet.awaitJoins();
+    fleet.run(2 * fleet.options.timing().tick());
+    assertEquals(Set.of("n1"), receivers(restarted));
+  }
+
+  @Test
   void newNodesDoNotFoundAClusterBesideOneThatWaits() {
     List<SimNode> nodes = clusterOf(5);
     nodes.subList(2, 5).forEach(fleet::kill);

@@ -59,6 +59,7 @@ class HttpHostTest {
     RaftClusterOptions options = loopback(2);
     talk(nodes.start(options), nodes.start(options), HERE + ":" + (options.getPort() + 1));
     refused(options, "is free on 127.0.0.1: change option 'port' or 'loopbackPorts'");
+    assertTrue(failure(nodes.starting(options.setHost("192.0.2.1"), new VertxOptions())).contains("option 'host'"));
   }
 
   @Test
