@@ -72,6 +72,7 @@ final class Group<M extends StateMachine> {
   private long nextCall;
   private long nextSurvey;
   private boolean calling;
+  private boolean yielded;
   private boolean closed;
 
   /** With {@code durable}, the replica is in the data folder: it keeps its id, and is never given up. */
@@ -95,6 +96,11 @@ final class Group<M extends StateMachine> {
   /** True if there is no replica, and none is on its way. */
   boolean vacant() {
     return replica.isEmpty() && transition.isComplete() && !closed;
+  }
+
+  /** True if this node has given up its cluster for an older one, and has been in none since. */
+  boolean yielded() {
+    return yielded;
   }
 
   boolean hasMajority() {
@@ -129,6 +135,7 @@ final class Group<M extends StateMachine> {
   private void confirm() {
     nextContact = host.env().now() + timing.contact();
     replica.ifPresent(own -> own.confirm().onSuccess(confirmed -> {
+      yielded &= !hasMajority();
       lostMajority.regained();
       host.env().execute(owner::changed);
     }));
@@ -172,6 +179,7 @@ final class Group<M extends StateMachine> {
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
       if (own.counts() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
+        yielded = true;
         abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
       } else if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,

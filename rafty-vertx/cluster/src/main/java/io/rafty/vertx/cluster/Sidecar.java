@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -7,14 +8,21 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.file.FileResolver;
+import java.io.File;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -24,22 +32,40 @@ import java.util.function.Supplier;
  */
 final class Sidecar {
 
+  private static final int CALLS_PER_TURN = 500;
+
+  /** A resolver of its own would need a temporary folder, which the application may have moved or turned off. */
+  private record BorrowedFiles(FileResolver lender) implements FileResolver {
+
+    @Override
+    public File resolve(String name) {
+      return lender.resolve(name);
+    }
+
+    @Override
+    public void close() {
+    }
+  }
+
   private final Context answers;
   private final Vertx own;
-  private final Context loop;
+  private final ContextInternal loop;
   /** A closed Vertx drops its timers and tasks, so calls that wait for them would never end. */
   private final Set<Promise<?>> open = ConcurrentHashMap.newKeySet();
+  private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger backlog = new AtomicInteger();
   private volatile boolean closed;
 
   /** Blocks. */
   Sidecar(Vertx application) {
     VertxInternal theirs = (VertxInternal) application;
     this.answers = theirs.createEventLoopContext();
-    this.own = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1)
+    this.own = VertxBootstrap.create().options(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1)
       .setInternalBlockingPoolSize(1).setUseDaemonThread(true)
       // pods come and go sooner than their records expire
       .setAddressResolverOptions(new AddressResolverOptions(theirs.nameResolver().options())
-        .setCacheMinTimeToLive(0).setCacheMaxTimeToLive(1).setCacheNegativeTimeToLive(0)));
+        .setCacheMinTimeToLive(0).setCacheMaxTimeToLive(1).setCacheNegativeTimeToLive(0)))
+      .fileResolver(new BorrowedFiles(theirs.fileResolver())).init().vertx();
     this.loop = ((VertxInternal) own).createEventLoopContext();
   }
 
@@ -67,10 +93,30 @@ final class Sidecar {
       open.remove(once);
       result.complete(value, failure);
     });
-    if (closed || !runs(loop, () -> Future.succeededFuture().compose(begun -> work.get())
+    if (closed || !queued(() -> Future.succeededFuture().compose(begun -> work.get())
       .onComplete(once::tryComplete, once::tryFail))) {
       once.tryFail(ClusterException.left());
     }
+  }
+
+  private boolean queued(Runnable call) {
+    calls.add(call);
+    return backlog.getAndIncrement() > 0 || runs(loop, this::takeTurn);
+  }
+
+  /**
+   * A closing Vertx removes all its consumers at once. Netty would run all those tasks before it looks at sockets and
+   * timers, and the node would look dead; so the rest of a flood waits for a timer.
+   */
+  private void takeTurn() {
+    for (int i = 0; i < CALLS_PER_TURN; i++) {
+      // reports what a call throws, and goes on
+      loop.dispatch(calls.remove());
+      if (backlog.decrementAndGet() == 0) {
+        return;
+      }
+    }
+    Env.of(own).schedule(1, this::takeTurn);
   }
 
   /** Blocks until work on the node's thread is done. {@code Future.await} is not allowed on a worker. */
