@@ -29,7 +29,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(16600L, 261L, 47L, 32L, 870L, 12L, 23L);
+  private static final List<Long> RICHEST = List.of(16600L, 261L, 263L, 109L, 134L, 76L, 284L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
