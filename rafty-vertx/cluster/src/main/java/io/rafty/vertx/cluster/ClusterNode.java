@@ -218,8 +218,8 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   Presence presence(String callerHost) {
-    return new Presence(options.getClusterName(), self.id(), callerHost, founds(), !options.getDataFolder().isEmpty(),
-      Stream.concat(group.seat().stream(), data.seat().stream()).toList());
+    return new Presence(options.getClusterName(), options.getDns(), self.id(), callerHost, founds(),
+      !options.getDataFolder().isEmpty(), Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }
 
   Future<Void> addRegistration(String address, RegistrationInfo info) {
@@ -251,7 +251,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   Future<List<RegistrationInfo>> registrations(String address) {
-    return lookups.current(() -> !view.registrations(address).isEmpty()).map(current -> view.registrations(address));
+    return lookups.current().map(current -> view.registrations(address));
   }
 
   Future<Void> describe(NodeInfo info) {
@@ -262,14 +262,14 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   Future<NodeInfo> nodeInfo(String nodeId) {
     Supplier<Optional<NodeInfo>> info = () -> view.directory().node(nodeId).flatMap(Directory.Listing::info);
-    return (info.get().isPresent() ? Future.succeededFuture() : lookups.current(() -> info.get().isPresent()))
+    return (info.get().isPresent() ? Future.succeededFuture() : lookups.current())
       .map(current -> info.get().orElseThrow(() -> new ClusterException(Reason.UNKNOWN_NODE, "node " + nodeId
         + " is not a member of the cluster")));
   }
 
   /** The view with all that was acknowledged before this call, unless the node is isolated. */
   Future<View.Moment> latest() {
-    return lookups.current(() -> false).map(current -> {
+    return lookups.current().map(current -> {
       view.publish();
       return view.now();
     });
@@ -322,8 +322,10 @@ final class ClusterNode implements Group.Owner<Directory> {
   private Future<Void> depart(long millis) {
     left = true;
     joined.tryFail(ClusterException.left());
-    Future<Void> unlisted = host.atMost(millis / 3, enrollment.leave());
+    Future<Void> passedOn = data.leave(millis);
+    // The last node with shared data has an entry to write before it leaves the directory's group.
+    Future<Void> written = host.atMost(millis / 3, Future.join(enrollment.leave(), passedOn));
     lookups.tick();
-    return host.atMost(millis, Future.join(data.leave(millis), unlisted.compose(over -> group.leave(millis * 2 / 3))));
+    return host.atMost(millis, Future.join(passedOn, written.compose(over -> group.leave(millis * 2 / 3))));
   }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -52,6 +53,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private Optional<String> stored = Optional.empty();
   private long nextResume;
   private DataPlan plan = DataPlan.NONE;
+  /** The cluster from whose directory the plan is. */
+  private Optional<ClusterId> plannedBy = Optional.empty();
   private long plannedAt;
   private int nodesAtPlan;
   /** This node founds the group if the plan has this origin, and only once. */
@@ -164,7 +167,13 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (closed) {
       return;
     }
-    directory.get().ifPresent(this::follow);
+    directory.get().ifPresent(nodes -> {
+      if (bringsDataInto(nodes)) {
+        propose(nodes.machine().dataPlan(), new DataPlan(plan.origin(), true));
+      } else {
+        follow(nodes);
+      }
+    });
     Optional<Replica<SharedStateMachine>> own = group.replica()
       .filter(replica -> replica.established() && accepts(replica.cluster()));
     if (!access.map(Access::replica).equals(own)) {
@@ -191,7 +200,24 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       .onSuccess(raised -> host.env().execute(opened)));
   }
 
+  /**
+   * When clusters merge, the data that more nodes have stays, so that a stray node cannot wipe out that of a large
+   * cluster. Sizes change meanwhile; but one directory decides, so the two sides cannot both give way.
+   */
+  private boolean bringsDataInto(Replica<Directory> nodes) {
+    DataPlan theirs = nodes.machine().dataPlan();
+    return !durable && !plannedBy.equals(Optional.of(nodes.cluster())) && !theirs.origin().equals(plan.origin())
+      && group.replica().filter(own -> own.counts() && accepts(own.cluster()) && outweighs(own, theirs)).isPresent();
+  }
+
+  private boolean outweighs(Replica<SharedStateMachine> own, DataPlan theirs) {
+    Set<String> holders = own.nodeAddresses();
+    long others = theirs.open() ? addresses().stream().filter(address -> !holders.contains(address)).count() : 0;
+    return theirs.equals(DataPlan.NONE) || plan.open() && own.hasMajority() && holders.size() > others;
+  }
+
   private void follow(Replica<Directory> nodes) {
+    plannedBy = Optional.of(nodes.cluster());
     boolean news = !plan.equals(nodes.machine().dataPlan());
     if (news) {
       plan = nodes.machine().dataPlan();
@@ -205,17 +231,17 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       nextResume = host.env().now() + self.options().getNodeTimeout();
       group.resume(addresses());
     }
-    if (plan.equals(DataPlan.NONE) && held.isPresent()) {
-      propose(new DataPlan(held.get(), true));
+    if (plan.equals(DataPlan.NONE) && stored.isPresent()) {
+      propose(plan, new DataPlan(stored.get(), true));
     } else if (held.filter(origin -> !origin.equals(plan.origin())).isPresent()) {
       group.abandon("the cluster has other shared data, which replaces that of this node");
     } else if (plan.origin().equals(ownOrigin) && group.vacant()) {
       ownOrigin = ClusterId.newOrigin(host);
       group.found(plan.origin());
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
-      propose(new DataPlan(plan.origin(), true));
+      propose(plan, new DataPlan(plan.origin(), true));
     } else if (!durable && !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled())) {
-      propose(new DataPlan(ownOrigin, false));
+      propose(plan, new DataPlan(ownOrigin, false));
     } else if (news) {
       group.tick();
     }
@@ -231,9 +257,9 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       >= Math.min(Math.min(SAFE_VOTERS, self.options().getMaxVoters()), nodes.machine().nodes().size());
   }
 
-  private void propose(DataPlan next) {
+  private void propose(DataPlan expected, DataPlan next) {
     directory.get().filter(nodes -> proposal.isComplete()).ifPresent(nodes -> proposal =
-      nodes.node().request(new Command.Plan(plan, next).toJson().toBuffer()).compose(decided -> nodes.confirm()));
+      nodes.node().request(new Command.Plan(expected, next).toJson().toBuffer()).compose(decided -> nodes.confirm()));
   }
 
   /** Begins with empty data only if every node has answered that it has none. */
@@ -251,7 +277,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
       }
-      propose(new DataPlan(ownOrigin, false));
+      propose(plan, new DataPlan(ownOrigin, false));
     }
   }
 
@@ -293,28 +319,40 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     return cluster.origin().equals(plan.origin());
   }
 
-  /** Waits for a node that is joining to enter this group, or it would inherit a cluster whose data is gone. */
+  /** Waits for the nodes that are joining to enter this group: all others may be about to leave, too. */
   void whenShared(long deadline, Runnable leave) {
     long rest = deadline - host.env().now();
-    if (rest > 0 && !durable && usable().isPresent() && directory.get().filter(this::isOnlyCopyAmong).isPresent()) {
+    if (rest > 0 && directory.get().filter(this::lacksCopies).isPresent()) {
       host.env().schedule(Math.min(rest, self.options().timing().tick() / 10), () -> whenShared(deadline, leave));
     } else {
       leave.run();
     }
   }
 
-  private boolean isOnlyCopyAmong(Replica<Directory> nodes) {
-    return nodes.configuration().members().size() > 1
-      && group.replica().filter(own -> own.configuration().members().size() == 1).isPresent();
+  private boolean lacksCopies(Replica<Directory> nodes) {
+    return !durable && group.replica().filter(own -> own.counts() && own.inContact())
+      .filter(own -> !own.nodeAddresses().containsAll(nodes.nodeAddresses())).isPresent();
   }
 
   /** Releases this node's locks, then its vote. */
   Future<Void> leave(long millis) {
+    Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !lacksCopies(nodes));
     Future<Void> released = usable().map(RaftSharedData::close).orElse(Future.succeededFuture());
     closed = true;
     while (!waiting.isEmpty()) {
       waiting.remove().promise.fail(unavailable());
     }
-    return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3));
+    return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3))
+      .compose(gone -> served.filter(nodes -> wasLast()).map(this::endPlan).orElse(Future.succeededFuture()));
+  }
+
+  private boolean wasLast() {
+    return group.replica().filter(own -> accepts(own.cluster())
+      && own.configuration().everybody().stream().allMatch(member -> member.id().equals(own.id()))).isPresent();
+  }
+
+  /** All nodes have stopped. One that starts in this moment may inherit the directory, and must not wait for them. */
+  private Future<Void> endPlan(Replica<Directory> nodes) {
+    return nodes.node().request(new Command.Plan(plan, DataPlan.NONE).toJson().toBuffer()).mapEmpty();
   }
 }

@@ -67,6 +67,7 @@ final class Group<M extends StateMachine> {
   /** Not complete while one replica gives way to the next. */
   private Future<Void> transition = Future.succeededFuture();
   private String failure = "";
+  private String unreachedBy = "";
   private int replicas;
   private long nextContact;
   private long nextCall;
@@ -126,7 +127,7 @@ final class Group<M extends StateMachine> {
     if (now >= nextContact) {
       confirm();
     }
-    boolean lost = replica.filter(own -> own.silence() < timing.isolation()).isEmpty();
+    boolean lost = replica.filter(Replica::inContact).isEmpty();
     if (!calling && now >= (lost ? nextCall : nextSurvey)) {
       call(lost);
     }
@@ -178,14 +179,28 @@ final class Group<M extends StateMachine> {
       oldest.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
-      if (own.counts() && oldest.filter(seat -> seat.cluster().isOlderThan(own.cluster())).isPresent()) {
-        yielded = true;
-        abandon("there is an older cluster at " + oldest.get().leader() + ", whose state replaces that of this one");
-      } else if (lost) {
+      oldest.filter(seat -> own.counts() && seat.cluster().isOlderThan(own.cluster()))
+        .ifPresent(older -> yieldTo(older.leader(), own));
+      if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,
           () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, why)));
       }
     }
+  }
+
+  /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */
+  private void yieldTo(String leader, Replica<M> own) {
+    Future<String> reached = host.askThrough(leader, self.address()).map(Presence::nodeId);
+    host.atMost(timing.answer(), reached).onSuccess(over -> replica.filter(own::equals).ifPresent(same -> {
+      if (self.id().equals(reached.result())) {
+        yielded = true;
+        abandon("there is an older cluster at " + leader);
+      } else if (!leader.equals(unreachedBy)) {
+        unreachedBy = leader;
+        host.log(Env.Level.WARNING, "there is a second cluster at " + leader + ", which does not reach this node at "
+          + self.address() + ": check the firewall and option 'publicHost'. The clusters merge once it does");
+      }
+    }));
   }
 
   /** Two more seeds, in case the leader goes away. */
@@ -239,7 +254,7 @@ final class Group<M extends StateMachine> {
   }
 
   private Future<Void> depart(Replica<M> own, long millis) {
-    boolean missed = own.silence() < timing.isolation() && !durable;
+    boolean missed = own.inContact() && !durable;
     return (missed ? own.node().leave(millis) : own.node().stop()).otherwiseEmpty();
   }
 

@@ -36,6 +36,9 @@ interface Host {
    */
   Future<Presence> ask(String address);
 
+  /** Has the node at {@code relay} {@link #ask} an address. The Future need not complete. */
+  Future<Presence> askThrough(String relay, String address);
+
   /**
    * Creates a Raft node, and passes it the group's messages until it has ended.
    *

@@ -22,11 +22,14 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClosedException;
+import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,6 +44,8 @@ import java.util.stream.IntStream;
 final class HttpHost implements Host {
 
   private static final String PRESENCE = "/presence";
+  private static final String RELAYED_TO = "of";
+  private static final int MOST_RELAYED = 64;
   private static final int MOST_REPORTED = 100;
 
   /** The default of a Raft node is too much for the heap of a small container. */
@@ -57,6 +62,7 @@ final class HttpHost implements Host {
   /** By group: a snapshot of large maps must not be ahead of registrations on a connection. */
   private final Map<String, HttpPeers> peers = new HashMap<>();
   private final Set<String> reported = new HashSet<>();
+  private int relayed;
   private boolean closed;
   private Future<List<String>> lookup = Future.succeededFuture();
 
@@ -129,6 +135,8 @@ final class HttpHost implements Host {
       if (security.getSecretPath().isEmpty() && context.request().headers().contains("Authorization")) {
         // The caller might give up its cluster for this one, whose leader it would then refuse.
         context.response().setStatusCode(401).end();
+      } else if (context.queryParams().contains(RELAYED_TO)) {
+        relay(context, context.queryParams().get(RELAYED_TO));
       } else {
         context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
       }
@@ -138,6 +146,23 @@ final class HttpHost implements Host {
     } else {
       router.mountPeers(ports.routers().peers());
     }
+  }
+
+  /** Passes on only what a node of this application answers, so that this is no way into other servers. */
+  private void relay(RoutingContext context, String address) {
+    if (relayed >= MOST_RELAYED || address.contains("/")) {
+      context.response().setStatusCode(502).end();
+      return;
+    }
+    relayed++;
+    presence(address, "").onComplete((presence, failure) -> {
+      relayed--;
+      if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
+        context.json(presence.toJson());
+      } else {
+        context.response().setStatusCode(502).end();
+      }
+    });
   }
 
   @Override
@@ -176,7 +201,7 @@ final class HttpHost implements Host {
 
   @Override
   public Future<Presence> ask(String address) {
-    return peers(Directory.GROUP).get(address, PRESENCE).map(body -> Presence.of(Fields.of(body)))
+    return presence(address, "")
       // TLS 1.3 refuses a certificate after the handshake, and the alert that says so may be lost
       .recover(failure -> Future.failedFuture(!options.getSecurity().isTls() || !hungUpOnNewcomer(failure) ? failure
         : new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " has closed the connection after the"
@@ -184,6 +209,15 @@ final class HttpHost implements Host {
       .andThen(answer -> mistake(address, answer)
         .filter(text -> !closed && reported.size() < MOST_REPORTED && reported.add(text))
         .ifPresent(text -> log(options.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
+  }
+
+  @Override
+  public Future<Presence> askThrough(String relay, String address) {
+    return presence(relay, "?" + RELAYED_TO + "=" + URLEncoder.encode(address, StandardCharsets.UTF_8));
+  }
+
+  private Future<Presence> presence(String address, String query) {
+    return peers(Directory.GROUP).get(address, PRESENCE + query).map(body -> Presence.of(Fields.of(body)));
   }
 
   private boolean hungUpOnNewcomer(Throwable failure) {
@@ -194,9 +228,7 @@ final class HttpHost implements Host {
   /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
   private Optional<String> mistake(String address, AsyncResult<Presence> answer) {
     if (answer.succeeded()) {
-      return Optional.of(answer.result().clusterName()).filter(name -> !name.equals(options.getClusterName()))
-        .map(name -> "the node at " + address + " is ignored: its option 'clusterName' is not '"
-          + options.getClusterName() + "'");
+      return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
     } else if (answer.cause() instanceof UnknownHostException) {
       return Optional.of("DNS does not know the host of " + address + ": check option 'peers', unless that node is"
         + " not running");

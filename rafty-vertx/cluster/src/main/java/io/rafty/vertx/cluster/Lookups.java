@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  */
 final class Lookups {
 
-  private record Question(long number, long time, Supplier<Boolean> found, Promise<Void> answer) {
+  private record Question(long number, long time, Promise<Void> answer) {
   }
 
   private final Env env;
@@ -31,17 +31,12 @@ final class Lookups {
     this.replica = replica;
   }
 
-  /**
-   * Succeeds when the view may be read; at once if the node is isolated.
-   *
-   * @param found whether the view has an answer that is better than waiting for an election. "No consumer" is not: it
-   *              would lose the message
-   */
-  Future<Void> current(Supplier<Boolean> found) {
+  /** Succeeds when the view may be read; at once if the node is isolated. A stale answer would lose a message. */
+  Future<Void> current() {
     if (replica.get().isEmpty()) {
       return Future.succeededFuture();
     }
-    Question question = new Question(++asked, env.now(), found, Promise.promise());
+    Question question = new Question(++asked, env.now(), Promise.promise());
     open.add(question);
     if (open.size() == 1) {
       confirm();
@@ -67,16 +62,14 @@ final class Lookups {
     }
   }
 
-  /** Asks again at each tick: Raft would wait a whole node timeout for a lost answer. */
+  /**
+   * Asks again at each tick: Raft would wait a whole node timeout for a lost answer. Any later proof of a majority will
+   * do, so that no question waits longer than it takes to become isolated.
+   */
   void tick() {
     if (!open.isEmpty()) {
-      answer(question -> replica.get().filter(own -> mustWait(question, own)).isEmpty());
+      answer(question -> replica.get().filter(own -> !own.confirmedAfter(question.time)).isEmpty());
       confirm();
     }
-  }
-
-  /** Any later proof of a majority will do, so that no question waits longer than it takes to become isolated. */
-  private static boolean mustWait(Question question, Replica<Directory> own) {
-    return !own.confirmedAfter(question.time) && (own.node().state().leaderId().isPresent() || !question.found.get());
   }
 }

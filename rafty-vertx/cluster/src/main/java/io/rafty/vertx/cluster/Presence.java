@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param founds     whether the node would found a cluster if it finds none
  * @param durable    whether the node has a data folder
  */
-record Presence(String clusterName, String nodeId, String callerHost, boolean founds, boolean durable,
+record Presence(String clusterName, String dns, String nodeId, String callerHost, boolean founds, boolean durable,
                 List<Seat> seats) {
 
   /**
@@ -39,17 +39,33 @@ record Presence(String clusterName, String nodeId, String callerHost, boolean fo
     }
   }
 
+  /** Why the node belongs to another application, if so. A pod may have got the address of one that has stopped. */
+  Optional<String> reasonToIgnore(RaftClusterOptions own) {
+    if (!clusterName.equals(own.getClusterName())) {
+      return Optional.of("its option 'clusterName' is not '" + own.getClusterName() + "'");
+    }
+    boolean same = !clusterName.equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME) || mayBeShortFor(dns, own.getDns())
+      || mayBeShortFor(own.getDns(), dns);
+    return same ? Optional.empty() : Optional.of("its option 'dns' is not '" + own.getDns() + "'. If both names stand"
+      + " for one application, set option 'clusterName' on all nodes");
+  }
+
+  /** Search domains complete a short name. */
+  private static boolean mayBeShortFor(String name, String longer) {
+    return name.isEmpty() || (longer + ".").regionMatches(true, 0, name + ".", 0, name.length() + 1);
+  }
+
   Optional<Seat> seat(String group) {
     return seats.stream().filter(seat -> seat.group().equals(group)).findFirst();
   }
 
   JsonObject toJson() {
-    return JsonObject.of("clusterName", clusterName, "nodeId", nodeId, "callerHost", callerHost, "founds", founds,
-      "durable", durable, "seats", Fields.array(seats, Seat::toJson));
+    return JsonObject.of("clusterName", clusterName, "dns", dns, "nodeId", nodeId, "callerHost", callerHost,
+      "founds", founds, "durable", durable, "seats", Fields.array(seats, Seat::toJson));
   }
 
   static Presence of(Fields json) {
-    return new Presence(json.text("clusterName"), json.text("nodeId"), json.text("callerHost"), json.flag("founds"),
-      json.flag("durable"), json.list("seats", Seat::of));
+    return new Presence(json.text("clusterName"), json.text("dns"), json.text("nodeId"), json.text("callerHost"),
+      json.flag("founds"), json.flag("durable"), json.list("seats", Seat::of));
   }
 }

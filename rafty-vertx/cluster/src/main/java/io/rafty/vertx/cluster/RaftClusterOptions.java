@@ -175,7 +175,7 @@ public final class RaftClusterOptions {
     return Math.max(usual, usual / 2 + 2 * sharedData.getMaxValueBytes());
   }
 
-  /** The name of the cluster. Nodes with another name are ignored. */
+  /** The name of the cluster. Nodes with another name are ignored; with the default, also those of another DNS name. */
   public String getClusterName() {
     return clusterName;
   }

@@ -13,7 +13,9 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One Raft node of this Vert.x node, and when it last had proof of a majority. */
 final class Replica<M extends StateMachine> {
@@ -65,6 +67,12 @@ final class Replica<M extends StateMachine> {
   /** The address of the Vert.x node on which a member runs. */
   static String nodeAddress(Member member) {
     return member.address().split("/", 2)[0];
+  }
+
+  /** The addresses of the Vert.x nodes on which the members run. */
+  Set<String> nodeAddresses() {
+    return configuration().members().stream().map(Replica::nodeAddress).filter(address -> !address.isEmpty())
+      .collect(Collectors.toSet());
   }
 
   RaftNode node() {
@@ -119,13 +127,13 @@ final class Replica<M extends StateMachine> {
       || configuration().member(id()).filter(own -> own.since() <= node.state().commitIndex()).isPresent();
   }
 
-  /** Milliseconds since the last proof of a majority, or since the start. */
-  long silence() {
-    return env.now() - confirmedAt;
+  /** True if the last proof of a majority is recent, or the start is. */
+  boolean inContact() {
+    return env.now() - confirmedAt < timing.isolation();
   }
 
   boolean hasMajority() {
-    return established && silence() < timing.isolation();
+    return established && inContact();
   }
 
   Seat seat(String group) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Who answers at some addresses. This works without a leader, and across clusters.
  *
- * @param answers  by address; only those of nodes with the same cluster name
+ * @param answers  by address; only those of nodes of the same application
  * @param refusals why nodes have denied access
  * @param late     the addresses at which a node may be, but has not answered in time
  */
@@ -37,7 +37,7 @@ record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> r
       roll.late.remove(address);
       if (failure instanceof RejectedException) {
         roll.refusals.add(failure.getMessage());
-      } else if (failure == null && presence.clusterName().equals(options.getClusterName())) {
+      } else if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
         roll.answers.put(address, presence);
         if (enough.test(presence)) {
           decided.tryComplete();

@@ -1,5 +1,7 @@
 package io.rafty.vertx.node;
 
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -96,7 +98,7 @@ final class Outbound {
       "the leader at " + address + " did not answer in time; the request may still take effect")));
     thread.ask(() -> peerCache.at(address, env.now()).command(request), response -> {
       if (commands.end(call)) {
-        response.toFuture().onComplete(promise);
+        response.toFuture().onComplete(promise::complete, failure -> promise.fail(forCaller(address, failure)));
       }
     }, failure -> {
       if (commands.end(call)) {
@@ -105,6 +107,13 @@ final class Outbound {
       }
     });
     return promise.future();
+  }
+
+  /** A new server at the address of a dead leader is not the caller's mistake: an election will follow. */
+  private static Throwable forCaller(String address, Throwable failure) {
+    return failure instanceof RejectedException rejected && rejected.reason() == Reason.FOREIGN_CLUSTER
+      ? new RejectedException(Reason.NO_LEADER, "the leader is no longer at " + address + ": retry a little later")
+      : failure;
   }
 
   /** A failed forward is an early sign that the leader is gone: followers of an idle leader notice that late. */

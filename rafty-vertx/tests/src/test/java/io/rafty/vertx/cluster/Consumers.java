@@ -15,12 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/**
- * Registers and looks up consumers, and judges every list that a node is given.
- *
- * <p>One allowance: while a node knows no leader, a lookup may be out of date if it finds some consumer. If it finds
- * none, it may wait until the node is isolated.
- */
+/** Registers and looks up consumers, and judges every list that a node is given. */
 final class Consumers {
 
   static final List<String> ADDRESSES = List.of("a", "b", "c", "d", "e", "f", "g", "h");
@@ -140,7 +135,7 @@ final class Consumers {
 
   /** A node that goes to an older cluster leaves its Raft group at once, and the list only after the node timeout. */
   private static boolean hasMovedAway(Consumer consumer, SimNode asker) {
-    return !consumer.node.replica().cluster().equals(consumer.cluster)
+    return (!consumer.node.connected() || !consumer.node.replica().cluster().equals(consumer.cluster))
       && asker.host.state(Directory.GROUP).flatMap(state -> state.configuration().member(consumer.memberId)).isEmpty();
   }
 
@@ -152,8 +147,6 @@ final class Consumers {
       node.registrationsChanged(address, found);
       if (!connected.getAsBoolean()) {
         fleet.coverage.count("lookup without a majority");
-      } else if (!found.isEmpty() && node.host.state(Directory.GROUP).flatMap(NodeState::leaderId).isEmpty()) {
-        fleet.coverage.count("lookup during an election");
       } else {
         fleet.coverage.count("lookup");
         byAddress.get(address).stream()

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.shareddata.Counter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of shared data when simulated nodes stop, die, move, and lose their folders. */
@@ -185,15 +186,15 @@ class DataGroupTest {
   }
 
   @Test
-  void theOnlyNodeWithDataLeavesItToOneThatIsStillJoining() {
+  void allNodesWithDataLeaveItToOneThatIsStillJoining() {
     eachSeed(() -> {
-      SimNode old = start(1).get(0);
-      counts(1, old);
+      List<SimNode> old = start(1 + (int) fleet.world.seed() % 6);
+      counts(1, old.get(0));
+      pass(1);
       SimNode next = fleet.start(1).get(0);
-      fleet.runUntil(Fleet.NODE_TIMEOUT,
-        () -> old.host.state(Directory.GROUP).orElseThrow().configuration().members().size() == 2);
-      fleet.run(fleet.random.nextInt(3));
-      old.leave();
+      fleet.runUntil(Fleet.NODE_TIMEOUT, () -> old.stream().allMatch(node ->
+        node.host.state(Directory.GROUP).orElseThrow().configuration().members().size() > old.size()));
+      old.forEach(SimNode::leave);
       fleet.awaitJoins();
       pass(1);
       counts(2, next);
@@ -201,21 +202,16 @@ class DataGroupTest {
   }
 
   @Test
-  void nodesThatYieldToAnOlderClusterKeepTheirDataIfThatDiesFirst() {
-    eachSeed(() -> {
-      SimNode older = start(1).get(0);
-      fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream().filter(node -> node != older).toList()));
-      List<SimNode> younger = start(3);
-      counts(1, younger.get(0));
-      fleet.heal();
-      younger.forEach(node -> fleet.block(older, node));
-      pass(2);
-      assertTrue(younger.stream().noneMatch(SimNode::connected));
-      fleet.kill(older);
-      pass(4);
-      assertTrue(younger.stream().allMatch(SimNode::connected));
-      counts(2, fleet.any(younger));
-    });
+  void aNodeThatStartsWhileAllOthersStopGetsTheirDataOrBeginsEmpty() {
+    IntStream.range(0, 12).forEach(millis -> eachSeed(() -> {
+      List<SimNode> old = start(1 + (int) fleet.world.seed() % 6);
+      counts(1, old.get(0));
+      pass(1);
+      fleet.after(5, () -> old.forEach(SimNode::leave));
+      fleet.run(millis);
+      Future<Long> count = count(start(1).get(0));
+      assertTrue(count.succeeded(), () -> "started at " + millis + " ms: " + count.cause());
+    }));
   }
 
   @Test

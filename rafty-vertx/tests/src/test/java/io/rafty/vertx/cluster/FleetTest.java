@@ -35,6 +35,11 @@ class FleetTest {
   }
 
   @Test
+  void callsWaitForAnElectionIfANewNodeHasTheAddressOfTheDeadLeader() {
+    FleetSeeds.run("CHURN", 60, 1);
+  }
+
+  @Test
   void theSameSeedGivesTheSameRun() {
     Fleet again = new Fleet(1);
     Ordeal.CARNAGE.run(fleet);
@@ -175,21 +180,6 @@ class FleetTest {
     fleet.isolate(List.of(founder));
     fleet.run(2 * NODE_TIMEOUT);
 
-    fleet.settle();
-  }
-
-  @Test
-  void ofTwoClustersFoundedByMistakeTheOlderOneStays() {
-    fleet.dns(1, asker -> Fleet.addresses(List.of(asker)));
-    SimNode older = fleet.start(1).get(0);
-    fleet.awaitJoins();
-    SimNode younger = fleet.start(1).get(0);
-    fleet.awaitJoins();
-    assertEquals(List.of(1L, 2L, 1L), List.of(count(older), count(older), count(younger)));
-
-    fleet.heal();
-    fleet.run(2 * NODE_TIMEOUT);
-    assertEquals(3, count(younger));
     fleet.settle();
   }
 

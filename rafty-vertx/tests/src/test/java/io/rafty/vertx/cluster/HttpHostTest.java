@@ -18,12 +18,15 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.shareddata.Counter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +94,27 @@ class HttpHostTest {
     VertxOptions pod = withDns(7);
     refused(options.setDns("ap"), pod, "DNS has no address for 'ap'");
     assertEquals("127.0.0.7", RaftClusterManager.of(await(nodes.starting(options.setDns("app"), pod))).clusterHost());
+  }
+
+  @Test
+  void twoClustersMergeAndKeepTheDataOfTheLargerOne() throws IOException {
+    List<Integer> ports = FreePorts.take(4);
+    Function<Integer, RaftClusterOptions> at = node -> new RaftClusterOptions().setHost(HERE).setPort(ports.get(node))
+      .setExpectedNodes(1).setPeers(List.of(HERE + ":" + ports.get(node)));
+    Vertx older = nodes.start(at.apply(0));
+    List<String> apart = List.of(HERE + ":" + ports.get(1), HERE + ":" + ports.get(3));
+    Vertx younger = nodes.start(at.apply(1).setPeers(apart));
+    nodes.start(at.apply(2).setPeers(apart));
+    await(older.sharedData().getCounter("visits").compose(visits -> visits.addAndGet(1)));
+    await(younger.sharedData().getCounter("visits").compose(visits -> visits.addAndGet(1000)));
+
+    NetClient client = plain.createNetClient();
+    await(plain.createNetServer().connectHandler(caller -> {
+      caller.pause();
+      client.connect(ports.get(0), HERE).compose(called -> Future.join(caller.pipeTo(called), called.pipeTo(caller)));
+    }).listen(ports.get(3), HERE));
+    until("one cluster", () -> overview(older).nodes().size() == 3);
+    until("its data", () -> await(older.sharedData().getCounter("visits").compose(Counter::get).otherwise(0L)) == 1000);
   }
 
   @Test

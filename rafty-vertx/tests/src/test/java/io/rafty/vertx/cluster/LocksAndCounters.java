@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.shared.FencedLock;
 import io.vertx.core.Future;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -14,10 +15,15 @@ import java.util.TreeSet;
  * Uses one counter and one lock on all nodes, and judges the results.
  *
  * <p>One allowance: clusters that were founded apart, or anew under {@code CONTINUE}, each have their own data.
+ * When they merge, that of any one may stay; {@link MergeTest} checks which.
  */
 final class LocksAndCounters {
 
   private record Holder(SimNode node, FencedLock lock) {
+  }
+
+  /** The directory under which data began, and whether its nodes had used other data by then. */
+  private record Birth(String directory, boolean replaces) {
   }
 
   private static final class Ledger {
@@ -27,7 +33,11 @@ final class LocksAndCounters {
 
   private final Fleet fleet;
   private final Map<String, Ledger> ledgers = new HashMap<>();
-  /** The origin of the data, by that of the directory. */
+  /** The origins of the directories whose nodes have used data. */
+  private final Set<String> withData = new HashSet<>();
+  /** By the origin of the data. */
+  private final Map<String, Birth> births = new HashMap<>();
+  /** The origin of the first used data, by that of the directory under which it began. */
   private final Map<String, String> origins = new HashMap<>();
   private long firstUse;
   private long increments;
@@ -46,10 +56,25 @@ final class LocksAndCounters {
 
   void use(SimNode node) {
     if (inUse() && fleet.random.nextInt(3) > 0) {
-      count(node);
+      mustWork(node, count(node));
+      mustWork(node, read(node));
     } else if (inUse()) {
       lock(node, 1000).onSuccess(held -> node.host.env().schedule(fleet.random.nextInt(800), held::release));
     }
+  }
+
+  private void mustWork(SimNode node, Future<?> call) {
+    boolean gentle = fleet.gentle();
+    call.onFailure(cause -> fleet.check(!gentle || node.leaving(), Guarantee.MAJORITY,
+      () -> "a call of " + node + " fails although a majority lives: " + cause));
+  }
+
+  private Future<Long> read(SimNode node) {
+    return node.manager.sharedData().compose(data -> data.getCounter("counter")).compose(counter -> {
+      long before = ledger(node).counts.last();
+      return counter.get().onSuccess(count -> fleet.check(count >= before, Guarantee.LOCKS_AND_COUNTERS,
+        () -> node + " reads " + count + " after " + before));
+    });
   }
 
   Future<Long> count(SimNode node) {
@@ -80,15 +105,24 @@ final class LocksAndCounters {
     });
   }
 
+  void held(SimNode node, ClusterId data) {
+    births.computeIfAbsent(data.origin(), founded -> new Birth(directory(node), withData.contains(directory(node))));
+  }
+
+  private String directory(SimNode node) {
+    return fleet.options.getDataFolder().isEmpty() ? ClusterId.parse(node.replica().cluster()).origin() : "any";
+  }
+
   private Ledger ledger(SimNode node) {
     ClusterId data = ClusterId.parse(node.host.state(DataGroup.NAME).map(state -> state.configuration().clusterId())
       .orElse(""));
     boolean waits = fleet.options.getOnLostMajority() == OnLostMajority.WAIT;
     if (waits && node.connected() && !data.text().isEmpty()) {
-      String directory = fleet.options.getDataFolder().isEmpty() ? ClusterId.parse(node.replica().cluster()).origin()
-        : "any";
-      fleet.check(origins.computeIfAbsent(directory, first -> data.origin()).equals(data.origin()),
-        Guarantee.LOCKS_AND_COUNTERS, () -> "the cluster of " + node + " has lost its data");
+      withData.add(directory(node));
+      Birth birth = births.get(data.origin());
+      origins.putIfAbsent(birth.directory, data.origin());
+      fleet.check(!birth.replaces && origins.get(birth.directory).equals(data.origin()), Guarantee.LOCKS_AND_COUNTERS,
+        () -> "the cluster of " + node + " has lost its data");
     }
     return ledgers.computeIfAbsent(waits ? data.origin() : data.text(), first -> new Ledger());
   }

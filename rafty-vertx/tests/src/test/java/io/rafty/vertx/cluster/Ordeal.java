@@ -24,7 +24,7 @@ enum Ordeal {
         fleet.start(Math.min(100 - fleet.nodes().size(), fleet.random.nextInt(10, 60)));
         fleet.run(fleet.random.nextInt(300));
       }
-      churn(fleet, 2, 8);
+      churn(fleet, 3, 8);
     }
   },
 
@@ -42,6 +42,7 @@ enum Ordeal {
   RUSH {
     @Override
     void inflict(Fleet fleet) {
+      fleet.data.unusedUntil(moment(fleet, 10_000));
       for (int round = 0; round < 3; round++) {
         for (int node = fleet.random.nextInt(1, 8); node > 0; node--) {
           fleet.start(1);
@@ -72,7 +73,7 @@ enum Ordeal {
       fleet.start(fleet.random.nextInt(2, 9));
       fleet.run(fleet.random.nextInt(1500, 8000));
       fleet.heal();
-      new Storm(fleet, victim -> false).rage(fleet.random.nextInt(6));
+      new Storm(fleet, fleet.voters::canSpare).rage(fleet.random.nextInt(8));
     }
   },
 

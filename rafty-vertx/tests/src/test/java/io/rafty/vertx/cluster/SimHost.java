@@ -82,6 +82,11 @@ final class SimHost implements Host {
     return call(address, there -> Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
   }
 
+  @Override
+  public Future<Presence> askThrough(String relay, String address) {
+    return call(relay, there -> there.host.ask(address));
+  }
+
   private <A> Future<A> call(String address, Function<SimNode, Future<A>> handler) {
     Promise<A> answer = Promise.promise();
     Handler<AsyncResult<A>> reply = result -> fleet.network.sendOnce(address, owner.answersAt,
@@ -115,7 +120,12 @@ final class SimHost implements Host {
         }
       });
     served.put(group, node);
-    return node.onChange(state -> fleet.voters.changed(group, state));
+    return node.onChange(state -> {
+      fleet.voters.changed(group, state);
+      if (group.equals(DataGroup.NAME)) {
+        fleet.data.held(owner, ClusterId.parse(state.configuration().clusterId()));
+      }
+    });
   }
 
   /** The Raft node that runs in a group. */

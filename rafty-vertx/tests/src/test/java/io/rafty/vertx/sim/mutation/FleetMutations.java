@@ -61,6 +61,12 @@ final class FleetMutations {
       bug("every new node founds", "Founding", "!answer.getValue().nodeId().equals(self.id())", "false", "RUSH",
         "HEALS"),
       bug("clusters do not merge", "Group", "seat.cluster().isOlderThan(own.cluster())", "false", "MERGER", "HEALS"),
+      bug("a lookup does not wait for an election", "Lookups", "!own.confirmedAfter(question.time)",
+        "!own.confirmedAfter(question.time) && own.node().state().leaderId().isPresent()", "STORM",
+        "CONSUMER_FOUND|OWN_ORDER"),
+      bug("nodes leave before a newcomer has their data", "DataGroup", "rest > 0 &&", "false &&", "RUSH", "HEALS"),
+      bug("any node that leaves ends the data", "DataGroup", "nodes -> wasLast()", "nodes -> true", "CHURN",
+        "LOCKS_AND_COUNTERS|MAJORITY"),
       bug("the survivor of two waits for a displaced voter", "LostMajority", "other.address().isEmpty() || ", "",
         "PAIR", "HEALS"));
   }

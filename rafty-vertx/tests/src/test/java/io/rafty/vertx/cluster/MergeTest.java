@@ -1,0 +1,95 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Simulated clusters that were founded apart, and then meet. */
+class MergeTest {
+
+  private final Fleet fleet = new Fleet(1);
+  private final Map<SimNode, List<SimNode>> sides = new HashMap<>();
+
+  @ParameterizedTest(name = "{0} older nodes at {1} and {2} younger ones at {3} continue from {4}")
+  @CsvSource({"1, 2, 1, 7, 2", "3, 2, 3, 7, 2", "3, 2, 2, 7, 2", "1, 2, 2, 7, 7", "1, 2, 7, 7, 7", "3, 2, 4, 7, 7",
+    "5, 0, 1, 7, 7", "1, 2, 5, 0, 2"})
+  void theDataOfTheLargerClusterStaysOrElseThatOfTheOlder(int older, int oldCount, int younger, int newCount,
+                                                         long kept) {
+    SimNode old = clusterOf(older, oldCount).get(0);
+    SimNode young = clusterOf(younger, newCount).get(0);
+
+    meet();
+    assertEquals(List.of(kept + 1, kept + 2), List.of(count(old), count(young)));
+    fleet.settle();
+  }
+
+  @Test
+  void aClusterKeepsRunningUntilTheOlderOneCanReachIt() {
+    SimNode older = clusterOf(1, 0).get(0);
+    List<SimNode> younger = clusterOf(3, 1);
+    List<BooleanSupplier> connected = younger.stream().map(SimNode::staysConnected).toList();
+    fleet.heal();
+    younger.forEach(node -> fleet.block(older, node));
+    fleet.run(4 * NODE_TIMEOUT);
+    assertTrue(connected.stream().allMatch(BooleanSupplier::getAsBoolean));
+
+    meet();
+    assertEquals(2, count(older));
+  }
+
+  @Test
+  void aNodeThatYieldsKeepsItsDataIfTheOlderClusterDiesFirst() {
+    SimNode older = clusterOf(1, 5).get(0);
+    SimNode younger = clusterOf(1, 1).get(0);
+    fleet.heal();
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> !younger.connected());
+    fleet.kill(older);
+
+    fleet.run(4 * NODE_TIMEOUT);
+    assertTrue(younger.connected());
+    assertEquals(2, count(younger));
+  }
+
+  @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")
+  @CsvSource({"default, shop, bank, 1", "default, shop.test, shop.live, 1", "default, shop, shops, 1",
+    "default, shop, Shop.live.svc., 2", "named, shop, store, 2"})
+  void withoutAClusterNameTheDnsNameTellsApplicationsApart(String name, String dns, String otherDns, int listed) {
+    fleet.options.setClusterName(name).setDns(dns);
+    SimNode node = clusterOf(1, 0).get(0);
+    fleet.options.setDns(otherDns);
+    clusterOf(1, 0);
+
+    meet();
+    assertEquals(listed, node.told.size());
+  }
+
+  /** Nodes to which DNS shows only each other, and which have counted so far. */
+  private List<SimNode> clusterOf(int size, int counted) {
+    fleet.dns(1, asker -> Fleet.addresses(sides.get(asker)));
+    List<SimNode> nodes = fleet.start(size);
+    nodes.forEach(node -> sides.put(node, nodes));
+    fleet.awaitJoins();
+    for (long next = 1; next <= counted; next++) {
+      assertEquals(next, count(fleet.any(nodes)));
+    }
+    fleet.run(NODE_TIMEOUT);
+    return nodes;
+  }
+
+  private void meet() {
+    fleet.heal();
+    fleet.run(3 * NODE_TIMEOUT);
+  }
+
+  private long count(SimNode node) {
+    return node.await(fleet.data::count).await();
+  }
+}
