@@ -131,9 +131,9 @@ final class HaBridge extends AbstractMap<String, String> {
         || !String.valueOf(failure.getMessage()).matches("Already undeployed|Unknown deployment"))))));
   }
 
-  /** False from the start of {@code Vertx.close()}: a closing node must not inherit. */
+  /** A closing node must not inherit. */
   boolean isOpen() {
-    return !closed && !application.closeFuture().isClosed();
+    return !closed && !Sidecar.isClosing(application);
   }
 
   /** Called on the node's thread. */

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -45,6 +46,7 @@ public final class RaftClusterManager implements ClusterManager {
 
   private static final String CONFIG_PROPERTY = "rafty.cluster.config";
   private static final String CONFIG_RESOURCE = "rafty-cluster.json";
+  private static final int AWAITED_REMOVALS = 1000;
 
   /** What exists once the node listens. */
   private record Running(Sidecar sidecar, ClusterNode node, ClusterData data, Listeners listeners, HaBridge ha) {
@@ -57,6 +59,7 @@ public final class RaftClusterManager implements ClusterManager {
   private volatile RegistrationListener registrationListener = new RegistrationListener() { };
   private final NodeEvents events = new NodeEvents("rafty-node-events");
   private final AtomicBoolean leaving = new AtomicBoolean();
+  private final AtomicInteger openRemovals = new AtomicInteger();
   private final Promise<Void> left = Promise.promise();
   /** Not complete while the node opens its port. */
   private volatile Future<?> opening = Future.succeededFuture();
@@ -257,10 +260,22 @@ public final class RaftClusterManager implements ClusterManager {
     call(node -> node.addRegistration(address, info), promise);
   }
 
-  /** Never fails: a node that has left has no registrations. */
+  /**
+   * Never fails: a node that has left has no registrations. A closing Vertx waits only for a thousand removals at a
+   * time, since the entry with which the node leaves removes all the rest at once.
+   */
   @Override
   public void removeRegistration(String address, RegistrationInfo info, Completable<Void> promise) {
-    call(node -> node.removeRegistration(address, info), (removed, left) -> promise.succeed());
+    boolean awaited = openRemovals.incrementAndGet() <= AWAITED_REMOVALS || !Sidecar.isClosing(vertx);
+    call(node -> isActive() ? node.removeRegistration(address, info) : Future.succeededFuture(), (removed, left) -> {
+      openRemovals.decrementAndGet();
+      if (awaited) {
+        promise.succeed();
+      }
+    });
+    if (!awaited) {
+      promise.succeed();
+    }
   }
 
   @Override

@@ -74,6 +74,11 @@ final class Sidecar {
     return Optional.ofNullable(((VertxInternal) application).clusterManager());
   }
 
+  /** True from the start of {@code Vertx.close()}, long before the node is told to leave. */
+  static boolean isClosing(Vertx application) {
+    return ((VertxInternal) application).closeFuture().isClosed();
+  }
+
   Vertx vertx() {
     return own;
   }

@@ -15,6 +15,7 @@ import io.rafty.vertx.cluster.HaNodes.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.Counter;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +112,32 @@ class ManagerLifecycleTest {
       assertEquals(Reason.LEFT, reason(endless));
       assertEquals(Reason.LEFT, assertThrows(ClusterException.class, () -> manager.getSyncMap("m").put(1, 2)).reason());
       await(Future.<Void>future(end -> manager.removeRegistration("a", new RegistrationInfo("n", 1, false), end)));
+    }
+  }
+
+  @Test
+  void onlyAClosingNodeDoesNotWaitForAFloodOfRemovals() throws IOException {
+    try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
+      Node other = nodes.start();
+      Node node = nodes.start();
+      List<MessageConsumer<Object>> consumers = IntStream.range(0, 1002)
+        .mapToObj(number -> node.vertx.eventBus().consumer("a" + number, message -> { })).toList();
+      consumers.forEach(consumer -> await(consumer.completion()));
+      Promise<Void> stopped = Promise.promise();
+      ((VertxInternal) node.vertx).addCloseHook(done -> stopped.future().onComplete(done));
+      node.freeze();
+
+      List<Future<Void>> early = consumers.stream().limit(1001).map(MessageConsumer::unregister).toList();
+      Future<Void> closed = node.vertx.close();
+      await(consumers.get(1001).unregister());
+      boolean tooSoon = early.stream().anyMatch(Future::isComplete);
+      node.thaw();
+      stopped.complete();
+      await(closed);
+
+      assertFalse(tooSoon, "a removal has succeeded before the cluster had it");
+      assertEquals(List.of(),
+        await(Future.<List<RegistrationInfo>>future(end -> other.manager.getRegistrations("a1001", end))));
     }
   }
 

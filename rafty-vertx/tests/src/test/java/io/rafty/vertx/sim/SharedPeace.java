@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.MapState;
 import io.rafty.vertx.shared.RaftMap;
@@ -53,9 +54,9 @@ final class SharedPeace {
   }
 
   private List<SimServer> usableServers() {
-    List<String> voters = cluster.leader().orElseThrow().state().configuration().voters();
+    Configuration members = cluster.leader().orElseThrow().state().configuration();
     return cluster.servers().stream().filter(server -> server.running() && !server.witness()
-      && voters.contains(server.id())).toList();
+      && members.member(server.id()).isPresent()).toList();
   }
 
   private void aTimeoutSaysWhoHoldsAndWaits() {

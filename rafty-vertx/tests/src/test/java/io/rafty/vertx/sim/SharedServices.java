@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.shared.Registration;
 import io.rafty.vertx.shared.ServiceInstance;
 import io.rafty.vertx.shared.SharedReference;
@@ -158,9 +159,9 @@ final class SharedServices {
 
   /** True if all open registrations are listed, including those that were lost and restored. */
   boolean allListed() {
-    List<String> members = cluster.leader().map(leader -> leader.state().configuration().voters()).orElse(List.of());
-    return offers.values().stream().filter(offer -> offer.open() && members.contains(offer.process.server().id()))
-      .allMatch(Offer::listed);
+    Configuration members = cluster.leader().map(leader -> leader.state().configuration()).orElse(Configuration.NONE);
+    return offers.values().stream()
+      .filter(offer -> offer.open() && members.member(offer.process.server().id()).isPresent()).allMatch(Offer::listed);
   }
 
   /** After a while without changes, a lookup and all watches must return exactly the open registrations. */
@@ -168,8 +169,7 @@ final class SharedServices {
     Set<String> ids = ids(found);
     Set<String> listed = new TreeSet<>();
     offers.forEach((id, offer) -> {
-      // a server that does not vote may be a learner, or removed
-      if (offer.open() && (members.contains(offer.process.server()) || ids.contains(id))) {
+      if (offer.open() && members.contains(offer.process.server())) {
         listed.add(id);
       }
     });
