@@ -34,16 +34,19 @@ final class ClusterRun {
       results.note(Machine.look(arguments).text() + " JVMs ran with `" + String.join(" ", Fleet.JVM)
         + "`. A step counts as failed after " + patience + " s.");
       for (String manager : managers) {
-        try (Fleet fleet = new Fleet(manager, part.equals("faults") ? nodes : Costs.HOSTS, patience)) {
-          if (part.equals("faults")) {
-            Faults.measure(fleet, faults, results);
-          } else {
-            new Costs(fleet, rounds, registrations, results).measure();
+        // Each fault gets a new cluster, so that the damage of one does not count for the next.
+        for (String run : part.equals("faults") ? faults : List.of(part)) {
+          try (Fleet fleet = new Fleet(manager, part.equals("faults") ? nodes : Costs.HOSTS, patience)) {
+            if (part.equals("faults")) {
+              Faults.measure(fleet, run, results);
+            } else {
+              new Costs(fleet, rounds, registrations, results).measure();
+            }
+          } catch (IllegalStateException e) {
+            results.note("The run '" + run + "' of " + manager + " ended early: " + e.getMessage() + ".");
           }
-        } catch (IllegalStateException e) {
-          results.note("The run of " + manager + " ended early: " + e.getMessage() + ".");
+          results.write(folder, part);
         }
-        results.write(folder, part);
       }
     }
     new ClusterReport(Results.read(folder), Manager.NAMES).write(folder);

@@ -8,6 +8,8 @@ import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.report.Results;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,7 @@ public record Costs(Fleet fleet, int rounds, int registrations, Results results)
 
   private static final int GUEST = HOSTS - 1;
   private static final int MAP_ENTRIES = 1_000;
+  private static final int DUMP_SECONDS = 120;
 
   public void measure() throws IOException, InterruptedException {
     for (int round = 0; round < rounds; round++) {
@@ -31,6 +34,7 @@ public record Costs(Fleet fleet, int rounds, int registrations, Results results)
     fleet.nodes().forEach(node -> node.ask(Order.CONSUME, node.address(), 0));
     fleet.weigh(fleet.nodes(), "each of three idle nodes", results);
     visits("no shared data", rounds);
+    visitsWithClassData();
     if (Double.isNaN(fleet.leader().ask(Order.FILL_MAP, "map", MAP_ENTRIES))) {
       throw new IllegalStateException(fleet.manager + " has not filled its map; " + Child.ADVICE);
     }
@@ -50,6 +54,37 @@ public record Costs(Fleet fleet, int rounds, int registrations, Results results)
       guest.kill();
       fleet.awaitReady();
     }
+  }
+
+  /** Makes the archive as the manual's page on startup time says. */
+  private void visitsWithClassData() throws IOException, InterruptedException {
+    Path classes = Files.createTempFile("node", ".classes");
+    Path archive = Files.createTempFile("node", ".jsa");
+    try {
+      visit("-XX:DumpLoadedClassList=" + classes);
+      String shared = "-XX:SharedArchiveFile=" + archive;
+      try (Child dump = Child.start(NodeProcess.class,
+        fleet.jvm("-Xshare:dump", "-XX:SharedClassListFile=" + classes, shared), List.of(), said -> { })) {
+        boolean written = dump.ended(DUMP_SECONDS);
+        for (int round = 0; round < rounds; round++) {
+          time("no shared data: joining, cold JVM with a class-data archive",
+            written ? visit("-Xshare:on", shared) : Double.NaN);
+        }
+      }
+    } finally {
+      Files.deleteIfExists(classes);
+      Files.deleteIfExists(archive);
+    }
+  }
+
+  /** Returns the milliseconds that a JVM with these options took to join. */
+  private double visit(String... options) throws IOException, InterruptedException {
+    Node guest = fleet.start(GUEST, options);
+    double millis = guest.ask(Order.JOIN);
+    guest.ask(Order.CLOSE);
+    guest.kill();
+    fleet.awaitReady();
+    return millis;
   }
 
   private void register(String state) throws IOException, InterruptedException {

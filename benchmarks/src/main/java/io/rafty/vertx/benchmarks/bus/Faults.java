@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One cluster goes through one fault after the other, under {@link Traffic}. A majority always lives. */
+/** A cluster goes through one fault under {@link Traffic}. A majority always lives. */
 public final class Faults {
 
   public static final List<String> ALL = List.of("restart", "kill", "freeze", "cut");
@@ -30,7 +30,7 @@ public final class Faults {
   private final Fleet fleet;
   private final Traffic traffic;
   private final Results results;
-  private final List<Phase> phases = new ArrayList<>();
+  private Optional<Phase> suffered = Optional.empty();
 
   private Faults(Fleet fleet, Traffic traffic, Results results) {
     this.fleet = fleet;
@@ -38,39 +38,35 @@ public final class Faults {
     this.results = results;
   }
 
-  public static void measure(Fleet fleet, List<String> chosen, Results results) throws Exception {
+  public static void measure(Fleet fleet, String fault, Results results) throws Exception {
     fleet.found(fleet.hosts);
     try (Traffic traffic = new Traffic(fleet)) {
       Fleet.pass(CALM_MILLIS);
       fleet.weigh(fleet.nodes(), "each of " + fleet.hosts + " nodes under traffic", results);
-      new Faults(fleet, traffic, results).run(chosen);
+      new Faults(fleet, traffic, results).run(fault);
     }
   }
 
-  private void run(List<String> chosen) throws Exception {
+  private void run(String fault) throws Exception {
     try {
-      for (String fault : chosen) {
-        switch (fault) {
-          case "restart" -> restart();
-          case "kill" -> kill();
-          case "freeze" -> freeze();
-          case "cut" -> cut();
-          default -> throw new IllegalArgumentException("there is no fault '" + fault + "'");
-        }
-        Fleet.pass(CALM_MILLIS);
+      switch (fault) {
+        case "restart" -> restart();
+        case "kill" -> kill();
+        case "freeze" -> freeze();
+        case "cut" -> cut();
+        default -> throw new IllegalArgumentException("there is no fault '" + fault + "'");
       }
+      Fleet.pass(CALM_MILLIS);
     } finally {
       long end = System.nanoTime();
       Fleet.pass(CALM_MILLIS);
-      for (int i = 0; i < phases.size(); i++) {
-        count(phases.get(i), i + 1 < phases.size() ? phases.get(i + 1).begin : end);
-      }
+      suffered.ifPresent(phase -> count(phase, end));
     }
   }
 
   private void restart() throws Exception {
     long begin = System.nanoTime();
-    phases.add(new Phase(Names.RESTART, List.of(), begin, begin));
+    suffered = Optional.of(new Phase(Names.RESTART, List.of(), begin, begin));
     for (Node node : fleet.nodes()) {
       traffic.doom(List.of(node));
       time(Names.RESTART + ": `Vertx.close()`", node.ask(Order.CLOSE));
@@ -82,7 +78,10 @@ public final class Faults {
   private void kill() throws Exception {
     List<Node> victims = leaderAndOldest();
     suffer(Names.KILL, victims, () -> victims.forEach(Node::kill));
-    replace(victims);
+    for (Node victim : victims) {
+      replace(victim);
+    }
+    fleet.awaitReady();
   }
 
   private void freeze() throws Exception {
@@ -120,10 +119,9 @@ public final class Faults {
     long begin = System.nanoTime();
     fault.run();
     Fleet.pass(FAULT_MILLIS);
-    phases.add(new Phase(name, hosts(victims), begin, System.nanoTime()));
+    suffered = Optional.of(new Phase(name, hosts(victims), begin, System.nanoTime()));
   }
 
-  /** Nodes that do not come back are replaced, so that the next fault meets a whole cluster. */
   private void awaitWhole(String name, List<Node> victims) throws Exception {
     long begin = System.nanoTime();
     List<List<Integer>> probes = new ArrayList<>();
@@ -142,15 +140,7 @@ public final class Faults {
       results.note(fleet.manager + ", " + name + ": " + (fleet.allListAll()
         ? "all nodes listed each other again, but messages between some of them did not arrive."
         : "the nodes did not form one cluster again."));
-      replace(victims);
     }
-  }
-
-  private void replace(List<Node> nodes) throws Exception {
-    for (Node node : nodes) {
-      replace(node);
-    }
-    fleet.awaitReady();
   }
 
   /** Returns the milliseconds that the new node took to join. */

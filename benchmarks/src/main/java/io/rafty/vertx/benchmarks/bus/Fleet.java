@@ -9,7 +9,6 @@ import io.rafty.vertx.benchmarks.machine.Usage;
 import io.rafty.vertx.benchmarks.report.Results;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,13 +38,11 @@ public final class Fleet implements AutoCloseable {
     final Child process;
     private final Map<Long, CompletableFuture<Double>> open = new ConcurrentHashMap<>();
 
-    private Node(int host) throws IOException {
+    private Node(int host, String... options) throws IOException {
       this.host = host;
       Stream<String> addresses = IntStream.concat(IntStream.of(host), IntStream.range(0, hosts))
         .mapToObj(each -> network.address(each) + ":" + (FIRST_PORT + each));
-      List<String> jvm = new ArrayList<>(JVM);
-      jvm.addAll(manager.equals(Manager.HAZELCAST) ? Manager.Hazelcast.JVM : List.of());
-      process = Child.start(network.launcher(host), NodeProcess.class, jvm,
+      process = Child.start(network.launcher(host), NodeProcess.class, jvm(options),
         Stream.concat(Stream.of(manager), addresses).toList(), this::heard);
     }
 
@@ -116,9 +113,15 @@ public final class Fleet implements AutoCloseable {
     return List.copyOf(nodes);
   }
 
+  /** The options of this manager's JVMs, and some more. */
+  List<String> jvm(String... options) {
+    return Stream.of(JVM, manager.equals(Manager.HAZELCAST) ? Manager.Hazelcast.JVM : List.<String>of(),
+      List.of(options)).flatMap(List::stream).toList();
+  }
+
   /** Starts a process, which has yet to join. */
-  Node start(int host) throws IOException {
-    Node node = new Node(host);
+  Node start(int host, String... options) throws IOException {
+    Node node = new Node(host, options);
     nodes.add(node);
     return node;
   }

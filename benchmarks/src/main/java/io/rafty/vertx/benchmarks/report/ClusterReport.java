@@ -22,10 +22,9 @@ public record ClusterReport(Results results, List<String> managers) {
     === Measured beside vertx-hazelcast
 
     `java -jar benchmarks/target/benchmarks.jar cluster` runs ten processes on one machine, each in its own network
-    namespace. They are restarted one by one, each when the last is ready. Then the leader (for Hazelcast, the master)
-    and the oldest other node are killed; then the leader is frozen; then the leader and the oldest other node are cut
-    off. Each fault happens once and lasts 12 s, so a time near 12 s means "throughout". All faults hit the same
-    cluster, so damage that outlasts one counts in the next; `faults=cut` runs one alone.
+    namespace. Each fault hits a new cluster, once. The nodes are restarted one by one, each when the last is ready; or
+    the leader (for Hazelcast, the master) and the oldest other node are killed; or they are cut off; or the leader is
+    frozen. The last three last 12 s, so a time near 12 s means "throughout". `faults=cut` runs one fault alone.
 
     In each second, the healthy nodes send 100 numbered messages to each other, and 100 to an address that all nodes
     consume, dying and closing ones included. They also register 20 consumers at fresh addresses, to each of which
