@@ -55,6 +55,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private DataPlan plan = DataPlan.NONE;
   /** The cluster from whose directory the plan is. */
   private Optional<ClusterId> plannedBy = Optional.empty();
+  /** The plan that this node has asked to replace by its own. That request may succeed at any later time. */
+  private Optional<DataPlan> challenged = Optional.empty();
   private long plannedAt;
   private int nodesAtPlan;
   /** This node founds the group if the plan has this origin, and only once. */
@@ -169,7 +171,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     directory.get().ifPresent(nodes -> {
       if (bringsDataInto(nodes)) {
-        propose(nodes.machine().dataPlan(), new DataPlan(plan.origin(), true));
+        challenge(nodes.machine().dataPlan());
       } else {
         follow(nodes);
       }
@@ -213,11 +215,18 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private boolean outweighs(Replica<SharedStateMachine> own, DataPlan theirs) {
     Set<String> holders = own.nodeAddresses();
     long others = theirs.open() ? addresses().stream().filter(address -> !holders.contains(address)).count() : 0;
-    return theirs.equals(DataPlan.NONE) || plan.open() && own.hasMajority() && holders.size() > others;
+    return theirs.equals(DataPlan.NONE) || challenged.equals(Optional.of(theirs))
+      || plan.open() && own.hasMajority() && holders.size() > others;
+  }
+
+  private void challenge(DataPlan theirs) {
+    challenged = Optional.of(theirs);
+    propose(theirs, new DataPlan(plan.origin(), true));
   }
 
   private void follow(Replica<Directory> nodes) {
     plannedBy = Optional.of(nodes.cluster());
+    challenged = Optional.empty();
     boolean news = !plan.equals(nodes.machine().dataPlan());
     if (news) {
       plan = nodes.machine().dataPlan();
