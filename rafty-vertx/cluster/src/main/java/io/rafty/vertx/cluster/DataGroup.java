@@ -219,9 +219,12 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       || plan.open() && own.hasMajority() && holders.size() > others;
   }
 
+  /** Data without a majority is not offered: no node of the cluster would be ready any more. */
   private void challenge(DataPlan theirs) {
-    challenged = Optional.of(theirs);
-    propose(theirs, new DataPlan(plan.origin(), true));
+    if (group.hasMajority() || challenged.equals(Optional.of(theirs))) {
+      challenged = Optional.of(theirs);
+      propose(theirs, new DataPlan(plan.origin(), true));
+    }
   }
 
   private void follow(Replica<Directory> nodes) {
