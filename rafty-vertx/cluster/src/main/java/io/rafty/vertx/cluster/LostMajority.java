@@ -99,13 +99,15 @@ final class LostMajority {
     Configuration members = own.configuration();
     return !members.joint() && members.voters().size() == 2 && members.isVoter(own.id())
       && members.members().stream().filter(other -> other.role().votes() && !other.id().equals(own.id()))
-        .allMatch(other -> other.address().isEmpty() || members.members().size() == 2 && wasRestarted(other, roll));
+        .allMatch(other -> other.address().isEmpty() || members.members().size() == 2
+          && wasRestarted(other, own.cluster(), roll));
   }
 
-  /** True if another process has taken the member's address, and belongs to no cluster. */
-  private boolean wasRestarted(Member member, RollCall roll) {
+  /** True if another process has taken the member's address, and belongs to no cluster or to an unrelated one. */
+  private boolean wasRestarted(Member member, ClusterId cluster, RollCall roll) {
     return Optional.ofNullable(roll.answers().get(Replica.nodeAddress(member)))
-      .filter(there -> !member.id().startsWith(there.nodeId() + ".") && there.seat(group).isEmpty()).isPresent();
+      .filter(there -> !member.id().startsWith(there.nodeId() + ".")
+        && there.seat(group).filter(seat -> seat.cluster().origin().equals(cluster.origin())).isEmpty()).isPresent();
   }
 
   private List<Seat> fellows(Replica<?> own, RollCall roll) {
