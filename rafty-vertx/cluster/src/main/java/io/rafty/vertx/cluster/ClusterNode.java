@@ -34,6 +34,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private boolean left;
   private Optional<Long> listedSince = Optional.empty();
   private List<String> discovered = List.of();
+  private Optional<String> lastMet = Optional.empty();
   private String discoveryFailure = "";
   private String obstacle = "discovery has not answered";
   private int ticksWithoutMajority;
@@ -186,8 +187,13 @@ final class ClusterNode implements Group.Owner<Directory> {
       discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage());
     });
     return (listedSince.isEmpty() ? discovery : host.atMost(options.timing().tick(), discovery))
-      .map(over -> Stream.concat(discovered.stream(),
+      .map(over -> Stream.concat(Stream.concat(discovered.stream(), lastMet.stream()),
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
+  }
+
+  /** This node has reached another one that had asked for it. Discovery may not know that address. */
+  void met(String address) {
+    lastMet = Optional.of(address);
   }
 
   @Override
@@ -199,6 +205,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   public void called(RollCall roll) {
     self.learnAddress(roll);
     view.called(roll);
+    lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
     if (listedSince.isEmpty() && roll.answers().values().stream()
       .anyMatch(other -> !other.seats().isEmpty() && other.durable() == options.getDataFolder().isEmpty())) {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"

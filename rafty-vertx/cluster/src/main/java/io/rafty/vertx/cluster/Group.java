@@ -181,11 +181,19 @@ final class Group<M extends StateMachine> {
       Replica<M> own = before.get();
       oldest.filter(seat -> own.counts() && seat.cluster().isOlderThan(own.cluster()))
         .ifPresent(older -> yieldTo(older.leader(), own));
+      invite(own, roll);
       if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,
           () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, why)));
       }
     }
+  }
+
+  /** Nodes of a younger cluster may not discover this one, whose nodes need not be among their peers. */
+  private void invite(Replica<M> own, RollCall roll) {
+    roll.answers().forEach((address, there) -> there.seat(name)
+      .filter(seat -> own.hasMajority() && owner.accepts(seat.cluster()) && own.cluster().isOlderThan(seat.cluster()))
+      .ifPresent(younger -> host.askThrough(address, self.address())));
   }
 
   /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */

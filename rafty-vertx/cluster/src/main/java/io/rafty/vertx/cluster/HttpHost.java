@@ -136,7 +136,7 @@ final class HttpHost implements Host {
         // The caller might give up its cluster for this one, whose leader it would then refuse.
         context.response().setStatusCode(401).end();
       } else if (context.queryParams().contains(RELAYED_TO)) {
-        relay(context, context.queryParams().get(RELAYED_TO));
+        relay(node, context, context.queryParams().get(RELAYED_TO));
       } else {
         context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
       }
@@ -149,7 +149,7 @@ final class HttpHost implements Host {
   }
 
   /** Passes on only what a node of this application answers, so that this is no way into other servers. */
-  private void relay(RoutingContext context, String address) {
+  private void relay(ClusterNode node, RoutingContext context, String address) {
     if (relayed >= MOST_RELAYED || address.contains("/")) {
       context.response().setStatusCode(502).end();
       return;
@@ -158,6 +158,7 @@ final class HttpHost implements Host {
     presence(address, "").onComplete((presence, failure) -> {
       relayed--;
       if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
+        node.met(address);
         context.json(presence.toJson());
       } else {
         context.response().setStatusCode(502).end();

@@ -84,7 +84,7 @@ final class SimHost implements Host {
 
   @Override
   public Future<Presence> askThrough(String relay, String address) {
-    return call(relay, there -> there.host.ask(address));
+    return call(relay, there -> there.host.ask(address).onSuccess(answer -> there.manager.met(address)));
   }
 
   private <A> Future<A> call(String address, Function<SimNode, Future<A>> handler) {
