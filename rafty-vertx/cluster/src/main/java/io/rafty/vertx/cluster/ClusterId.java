@@ -37,6 +37,11 @@ record ClusterId(String text, String origin, long foundedAt) {
     return parse(newOrigin(host) + "." + origin + "." + Math.max(host.wallClock(), foundedAt + 1));
   }
 
+  /** For a cluster that has all of this one's log: it keeps its rank among other clusters. */
+  ClusterId heir(Host host) {
+    return parse(newOrigin(host) + "." + origin + "." + (foundedAt + 1));
+  }
+
   boolean isOlderThan(ClusterId other) {
     return OLDEST_FIRST.compare(this, other) < 0;
   }

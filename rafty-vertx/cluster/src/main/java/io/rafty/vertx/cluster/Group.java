@@ -184,7 +184,7 @@ final class Group<M extends StateMachine> {
       invite(own, roll);
       if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,
-          () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, why)));
+          () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, roll, why)));
       }
     }
   }
@@ -243,9 +243,9 @@ final class Group<M extends StateMachine> {
     }));
   }
 
-  private void foundAnew(Replica<M> own, String why) {
+  private void foundAnew(Replica<M> own, RollCall roll, String why) {
     host.log(Env.Level.WARNING, "this node founds group '" + name + "' anew from its log: " + why);
-    ClusterId next = own.cluster().successor(host);
+    ClusterId next = lostMajority.isSoleHeir(own, roll) ? own.cluster().heir(host) : own.cluster().successor(host);
     replica = Optional.empty();
     change(() -> own.node().stop().compose(stopped -> own.storage().passedTo(next))
       .compose(storage -> storage.found(next, founder(own.id()))

@@ -95,7 +95,7 @@ final class LostMajority {
    * Each of two voters has every committed entry, so nothing is lost if the other one is certainly gone. With a third
    * member, it may have passed votes on first; but not if a leader has since found another server at its address.
    */
-  private boolean isSoleHeir(Replica<?> own, RollCall roll) {
+  boolean isSoleHeir(Replica<?> own, RollCall roll) {
     Configuration members = own.configuration();
     return !members.joint() && members.voters().size() == 2 && members.isVoter(own.id())
       && members.members().stream().filter(other -> other.role().votes() && !other.id().equals(own.id()))

@@ -50,6 +50,22 @@ class ReunionTest {
   }
 
   @Test
+  void theSurvivorOfTwoKeepsItsDataThoughTheRestartedOneHasUsedSome() {
+    List<SimNode> two = clusterOf(2, 5);
+    fleet.heal();
+    fleet.kill(two.get(0));
+    fleet.run(NODE_TIMEOUT);
+    SimNode restarted = fleet.startAt(two.get(0).address);
+    fleet.isolate(List.of(restarted));
+    fleet.awaitJoins();
+    counts(1, restarted);
+
+    fleet.heal();
+    fleet.run(4 * NODE_TIMEOUT);
+    counts(6, restarted);
+  }
+
+  @Test
   void oneSideKeepsItsDataIfANodeJoinsDuringTheMerger() {
     for (int seed = 0; seed < 30; seed++) {
       fleet = new Fleet(seed);
