@@ -159,7 +159,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     Configuration members = own.configuration();
     own.machine().nodes().stream().map(Directory.Listing::enrolled)
       .filter(node -> members.member(node.memberId()).isEmpty() && members.members().stream().anyMatch(member ->
-        Replica.nodeAddress(member).equals(node.address()) && !member.id().startsWith(node.nodeId() + ".")))
+        Replica.nodeAddress(member).equals(node.address()) && !Replica.nodeId(member.id()).equals(node.nodeId())))
       .toList()
       .forEach(dead -> own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer()));
   }
@@ -191,9 +191,10 @@ final class ClusterNode implements Group.Owner<Directory> {
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
   }
 
-  /** This node has reached another one that had asked for it. Discovery may not know that address. */
+  /** This node has reached an address on request. Another cluster may be there, which discovery does not show. */
   void met(String address) {
     lastMet = Optional.of(address);
+    group.surveySoon();
   }
 
   @Override

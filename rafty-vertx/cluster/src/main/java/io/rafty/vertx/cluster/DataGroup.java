@@ -341,9 +341,10 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
   }
 
+  /** A node that this group has removed is dead or leaving, though the directory may not know that yet. */
   private boolean lacksCopies(Replica<Directory> nodes) {
     return !durable && group.replica().filter(own -> own.counts() && own.inContact())
-      .filter(own -> !own.nodeAddresses().containsAll(nodes.nodeAddresses())).isPresent();
+      .filter(own -> !own.nodesEver().containsAll(nodes.nodesWithAddress())).isPresent();
   }
 
   /** Releases this node's locks, then its vote. */

@@ -133,6 +133,11 @@ final class Group<M extends StateMachine> {
     }
   }
 
+  /** Brings the next roll call forward. */
+  void surveySoon() {
+    nextSurvey = Math.min(nextSurvey, nextCall);
+  }
+
   private void confirm() {
     nextContact = host.env().now() + timing.contact();
     replica.ifPresent(own -> own.confirm().onSuccess(confirmed -> {
@@ -202,6 +207,9 @@ final class Group<M extends StateMachine> {
     host.atMost(timing.answer(), reached).onSuccess(over -> replica.filter(own::equals).ifPresent(same -> {
       if (self.id().equals(reached.result())) {
         yielded = true;
+        // The other members should move at once too: until then, they miss the consumers of those that have moved.
+        own.nodeAddresses().stream().filter(fellow -> !fellow.equals(self.address()))
+          .forEach(fellow -> host.askThrough(fellow, leader));
         abandon("there is an older cluster at " + leader);
       } else if (!leader.equals(unreachedBy)) {
         unreachedBy = leader;

@@ -106,7 +106,7 @@ final class LostMajority {
   /** True if another process has taken the member's address, and belongs to no cluster or to an unrelated one. */
   private boolean wasRestarted(Member member, ClusterId cluster, RollCall roll) {
     return Optional.ofNullable(roll.answers().get(Replica.nodeAddress(member)))
-      .filter(there -> !member.id().startsWith(there.nodeId() + ".")
+      .filter(there -> !Replica.nodeId(member.id()).equals(there.nodeId())
         && there.seat(group).filter(seat -> seat.cluster().origin().equals(cluster.origin())).isEmpty()).isPresent();
   }
 

@@ -5,6 +5,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.Presence.Seat;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One Raft node of this Vert.x node, and when it last had proof of a majority. */
 final class Replica<M extends StateMachine> {
@@ -64,6 +66,11 @@ final class Replica<M extends StateMachine> {
     this.confirmedAt = env.now();
   }
 
+  /** The id of the Vert.x node that has started a member. */
+  static String nodeId(String memberId) {
+    return memberId.split("\\.", 2)[0];
+  }
+
   /** The address of the Vert.x node on which a member runs. */
   static String nodeAddress(Member member) {
     return member.address().split("/", 2)[0];
@@ -73,6 +80,18 @@ final class Replica<M extends StateMachine> {
   Set<String> nodeAddresses() {
     return configuration().members().stream().map(Replica::nodeAddress).filter(address -> !address.isEmpty())
       .collect(Collectors.toSet());
+  }
+
+  /** The ids of the Vert.x nodes that are members, except those whose address another one has taken. */
+  List<String> nodesWithAddress() {
+    return configuration().members().stream().filter(member -> !member.address().isEmpty())
+      .map(member -> nodeId(member.id())).toList();
+  }
+
+  /** The ids of the Vert.x nodes that are members, or were removed lately. */
+  Set<String> nodesEver() {
+    return Stream.concat(configuration().members().stream().map(Member::id),
+      configuration().removed().stream().map(ServerId::name)).map(Replica::nodeId).collect(Collectors.toSet());
   }
 
   RaftNode node() {

@@ -30,19 +30,18 @@ final class Consumers {
     private final SimNode node;
     private final String address;
     private final RegistrationInfo info;
-    private final int removalsOfNode;
     private long removing = NEVER;
     /** When, and by which cluster, the latest call was acknowledged. */
     private long acknowledged = NEVER;
     private String cluster = "";
     private String memberId = "";
+    private int removalsOfNode;
     private int openCalls;
 
-    private Consumer(SimNode node, String address, RegistrationInfo info, int removalsOfNode) {
+    private Consumer(SimNode node, String address, RegistrationInfo info) {
       this.node = node;
       this.address = address;
       this.info = info;
-      this.removalsOfNode = removalsOfNode;
     }
 
     private boolean existsFor(SimNode asker) {
@@ -78,8 +77,7 @@ final class Consumers {
   }
 
   Consumer add(SimNode node, String address, boolean localOnly) {
-    Consumer consumer = new Consumer(node, address, new RegistrationInfo(node.id, ++clock, localOnly),
-      fleet.rosters.removals(node));
+    Consumer consumer = new Consumer(node, address, new RegistrationInfo(node.id, ++clock, localOnly));
     byAddress.get(address).add(consumer);
     consumer.openCalls++;
     node.manager.addRegistration(address, consumer.info).onSuccess(added -> {
@@ -110,6 +108,7 @@ final class Consumers {
   /** Another node sends at once, when its replica is most likely behind. */
   private void acknowledged(Consumer consumer) {
     consumer.acknowledged = ++clock;
+    consumer.removalsOfNode = fleet.rosters.removals(consumer.node);
     consumer.cluster = consumer.node.replica().cluster();
     consumer.memberId = consumer.node.host.state(Directory.GROUP).map(NodeState::id).orElse("");
     SimNode sender = fleet.any(fleet.nodes());

@@ -4,6 +4,7 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.sim.Network.Weather;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Simulated clusters that were founded apart, and then meet. */
 class MergeTest {
 
-  private final Fleet fleet = new Fleet(1);
+  private Fleet fleet = new Fleet(1);
   private final Map<SimNode, List<SimNode>> sides = new HashMap<>();
 
   @ParameterizedTest(name = "{0} older nodes at {1} and {2} younger ones at {3} continue from {4}")
@@ -56,6 +57,95 @@ class MergeTest {
     fleet.run(4 * NODE_TIMEOUT);
     assertTrue(younger.connected());
     assertEquals(2, count(younger));
+  }
+
+  @Test
+  void aRestartedPeerReturnsToTheUnlistedNodes() {
+    List<String> peers = List.of("a:7700");
+    fleet.options.setDns("").setPeers(peers);
+    SimNode listed = fleet.startAt(peers.get(0));
+    fleet.awaitJoins();
+    fleet.start(3);
+    fleet.awaitJoins();
+    assertEquals(1, count(listed));
+    listed.leave();
+    fleet.run(NODE_TIMEOUT);
+
+    SimNode restarted = fleet.startAt(listed.address);
+    fleet.run(4 * NODE_TIMEOUT);
+    assertEquals(4, restarted.told.size());
+    assertEquals(2, count(restarted));
+  }
+
+  @Test
+  void oneOfTwoNodesContinuesThoughTheRestartedOneHasFoundedACluster() {
+    List<SimNode> two = clusterOf(2, 1);
+    fleet.heal();
+    fleet.kill(two.get(0));
+    fleet.run(NODE_TIMEOUT);
+    SimNode restarted = fleet.startAt(two.get(0).address);
+    fleet.isolate(List.of(restarted));
+    fleet.awaitJoins();
+
+    fleet.settle();
+    assertEquals(4, count(restarted));
+  }
+
+  @Test
+  void theSurvivorOfTwoKeepsItsDataThoughTheRestartedOneHasUsedSome() {
+    List<SimNode> two = clusterOf(2, 5);
+    fleet.heal();
+    fleet.kill(two.get(0));
+    fleet.run(NODE_TIMEOUT);
+    SimNode restarted = fleet.startAt(two.get(0).address);
+    fleet.isolate(List.of(restarted));
+    fleet.awaitJoins();
+    assertEquals(1, count(restarted));
+
+    fleet.heal();
+    fleet.run(4 * NODE_TIMEOUT);
+    assertEquals(6, count(restarted));
+  }
+
+  @Test
+  void oneSideKeepsItsDataIfANodeJoinsDuringTheMerger() {
+    for (int seed = 0; seed < 30; seed++) {
+      fleet = new Fleet(seed);
+      SimNode older = clusterOf(1, 1).get(0);
+      List<SimNode> younger = clusterOf(2, 1);
+      fleet.heal();
+      fleet.network.weather(new Weather(0, 0, 10_000, 10_000, 0));
+      fleet.runUntil(2 * NODE_TIMEOUT, () -> younger.stream().anyMatch(node -> !node.connected()));
+      fleet.run(fleet.random.nextInt(100));
+      fleet.start(2);
+      fleet.run(4 * NODE_TIMEOUT);
+      assertEquals(2, count(older));
+    }
+  }
+
+  @Test
+  void aStrayNodeWhoseDataHasNoMajorityDoesNotDisableACluster() {
+    SimNode healthy = clusterOf(3, 0).get(0);
+    fleet.kill(clusterOf(2, 1).get(0));
+    fleet.run(NODE_TIMEOUT);
+
+    fleet.heal();
+    fleet.run(12 * NODE_TIMEOUT);
+    assertEquals("", healthy.manager.overview().trouble());
+  }
+
+  @Test
+  void theNodesOfTheYoungerClusterMoveTogether() {
+    SimNode older = clusterOf(1, 0).get(0);
+    SimNode first = clusterOf(1, 0).get(0);
+    fleet.run(NODE_TIMEOUT / 2);
+    sides.put(fleet.start(1).get(0), List.of(first));
+    fleet.awaitJoins();
+
+    fleet.heal();
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> older.told.size() > 1);
+    fleet.run(NODE_TIMEOUT / 10);
+    assertEquals(3, older.told.size());
   }
 
   @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster;
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.sim.Network.Weather;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,7 +74,33 @@ enum Ordeal {
       fleet.start(fleet.random.nextInt(2, 9));
       fleet.run(fleet.random.nextInt(1500, 8000));
       fleet.heal();
+      if (fleet.random.nextBoolean()) {
+        // Decisions take a while, and newcomers change the sizes by which they are made.
+        List<SimNode> connected = fleet.nodes().stream().filter(SimNode::connected).toList();
+        fleet.network.weather(new Weather(0, 0, 10_000, 10_000, 0));
+        fleet.runUntil(2 * NODE_TIMEOUT, () -> !connected.stream().allMatch(SimNode::connected));
+        fleet.run(moment(fleet, 300));
+        fleet.start(Math.min(9 - fleet.nodes().size(), fleet.random.nextInt(3)));
+      }
       new Storm(fleet, fleet.voters::canSpare).rage(fleet.random.nextInt(8));
+    }
+  },
+
+  /** A list of peers names only some of the nodes. These come back after the faults, and may found a second cluster. */
+  UNLISTED {
+    @Override
+    void inflict(Fleet fleet) {
+      List<String> peers = List.of("p1:7700", "p2:7700", "p3:7700").subList(0, fleet.random.nextInt(1, 4));
+      fleet.options.setDns("").setPeers(peers);
+      peers.forEach(fleet::startAt);
+      begin(fleet, fleet.random.nextInt(1, 5));
+      new Storm(fleet, fleet.voters::canSpare).rage(6);
+      for (String peer : peers) {
+        fleet.at(peer).filter(fleet.voters::canSpare).ifPresent(SimNode::leave);
+        fleet.run(moment(fleet, 3000));
+      }
+      fleet.run(fleet.options.getLeaveTimeout());
+      peers.stream().filter(peer -> fleet.at(peer).isEmpty()).forEach(fleet::startAt);
     }
   },
 

@@ -74,7 +74,8 @@ final class SimHost implements Host {
 
   @Override
   public Future<List<String>> discover() {
-    return Future.future(found -> env.schedule(fleet.dnsDelay(), () -> fleet.lookUp(owner).onComplete(found)));
+    return !fleet.options.getPeers().isEmpty() ? Future.succeededFuture(fleet.options.getPeers())
+      : Future.future(found -> env.schedule(fleet.dnsDelay(), () -> fleet.lookUp(owner).onComplete(found)));
   }
 
   @Override
