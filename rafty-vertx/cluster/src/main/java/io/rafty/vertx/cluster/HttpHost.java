@@ -21,6 +21,7 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
@@ -150,12 +151,18 @@ final class HttpHost implements Host {
 
   /** Passes on only what a node of this application answers, so that this is no way into other servers. */
   private void relay(ClusterNode node, RoutingContext context, String address) {
+    if (!RaftRouter.isOfServer(context.request())) {
+      // Any web page can make a browser send a GET, but not with this content type.
+      context.response().setStatusCode(415).end();
+      return;
+    }
     if (relayed >= MOST_RELAYED || address.contains("/")) {
       context.response().setStatusCode(502).end();
       return;
     }
     relayed++;
-    presence(address, "").onComplete((presence, failure) -> {
+    Future<Buffer> answer = peers(Directory.GROUP).getOnce(address, PRESENCE);
+    answer.map(body -> Presence.of(Fields.of(body))).onComplete((presence, failure) -> {
       relayed--;
       if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
         node.met(address);

@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.spi.Peer;
@@ -189,10 +190,22 @@ public final class HttpPeers implements PeersProvider {
    *     answer with status 200 within {@link RaftOptions#getRequestTimeout()}
    */
   public Future<Buffer> get(String address, String route) {
+    return get(address, route, true);
+  }
+
+  /** Like {@link #get}, but keeps no connection open. For addresses that others choose, whose number has no limit. */
+  public Future<Buffer> getOnce(String address, String route) {
+    return get(address, route, false);
+  }
+
+  private Future<Buffer> get(String address, String route, boolean keepAlive) {
     long timeout = options.getRequestTimeout();
     return Future.succeededFuture(address).map(PeerAddress::parse).compose(to -> {
       RequestOptions get = to.request(HttpMethod.GET, route, timeout)
         .putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE);
+      if (!keepAlive) {
+        get.putHeader(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+      }
       security.secrets().first()
         .ifPresent(secret -> get.putHeader(HttpHeaderNames.AUTHORIZATION, Secrets.header(secret)));
       return client.request(get);

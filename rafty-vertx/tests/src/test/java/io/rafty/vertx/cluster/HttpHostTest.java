@@ -11,13 +11,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.WrittenLog;
+import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.shareddata.Counter;
 import java.io.IOException;
@@ -26,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +52,7 @@ class HttpHostTest {
 
   private final WrittenLog log = WrittenLog.open();
   private final Vertx plain = Vertx.vertx();
+  private final HttpClient http = plain.createHttpClient();
 
   @TempDir
   private Path folder;
@@ -117,6 +123,27 @@ class HttpHostTest {
     until("its data", () -> await(older.sharedData().getCounter("visits").compose(Counter::get).otherwise(0L)) == 1000);
   }
 
+  /** A caller could name ever new addresses, until the process has no file descriptor left. */
+  @Test
+  void aRelayKeepsNoConnectionOpen() throws IOException {
+    RaftClusterOptions options = loopback(1);
+    nodes.start(options);
+    Promise<Void> closed = Promise.promise();
+    int target = await(plain.createNetServer().connectHandler(relay -> relay.closeHandler(closed::complete)
+      .handler(request -> relay.write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"))).listen(0, HERE)).actualPort();
+
+    assertEquals(502, relayed(options.getPort(), target, WireCodec.CONTENT_TYPE));
+    await(closed.future().timeout(20, TimeUnit.SECONDS));
+  }
+
+  @Test
+  void aWebPageCannotUseTheRelay() throws IOException {
+    RaftClusterOptions options = loopback(1);
+    nodes.start(options);
+    assertEquals(200, relayed(options.getPort(), options.getPort(), WireCodec.CONTENT_TYPE));
+    assertEquals(415, relayed(options.getPort(), options.getPort(), "text/plain"));
+  }
+
   @Test
   void onlyNodesWithTheSecretJoin() throws IOException {
     RaftClusterOptions options = loopback(2);
@@ -185,6 +212,11 @@ class HttpHostTest {
     assertEquals("hello", await(first.eventBus().request("echo", "hello")).body());
     assertEquals(List.of(addressOfSecond), overview(first).nodes().stream().filter(node -> node.registrations() == 1)
       .map(ClusterOverview.Node::address).toList());
+  }
+
+  private int relayed(int relay, int target, String contentType) {
+    return await(http.request(HttpMethod.GET, relay, HERE, "/presence?of=" + HERE + ":" + target)
+      .compose(get -> get.putHeader("Content-Type", contentType).send())).statusCode();
   }
 
   private void refused(RaftClusterOptions options, String why) {
