@@ -213,8 +213,9 @@ final class Group<M extends StateMachine> {
         abandon("there is an older cluster at " + leader);
       } else if (!leader.equals(unreachedBy)) {
         unreachedBy = leader;
-        host.log(Env.Level.WARNING, "there is a second cluster at " + leader + ", which does not reach this node at "
-          + self.address() + ": check the firewall and option 'publicHost'. The clusters merge once it does");
+        host.log(Env.Level.WARNING, "there is a second cluster at " + leader + ", but that node and this one at "
+          + self.address() + " do not reach each other: check the firewall, and options 'publicHost' and 'security' of"
+          + " both. The clusters merge once they do");
       }
     }));
   }
