@@ -208,7 +208,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
    */
   private boolean bringsDataInto(Replica<Directory> nodes) {
     DataPlan theirs = nodes.machine().dataPlan();
-    return !durable && !plannedBy.equals(Optional.of(nodes.cluster())) && !theirs.origin().equals(plan.origin())
+    return !plannedBy.equals(Optional.of(nodes.cluster())) && !theirs.origin().equals(plan.origin())
       && group.replica().filter(own -> own.counts() && accepts(own.cluster()) && outweighs(own, theirs)).isPresent();
   }
 
@@ -235,6 +235,9 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       plan = nodes.machine().dataPlan();
       plannedAt = host.env().now();
       nodesAtPlan = addresses().size();
+      // A node that is starting fails with this message instead.
+      foreignFolder().filter(foreign -> access.isPresent())
+        .ifPresent(foreign -> host.log(Env.Level.WARNING, foreign.getMessage()));
     }
     Optional<String> held = stored.or(() -> group.seat().map(seat -> seat.cluster().origin()));
     stored = held.filter(origin -> durable);

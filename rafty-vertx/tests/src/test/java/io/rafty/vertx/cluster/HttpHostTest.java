@@ -104,9 +104,25 @@ class HttpHostTest {
 
   @Test
   void twoClustersMergeAndKeepTheDataOfTheLargerOne() throws IOException {
+    Vertx older = merged(node -> "").get(0);
+    until("its data", () -> await(older.sharedData().getCounter("visits").compose(Counter::get).otherwise(0L)) == 1000);
+  }
+
+  @Test
+  void withFoldersTheLargerClusterKeepsItsDataAndTheStrayNodeSaysWhatToDo() throws IOException {
+    List<Vertx> both = merged(node -> folder.resolve("data" + node).toString());
+    String advice = folder.resolve("data0") + " has other shared data than the cluster";
+    until("the stray node is not ready", () -> overview(both.get(0)).trouble().contains(advice));
+    until("the larger cluster is", () -> overview(both.get(1)).ready());
+    assertEquals(1000, await(both.get(1).sharedData().getCounter("visits").compose(Counter::get)));
+    until("a warning", () -> !log.with("WARNING cluster manager: " + advice).isEmpty());
+  }
+
+  /** The node of an older cluster that has counted to 1, and one of the two of a younger one that is at 1000. */
+  private List<Vertx> merged(Function<Integer, String> folders) throws IOException {
     List<Integer> ports = FreePorts.take(4);
     Function<Integer, RaftClusterOptions> at = node -> new RaftClusterOptions().setHost(HERE).setPort(ports.get(node))
-      .setExpectedNodes(1).setPeers(List.of(HERE + ":" + ports.get(node)));
+      .setExpectedNodes(1).setPeers(List.of(HERE + ":" + ports.get(node))).setDataFolder(folders.apply(node));
     Vertx older = nodes.start(at.apply(0));
     List<String> apart = List.of(HERE + ":" + ports.get(1), HERE + ":" + ports.get(3));
     Vertx younger = nodes.start(at.apply(1).setPeers(apart));
@@ -120,7 +136,7 @@ class HttpHostTest {
       client.connect(ports.get(0), HERE).compose(called -> Future.join(caller.pipeTo(called), called.pipeTo(caller)));
     }).listen(ports.get(3), HERE));
     until("one cluster", () -> overview(older).nodes().size() == 3);
-    until("its data", () -> await(older.sharedData().getCounter("visits").compose(Counter::get).otherwise(0L)) == 1000);
+    return List.of(older, younger);
   }
 
   /** A caller could name ever new addresses, until the process has no file descriptor left. */
