@@ -35,6 +35,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private Optional<Long> listedSince = Optional.empty();
   private List<String> discovered = List.of();
   private Optional<String> lastMet = Optional.empty();
+  private long nextMeeting = Long.MIN_VALUE;
   private String discoveryFailure = "";
   private String obstacle = "discovery has not answered";
   private int ticksWithoutMajority;
@@ -191,10 +192,16 @@ final class ClusterNode implements Group.Owner<Directory> {
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
   }
 
-  /** This node has reached an address on request. Another cluster may be there, which discovery does not show. */
+  /**
+   * This node has reached an address on request. Another cluster may be there, which discovery does not show. Roll
+   * calls keep their connections, so callers must not be able to add addresses at any rate.
+   */
   void met(String address) {
-    lastMet = Optional.of(address);
-    group.surveySoon();
+    if (host.env().now() >= nextMeeting) {
+      nextMeeting = host.env().now() + options.timing().answer();
+      lastMet = Optional.of(address);
+      group.surveySoon();
+    }
   }
 
   @Override

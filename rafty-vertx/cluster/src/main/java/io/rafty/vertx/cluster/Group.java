@@ -62,12 +62,12 @@ final class Group<M extends StateMachine> {
   private final boolean durable;
   private final Owner<M> owner;
   private final LostMajority lostMajority;
+  private final Merger merger;
   private Optional<Replica<M>> replica = Optional.empty();
   private List<String> seeds = List.of();
   /** Not complete while one replica gives way to the next. */
   private Future<Void> transition = Future.succeededFuture();
   private String failure = "";
-  private String unreachedBy = "";
   private int replicas;
   private long nextContact;
   private long nextCall;
@@ -85,6 +85,7 @@ final class Group<M extends StateMachine> {
     this.durable = durable;
     this.owner = owner;
     this.lostMajority = new LostMajority(self, name);
+    this.merger = new Merger(self, name, owner::accepts);
     this.nextContact = host.env().now();
     this.nextCall = nextContact;
     this.nextSurvey = nextContact;
@@ -135,7 +136,7 @@ final class Group<M extends StateMachine> {
 
   /** Brings the next roll call forward. */
   void surveySoon() {
-    nextSurvey = Math.min(nextSurvey, nextCall);
+    nextSurvey = host.env().now();
   }
 
   private void confirm() {
@@ -150,6 +151,7 @@ final class Group<M extends StateMachine> {
   /** With a majority, only strangers are asked: they may have founded another cluster by mistake. */
   private void call(boolean lost) {
     calling = true;
+    nextSurvey = host.env().now() + timing.nodeTimeout();
     Optional<Replica<M>> caller = replica;
     Future<List<String>> candidates = owner.candidates();
     host.atMost(caller.isEmpty() ? timing.nodeTimeout() : timing.answer(), candidates).compose(over -> {
@@ -162,7 +164,6 @@ final class Group<M extends StateMachine> {
     }).onSuccess(roll -> {
       calling = false;
       nextCall = host.env().now() + Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size());
-      nextSurvey = host.env().now() + timing.nodeTimeout();
       if (!closed && replica.equals(caller) && transition.isComplete()) {
         decide(roll, lost && !hasMajority());
       }
@@ -173,11 +174,12 @@ final class Group<M extends StateMachine> {
     return seat.hasLeader() && owner.accepts(seat.cluster());
   }
 
-  private void decide(RollCall roll, boolean lost) {
+  private void decide(RollCall whole, boolean lost) {
     Optional<Replica<M>> before = replica;
     if (lost) {
-      owner.called(roll);
+      owner.called(whole);
     }
+    RollCall roll = merger.amongAlike(whole);
     Optional<Seat> oldest = roll.seats(name).filter(this::isOpen)
       .min(Comparator.comparing(Seat::cluster, ClusterId.OLDEST_FIRST));
     if (vacant()) {
@@ -186,7 +188,7 @@ final class Group<M extends StateMachine> {
       Replica<M> own = before.get();
       oldest.filter(seat -> own.counts() && seat.cluster().isOlderThan(own.cluster()))
         .ifPresent(older -> yieldTo(older.leader(), own));
-      invite(own, roll);
+      merger.inviteYounger(own, roll);
       if (lost) {
         lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,
           () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, roll, why)));
@@ -194,29 +196,11 @@ final class Group<M extends StateMachine> {
     }
   }
 
-  /** Nodes of a younger cluster may not discover this one, whose nodes need not be among their peers. */
-  private void invite(Replica<M> own, RollCall roll) {
-    roll.answers().forEach((address, there) -> there.seat(name)
-      .filter(seat -> own.hasMajority() && owner.accepts(seat.cluster()) && own.cluster().isOlderThan(seat.cluster()))
-      .ifPresent(younger -> host.askThrough(address, self.address())));
-  }
-
-  /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */
   private void yieldTo(String leader, Replica<M> own) {
-    Future<String> reached = host.askThrough(leader, self.address()).map(Presence::nodeId);
-    host.atMost(timing.answer(), reached).onSuccess(over -> replica.filter(own::equals).ifPresent(same -> {
-      if (self.id().equals(reached.result())) {
-        yielded = true;
-        // The other members should move at once too: until then, they miss the consumers of those that have moved.
-        own.nodeAddresses().stream().filter(fellow -> !fellow.equals(self.address()))
-          .forEach(fellow -> host.askThrough(fellow, leader));
-        abandon("there is an older cluster at " + leader);
-      } else if (!leader.equals(unreachedBy)) {
-        unreachedBy = leader;
-        host.log(Env.Level.WARNING, "there is a second cluster at " + leader + ", but that node and this one at "
-          + self.address() + " do not reach each other: check the firewall, and options 'publicHost' and 'security' of"
-          + " both. The clusters merge once they do");
-      }
+    merger.isReachedBy(leader).onSuccess(reached -> replica.filter(same -> reached && same == own).ifPresent(same -> {
+      yielded = true;
+      merger.takeAlong(own, leader);
+      abandon("there is an older cluster at " + leader);
     }));
   }
 

@@ -30,7 +30,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -145,11 +144,13 @@ class HttpHostTest {
     RaftClusterOptions options = loopback(1);
     nodes.start(options);
     Promise<Void> closed = Promise.promise();
+    // An answer that allows the connection to stay open for longer than the test may take.
+    String answer = "HTTP/1.1 200 OK\r\nKeep-Alive: timeout=86400\r\nContent-Length: 2\r\n\r\n{}";
     int target = await(plain.createNetServer().connectHandler(relay -> relay.closeHandler(closed::complete)
-      .handler(request -> relay.write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}"))).listen(0, HERE)).actualPort();
+      .handler(request -> relay.write(answer))).listen(0, HERE)).actualPort();
 
     assertEquals(502, relayed(options.getPort(), target, WireCodec.CONTENT_TYPE));
-    await(closed.future().timeout(20, TimeUnit.SECONDS));
+    await(closed.future());
   }
 
   @Test

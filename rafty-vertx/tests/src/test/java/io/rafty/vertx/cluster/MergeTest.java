@@ -148,6 +148,17 @@ class MergeTest {
     assertEquals(3, older.told.size());
   }
 
+  @Test
+  void clustersStayApartIfOnlyOneHasDataFolders() {
+    SimNode older = clusterOf(1, 0).get(0);
+    fleet.options.setDataFolder("data");
+    SimNode younger = clusterOf(1, 0).get(0);
+
+    meet();
+    assertEquals(List.of(1, 1), List.of(older.told.size(), younger.told.size()));
+    assertTrue(fleet.world.story(100).contains("only one of the two has option 'dataFolder'"));
+  }
+
   @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")
   @CsvSource({"default, shop, bank, 1", "default, shop.test, shop.live, 1", "default, shop, shops, 1",
     "default, shop, Shop.live.svc., 2", "named, shop, store, 2"})
