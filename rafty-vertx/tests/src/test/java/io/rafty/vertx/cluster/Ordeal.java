@@ -50,6 +50,7 @@ enum Ordeal {
           fleet.run(moment(fleet, 3000));
         }
         fleet.awaitJoins();
+        fleet.check(fleet.rosters.founded() == 1, Guarantee.HEALS, () -> "several clusters were founded");
         fleet.run(moment(fleet, 2000));
         fleet.some(Math.max(0, fleet.staying().size() - fleet.random.nextInt(1, 3))).forEach(node -> {
           node.leave();
@@ -57,7 +58,6 @@ enum Ordeal {
         });
       }
       fleet.settle();
-      fleet.check(fleet.rosters.founded() == 1, Guarantee.HEALS, () -> "several clusters were founded");
       fleet.nodes().forEach(SimNode::leave);
       fleet.await(Guarantee.IN_TIME, 1000, () -> fleet.nodes().stream().findAny().map(node -> node + " has not left"));
     }
@@ -68,19 +68,20 @@ enum Ordeal {
     @Override
     void inflict(Fleet fleet) {
       int parts = fleet.random.nextInt(2, 4);
-      fleet.data.unusedUntil(fleet.random.nextInt(12_000));
+      boolean slow = fleet.random.nextBoolean();
+      fleet.data.unusedUntil(slow ? 0 : fleet.random.nextInt(12_000));
       fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream()
         .filter(node -> (node.address.hashCode() - asker.address.hashCode()) % parts == 0).toList()));
       fleet.start(fleet.random.nextInt(2, 9));
       fleet.run(fleet.random.nextInt(1500, 8000));
       fleet.heal();
-      if (fleet.random.nextBoolean()) {
+      if (slow) {
         // Decisions take a while, and newcomers change the sizes by which they are made.
         List<SimNode> connected = fleet.nodes().stream().filter(SimNode::connected).toList();
         fleet.network.weather(new Weather(0, 0, 10_000, 10_000, 0));
         fleet.runUntil(2 * NODE_TIMEOUT, () -> !connected.stream().allMatch(SimNode::connected));
-        fleet.run(moment(fleet, 300));
-        fleet.start(Math.min(9 - fleet.nodes().size(), fleet.random.nextInt(3)));
+        fleet.run(fleet.random.nextInt(100));
+        fleet.start(Math.min(9 - fleet.nodes().size(), fleet.random.nextInt(1, 4)));
       }
       new Storm(fleet, fleet.voters::canSpare).rage(fleet.random.nextInt(8));
     }
