@@ -41,6 +41,7 @@ final class LocksAndCounters {
   private final Map<String, String> origins = new HashMap<>();
   private long firstUse;
   private long increments;
+  private boolean apart;
 
   LocksAndCounters(Fleet fleet) {
     this.fleet = fleet;
@@ -48,6 +49,11 @@ final class LocksAndCounters {
 
   void unusedUntil(long time) {
     firstUse = time;
+  }
+
+  /** Clusters with data folders are founded apart. Otherwise, all directories must have the same data. */
+  void foundedApart() {
+    apart = true;
   }
 
   boolean inUse() {
@@ -110,7 +116,8 @@ final class LocksAndCounters {
   }
 
   private String directory(SimNode node) {
-    return fleet.options.getDataFolder().isEmpty() ? ClusterId.parse(node.replica().cluster()).origin() : "any";
+    return fleet.options.getDataFolder().isEmpty() || apart ? ClusterId.parse(node.replica().cluster()).origin()
+      : "any";
   }
 
   private Ledger ledger(SimNode node) {

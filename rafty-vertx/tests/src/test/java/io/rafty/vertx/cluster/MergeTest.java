@@ -159,6 +159,116 @@ class MergeTest {
     assertTrue(fleet.world.story(100).contains("only one of the two has option 'dataFolder'"));
   }
 
+  @Test
+  void theDataOfTheLargerClusterStaysIfTheyMeetWhenAnOutageEnds() {
+    for (int seed = 0; seed < 25; seed++) {
+      fleet = new Fleet(seed);
+      SimNode stray = clusterOf(1, 2).get(0);
+      clusterOf(5, 7).forEach(node -> fleet.isolate(List.of(node)));
+      fleet.run(fleet.random.nextInt(3000, 8001));
+
+      meet();
+      assertEquals(8, count(stray), "seed " + seed);
+    }
+  }
+
+  @Test
+  void aNodeThatHasSleptDoesNotReplaceTheDataOfThoseThatContinued() {
+    fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+    List<SimNode> two = clusterOf(2, 1);
+    fleet.heal();
+    long wakes = fleet.now() + 8 * NODE_TIMEOUT;
+    two.get(0).freeze(8 * NODE_TIMEOUT);
+    fleet.run(3 * NODE_TIMEOUT);
+    SimNode added = fleet.start(3).get(0);
+    fleet.awaitJoins();
+    assertEquals(2, count(added));
+    two.get(1).leave();
+    fleet.run(wakes - fleet.now() - 1);
+    fleet.startAt(two.get(1).address);
+
+    meet();
+    assertEquals(3, count(added));
+  }
+
+  @Test
+  void aStrayNodeWithADataFolderDoesNotKeepOthersFromJoining() {
+    SimNode healthy = clusterOf(3, 1).get(0);
+    fleet.options.setDataFolder("data");
+    clusterOf(1, 0);
+    fleet.options.setDataFolder("");
+    meet();
+
+    fleet.start(1);
+    fleet.awaitJoins();
+    assertEquals(4, healthy.told.size());
+  }
+
+  @Test
+  void aStrayNodeThatDiesBeforeItsDataIsCopiedDoesNotDisableACluster() {
+    SimNode healthy = clusterOf(3, 0).get(0);
+    SimNode stray = clusterOf(1, 1).get(0);
+    fleet.heal();
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> healthy.manager.view().directory().dataPlan().open());
+    fleet.kill(stray);
+
+    fleet.settle();
+  }
+
+  @Test
+  void anOlderStrayNodeThatDiesDuringTheMergerDoesNotDisableACluster() {
+    SimNode stray = clusterOf(1, 0).get(0);
+    clusterOf(5, 1);
+    fleet.heal();
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> stray.told.size() > 1);
+    fleet.kill(stray);
+
+    fleet.settle();
+  }
+
+  @Test
+  void threeClustersHealAfterACutDuringTheirMerger() {
+    List<SimNode> oldest = clusterOf(3, 0);
+    SimNode stray = clusterOf(1, 1).get(0);
+    List<SimNode> two = clusterOf(2, 1);
+    fleet.heal();
+    fleet.isolate(List.of(stray));
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> oldest.get(0).manager.view().directory().dataPlan().open());
+    SimNode behind = two.get(oldest.get(0).told.contains(two.get(0).id) ? 1 : 0);
+    fleet.heal();
+    fleet.isolate(List.of(stray, behind));
+    fleet.run(8 * NODE_TIMEOUT);
+
+    fleet.settle();
+  }
+
+  @Test
+  void withDataFoldersTheDataOfTheLargerClusterStaysAndSurvivesAStop() {
+    fleet.options.setDataFolder("data");
+    fleet.data.foundedApart();
+    clusterOf(1, 2);
+    List<SimNode> larger = clusterOf(3, 7);
+    meet();
+    assertEquals(8, count(larger.get(0)));
+
+    fleet.nodes().forEach(fleet::kill);
+    larger.forEach(node -> fleet.startAt(node.address));
+    fleet.awaitJoins();
+    assertEquals(9, count(fleet.nodes().get(0)));
+  }
+
+  @Test
+  void withDataFoldersNodesThatHaveLeftDoNotMakeAClusterLarger() {
+    fleet.options.setDataFolder("data");
+    fleet.data.foundedApart();
+    SimNode larger = clusterOf(4, 2).get(0);
+    clusterOf(5, 7).subList(0, 2).forEach(SimNode::leave);
+    fleet.run(2 * NODE_TIMEOUT);
+
+    meet();
+    assertEquals(3, count(larger));
+  }
+
   @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")
   @CsvSource({"default, shop, bank, 1", "default, shop.test, shop.live, 1", "default, shop, shops, 1",
     "default, shop, Shop.live.svc., 2", "named, shop, store, 2"})
