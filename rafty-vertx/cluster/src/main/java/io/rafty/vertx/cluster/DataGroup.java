@@ -57,6 +57,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private Optional<ClusterId> plannedBy = Optional.empty();
   /** The plan that this node has asked to replace by its own. That request may succeed at any later time. */
   private Optional<DataPlan> challenged = Optional.empty();
+  /** When this node has come into another cluster with data that had no majority. */
+  private Optional<Long> doubtedSince = Optional.empty();
   private long plannedAt;
   private int nodesAtPlan;
   /** This node founds the group if the plan has this origin, and only once. */
@@ -216,7 +218,13 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     Set<String> holders = own.nodeAddresses();
     long others = theirs.open() ? addresses().stream().filter(address -> !holders.contains(address)).count() : 0;
     return theirs.equals(DataPlan.NONE) || challenged.equals(Optional.of(theirs))
-      || plan.open() && own.hasMajority() && holders.size() > others;
+      || plan.open() && holders.size() > others && (own.hasMajority() || mayRegainMajority());
+  }
+
+  /** Clusters meet when a network is mended, and this group may still be electing its leader then. */
+  private boolean mayRegainMajority() {
+    doubtedSince = doubtedSince.or(() -> Optional.of(host.env().now()));
+    return host.env().now() - doubtedSince.get() < self.options().getNodeTimeout();
   }
 
   /** Data without a majority is not offered: no node of the cluster would be ready any more. */
@@ -230,6 +238,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private void follow(Replica<Directory> nodes) {
     plannedBy = Optional.of(nodes.cluster());
     challenged = Optional.empty();
+    doubtedSince = Optional.empty();
     boolean news = !plan.equals(nodes.machine().dataPlan());
     if (news) {
       plan = nodes.machine().dataPlan();
