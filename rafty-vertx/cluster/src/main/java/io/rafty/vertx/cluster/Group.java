@@ -238,7 +238,7 @@ final class Group<M extends StateMachine> {
 
   private void foundAnew(Replica<M> own, RollCall roll, String why) {
     host.log(Env.Level.WARNING, "this node founds group '" + name + "' anew from its log: " + why);
-    ClusterId next = lostMajority.isSoleHeir(own, roll) ? own.cluster().heir(host) : own.cluster().successor(host);
+    ClusterId next = lostMajority.hasWholeLog(own, roll) ? own.cluster().heir(host) : own.cluster().successor(host);
     replica = Optional.empty();
     change(() -> own.node().stop().compose(stopped -> own.storage().passedTo(next))
       .compose(storage -> storage.found(next, founder(own.id()))

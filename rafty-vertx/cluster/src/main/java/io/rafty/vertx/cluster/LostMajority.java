@@ -91,11 +91,16 @@ final class LostMajority {
       .filter(why -> continues && fellows.stream().allMatch(seat -> BY_LOG.compare(seat, own.seat(group)) < 0));
   }
 
+  /** Under {@code CONTINUE}, the other one of two may have gone on alone before it was restarted. */
+  boolean hasWholeLog(Replica<?> own, RollCall roll) {
+    return !continues && isSoleHeir(own, roll);
+  }
+
   /**
    * Each of two voters has every committed entry, so nothing is lost if the other one is certainly gone. With a third
    * member, it may have passed votes on first; but not if a leader has since found another server at its address.
    */
-  boolean isSoleHeir(Replica<?> own, RollCall roll) {
+  private boolean isSoleHeir(Replica<?> own, RollCall roll) {
     Configuration members = own.configuration();
     return !members.joint() && members.voters().size() == 2 && members.isVoter(own.id())
       && members.members().stream().filter(other -> other.role().votes() && !other.id().equals(own.id()))
