@@ -214,8 +214,9 @@ final class ClusterNode implements Group.Owner<Directory> {
     self.learnAddress(roll);
     view.called(roll);
     lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
-    if (listedSince.isEmpty() && roll.answers().values().stream()
-      .anyMatch(other -> !other.seats().isEmpty() && other.durable() == options.getDataFolder().isEmpty())) {
+    List<Presence> members = roll.answers().values().stream().filter(other -> !other.seats().isEmpty()).toList();
+    if (listedSince.isEmpty() && !members.isEmpty()
+      && members.stream().allMatch(other -> other.durable() == options.getDataFolder().isEmpty())) {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
         + " is '" + options.getDataFolder() + "', unlike in the cluster"));
     } else if (group.vacant() && founds()) {
