@@ -255,6 +255,22 @@ class DataGroupTest {
   }
 
   @Test
+  void closingNodesWaitForOneThatWasTakenForDeadAndIsBack() {
+    eachSeed(() -> {
+      List<SimNode> three = start(3);
+      SimNode returning = three.get(0);
+      counts(1, returning);
+      fleet.isolate(List.of(returning));
+      pass(2);
+      fleet.heal();
+      fleet.runUntil(4 * Fleet.NODE_TIMEOUT, () -> three.stream().allMatch(node -> node.told.contains(returning.id)));
+      three.subList(1, 3).forEach(SimNode::leave);
+      pass(4);
+      counts(2, returning);
+    });
+  }
+
+  @Test
   void tokensGrowWhenAMinorityContinuesAndWhenItReturns() {
     eachSeed(() -> {
       fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
