@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +49,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Reaper reaper;
   private final boolean durable;
   private final Deque<Caller> waiting = new ArrayDeque<>();
+  /** The nodes without a replica that have answered when this one began to close. */
+  private final Set<String> alive = new HashSet<>();
   private Optional<Access> access = Optional.empty();
   /** The origin of the data in the folder. */
   private Optional<String> stored = Optional.empty();
@@ -345,18 +348,27 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** Waits for the nodes that are joining to enter this group: all others may be about to leave, too. */
   void whenShared(long deadline, Runnable leave) {
+    Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
+    host.atMost(self.options().timing().tick(), Future.join(addresses().stream()
+      .filter(address -> !durable && !holders.isEmpty() && !holders.contains(address))
+      .map(address -> host.ask(address).onSuccess(there -> alive.add(there.nodeId()))).toList()))
+      .onComplete(asked -> awaitCopies(deadline, leave));
+  }
+
+  private void awaitCopies(long deadline, Runnable leave) {
     long rest = deadline - host.env().now();
     if (rest > 0 && directory.get().filter(this::lacksCopies).isPresent()) {
-      host.env().schedule(Math.min(rest, self.options().timing().tick() / 10), () -> whenShared(deadline, leave));
+      host.env().schedule(Math.min(rest, self.options().timing().tick() / 10), () -> awaitCopies(deadline, leave));
     } else {
       leave.run();
     }
   }
 
-  /** A node that this group has removed is dead or leaving, though the directory may not know that yet. */
+  /** A node that this group has removed is dead or leaving, unless it answers: then it may be on its way back. */
   private boolean lacksCopies(Replica<Directory> nodes) {
     return !durable && group.replica().filter(own -> own.counts() && own.inContact())
-      .filter(own -> !own.nodesEver().containsAll(nodes.nodesWithAddress())).isPresent();
+      .filter(own -> !nodes.nodesWithAddress().stream()
+        .allMatch(id -> (alive.contains(id) ? own.nodesWithAddress() : own.nodesEver()).contains(id))).isPresent();
   }
 
   /** Releases this node's locks, then its vote. */
