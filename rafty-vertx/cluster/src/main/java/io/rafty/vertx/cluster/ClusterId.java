@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * The id of a Raft cluster, which also tells its age and descent.
  *
  * @param origin    random; a cluster that continues another after a lost majority has the same
- * @param foundedAt by the founder's wall clock; of two clusters that meet, the older one stays
+ * @param foundedAt by the founder's wall clock; of two equally large clusters that meet, the older one stays
  */
 record ClusterId(String text, String origin, long foundedAt) {
 
@@ -40,9 +40,5 @@ record ClusterId(String text, String origin, long foundedAt) {
   /** For a cluster that has all of this one's log: it keeps its rank among other clusters. */
   ClusterId heir(Host host) {
     return parse(newOrigin(host) + "." + origin + "." + (foundedAt + 1));
-  }
-
-  boolean isOlderThan(ClusterId other) {
-    return OLDEST_FIRST.compare(this, other) < 0;
   }
 }

@@ -225,7 +225,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   /**
-   * A former member that finds no cluster may merely be cut off. But if all nodes have given up theirs for an older
+   * A former member that finds no cluster may merely be cut off. But if all nodes have given up theirs for another
    * one that is gone, there is none to wait for.
    */
   private boolean founds() {

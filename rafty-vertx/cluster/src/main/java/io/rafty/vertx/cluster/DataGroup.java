@@ -58,10 +58,6 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private DataPlan plan = DataPlan.NONE;
   /** The cluster from whose directory the plan is. */
   private Optional<ClusterId> plannedBy = Optional.empty();
-  /** The plan that this node has asked to replace by its own. That request may succeed at any later time. */
-  private Optional<DataPlan> challenged = Optional.empty();
-  /** When this node has come into another cluster with data that had no majority. */
-  private Optional<Long> doubtedSince = Optional.empty();
   private long plannedAt;
   private int nodesAtPlan;
   /** This node founds the group if the plan has this origin, and only once. */
@@ -91,7 +87,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Also while the replica is reading the folder, or others would conclude that there is no data. */
   Optional<Seat> seat() {
     return group.seat()
-      .or(() -> stored.map(origin -> new Seat(NAME, ClusterId.parse(origin), "", "", 0, 0, List.of())));
+      .or(() -> stored.map(origin -> new Seat(NAME, ClusterId.parse(origin), 0, "", "", 0, 0, List.of())));
   }
 
   /** Reads the data folder, if there is one. */
@@ -176,7 +172,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     directory.get().ifPresent(nodes -> {
       if (bringsDataInto(nodes)) {
-        challenge(nodes.machine().dataPlan());
+        offerData();
       } else {
         follow(nodes);
       }
@@ -207,41 +203,24 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       .onSuccess(raised -> host.env().execute(opened)));
   }
 
-  /**
-   * When clusters merge, the data that more nodes have stays, so that a stray node cannot wipe out that of a large
-   * cluster. Sizes change meanwhile; but one directory decides, so the two sides cannot both give way.
-   */
+  /** When clusters merge, the data of the one that stays is kept. Only if it has none, that of the other one is. */
   private boolean bringsDataInto(Replica<Directory> nodes) {
-    DataPlan theirs = nodes.machine().dataPlan();
-    return !plannedBy.equals(Optional.of(nodes.cluster())) && !theirs.origin().equals(plan.origin())
-      && group.replica().filter(own -> own.counts() && accepts(own.cluster()) && outweighs(own, theirs)).isPresent();
+    return !plannedBy.equals(Optional.of(nodes.cluster())) && nodes.machine().dataPlan().equals(DataPlan.NONE)
+      && group.replica().filter(own -> own.counts() && accepts(own.cluster())).isPresent();
   }
 
-  private boolean outweighs(Replica<SharedStateMachine> own, DataPlan theirs) {
-    Set<String> holders = own.nodeAddresses();
-    long others = theirs.open() ? addresses().stream().filter(address -> !holders.contains(address)).count() : 0;
-    return theirs.equals(DataPlan.NONE) || challenged.equals(Optional.of(theirs))
-      || plan.open() && holders.size() > others && (own.hasMajority() || mayRegainMajority());
-  }
-
-  /** Clusters meet when a network is mended, and this group may still be electing its leader then. */
-  private boolean mayRegainMajority() {
-    doubtedSince = doubtedSince.or(() -> Optional.of(host.env().now()));
-    return host.env().now() - doubtedSince.get() < self.options().getNodeTimeout();
-  }
-
-  /** Data without a majority is not offered: no node of the cluster would be ready any more. */
-  private void challenge(DataPlan theirs) {
-    if (group.hasMajority() || challenged.equals(Optional.of(theirs))) {
-      challenged = Optional.of(theirs);
-      propose(theirs, new DataPlan(plan.origin(), true));
+  /**
+   * The cluster must not come to wait for a few nodes that may be gone. So data in memory is opened only when it has
+   * enough voters, like new data; and data on disks, which is never replaced, is offered only with a majority.
+   */
+  private void offerData() {
+    if (!durable || group.hasMajority()) {
+      propose(DataPlan.NONE, new DataPlan(plan.origin(), durable));
     }
   }
 
   private void follow(Replica<Directory> nodes) {
     plannedBy = Optional.of(nodes.cluster());
-    challenged = Optional.empty();
-    doubtedSince = Optional.empty();
     boolean news = !plan.equals(nodes.machine().dataPlan());
     if (news) {
       plan = nodes.machine().dataPlan();
@@ -266,27 +245,41 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       ownOrigin = ClusterId.newOrigin(host);
       group.found(plan.origin());
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
-      propose(plan, new DataPlan(plan.origin(), true));
-    } else if (!durable && !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled())) {
+      // Until its configuration is committed, the group would still die with its founder.
+      proposeAfter(group.replica().get()::commitAll, plan, new DataPlan(plan.origin(), true));
+    } else if (!durable && (needsNewData() || stalled() && lacksLeader())) {
       propose(plan, new DataPlan(ownOrigin, false));
     } else if (news) {
       group.tick();
     }
   }
 
-  /** True if the founder seems to have died. It has acknowledged nothing. */
+  private boolean needsNewData() {
+    return !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled());
+  }
+
+  private boolean lacksLeader() {
+    return group.replica().filter(own -> own.node().state().leaderId().isEmpty()).isPresent();
+  }
+
+  /** True if the founder seems to have died. It has acknowledged nothing in this cluster. */
   private boolean stalled() {
     return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2;
   }
 
   private boolean isSafe(Replica<SharedStateMachine> own, Replica<Directory> nodes) {
-    return own.node().state().isLeader() && own.configuration().voters().size()
+    return own.node().state().isLeader() && !own.configuration().joint() && own.configuration().voters().size()
       >= Math.min(Math.min(SAFE_VOTERS, self.options().getMaxVoters()), nodes.machine().nodes().size());
   }
 
   private void propose(DataPlan expected, DataPlan next) {
-    directory.get().filter(nodes -> proposal.isComplete()).ifPresent(nodes -> proposal =
-      nodes.node().request(new Command.Plan(expected, next).toJson().toBuffer()).compose(decided -> nodes.confirm()));
+    proposeAfter(Future::succeededFuture, expected, next);
+  }
+
+  private void proposeAfter(Supplier<Future<?>> first, DataPlan expected, DataPlan next) {
+    directory.get().filter(nodes -> proposal.isComplete()).ifPresent(nodes -> proposal = first.get()
+      .compose(done -> nodes.node().request(new Command.Plan(expected, next).toJson().toBuffer()))
+      .compose(decided -> nodes.confirm()));
   }
 
   /** Begins with empty data only if every node has answered that it has none. */
@@ -299,8 +292,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     boolean nowhere = group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
       && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
     obstacle = nowhere ? reasonNotToBegin() : "";
-    boolean needed = plan.open() || !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled());
-    if (nowhere && obstacle.isEmpty() && needed) {
+    if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
       }

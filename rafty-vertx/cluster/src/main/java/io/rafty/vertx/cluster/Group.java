@@ -11,7 +11,6 @@ import io.rafty.vertx.cluster.Presence.Seat;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,7 +99,7 @@ final class Group<M extends StateMachine> {
     return replica.isEmpty() && transition.isComplete() && !closed;
   }
 
-  /** True if this node has given up its cluster for an older one, and has been in none since. */
+  /** True if this node has given up its cluster for another one, and has been in none since. */
   boolean yielded() {
     return yielded;
   }
@@ -180,17 +179,16 @@ final class Group<M extends StateMachine> {
       owner.called(whole);
     }
     RollCall roll = merger.amongAlike(whole);
-    Optional<Seat> oldest = roll.seats(name).filter(this::isOpen)
-      .min(Comparator.comparing(Seat::cluster, ClusterId.OLDEST_FIRST));
+    Optional<Seat> best = roll.seats(name).filter(this::isOpen).min(Seat.BY_RANK);
     if (vacant()) {
-      oldest.ifPresent(seat -> join(seat, roll));
+      best.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
-      oldest.filter(seat -> own.counts() && seat.cluster().isOlderThan(own.cluster()))
-        .ifPresent(older -> yieldTo(older.leader(), own));
-      merger.inviteYounger(own, roll);
+      best.filter(seat -> own.counts() && seat.outranks(own.seat(name)))
+        .ifPresent(seat -> yieldTo(seat.leader(), own));
+      merger.invite(own, roll);
       if (lost) {
-        lostMajority.reasonToAbandon(own, roll, oldest).ifPresentOrElse(this::abandon,
+        lostMajority.reasonToAbandon(own, roll, best).ifPresentOrElse(this::abandon,
           () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, roll, why)));
       }
     }
@@ -200,7 +198,7 @@ final class Group<M extends StateMachine> {
     merger.isReachedBy(leader).onSuccess(reached -> replica.filter(same -> reached && same == own).ifPresent(same -> {
       yielded = true;
       merger.takeAlong(own, leader);
-      abandon("there is an older cluster at " + leader);
+      abandon("there is a larger or older cluster at " + leader);
     }));
   }
 

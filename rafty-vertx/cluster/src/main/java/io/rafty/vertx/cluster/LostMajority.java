@@ -38,9 +38,9 @@ final class LostMajority {
   /**
    * Why the replica is of no more use, if so.
    *
-   * @param oldest of the clusters that have a leader
+   * @param best the first in rank of the clusters that have a leader
    */
-  Optional<String> reasonToAbandon(Replica<?> own, RollCall roll, Optional<Seat> oldest) {
+  Optional<String> reasonToAbandon(Replica<?> own, RollCall roll, Optional<Seat> best) {
     since = since.or(() -> Optional.of(self.host().env().now()));
     List<Seat> fellows = fellows(own, roll);
     if (fellows.stream().anyMatch(Seat::hasLeader)) {
@@ -51,12 +51,21 @@ final class LostMajority {
     if (!own.counts()) {
       // A replica knows no cluster while its first snapshot arrives, but it knows the leader.
       return Optional.of("it was not admitted: " + own.node().state().note())
-        .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (oldest.isEmpty() || lasts()));
+        .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (best.isEmpty() || lasts()));
     }
     // This node's own answer may still name a leader, if the process stood still during the roll call.
-    return oldest.filter(seat -> !seat.cluster().equals(own.cluster()))
-      .filter(seat -> seat.cluster().origin().equals(own.cluster().origin()) || continues && lasts())
+    return best.filter(seat -> !seat.cluster().equals(own.cluster()))
+      .filter(seat -> seat.cluster().origin().equals(own.cluster().origin())
+        || lasts() && (continues || hasLostVoterTo(seat.cluster(), own, roll)))
       .map(seat -> "the cluster continues at " + seat.leader());
+  }
+
+  /** Without a leader, members may disagree on their number. One that has moved has taken its vote along. */
+  private boolean hasLostVoterTo(ClusterId other, Replica<?> own, RollCall roll) {
+    List<String> moved = roll.seats(group).filter(seat -> seat.cluster().equals(other))
+      .map(seat -> Replica.nodeId(seat.memberId())).toList();
+    return own.configuration().everybody().stream().map(Member::id).filter(own.configuration()::isVoter)
+      .map(Replica::nodeId).anyMatch(moved::contains);
   }
 
   /** Why this replica, and no other, should found the group anew, if so. */

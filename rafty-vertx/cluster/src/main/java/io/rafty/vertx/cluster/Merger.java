@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Brings together clusters that were founded apart: the nodes of the younger one move to the older one. */
+/** Brings together clusters that were founded apart: the nodes of one move to the other, which outranks it. */
 final class Merger {
 
   private final Self self;
@@ -33,11 +33,11 @@ final class Merger {
     return new RollCall(roll.asked(), alike, roll.refusals(), roll.late());
   }
 
-  /** Nodes of a younger cluster may not discover this one, whose nodes need not be among their peers. */
-  void inviteYounger(Replica<?> own, RollCall roll) {
+  /** Nodes of a cluster that should give way may not discover this one, whose nodes need not be among their peers. */
+  void invite(Replica<?> own, RollCall roll) {
     roll.answers().forEach((address, there) -> there.seat(group)
-      .filter(seat -> own.hasMajority() && accepts.test(seat.cluster()) && own.cluster().isOlderThan(seat.cluster()))
-      .ifPresent(younger -> host.askThrough(address, self.address())));
+      .filter(seat -> own.hasMajority() && accepts.test(seat.cluster()) && own.seat(group).outranks(seat))
+      .ifPresent(outranked -> host.askThrough(address, self.address())));
   }
 
   /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,24 +19,34 @@ record Presence(String clusterName, String dns, String nodeId, String callerHost
   /**
    * The node's replica in a group.
    *
+   * @param size    the number of members
    * @param leader  the address of the leader's node; empty without a majority
    * @param members the ids of all members, if this replica leads; otherwise empty
    */
-  record Seat(String group, ClusterId cluster, String memberId, String leader, long commitIndex, long lastIndex,
-              List<String> members) {
+  record Seat(String group, ClusterId cluster, long size, String memberId, String leader, long commitIndex,
+              long lastIndex, List<String> members) {
+
+    /** Of two clusters that meet, the larger one stays, so that a stray node cannot harm it; or else the older one. */
+    static final Comparator<Seat> BY_RANK = Comparator.comparingLong(Seat::size).reversed()
+      .thenComparing(Seat::cluster, ClusterId.OLDEST_FIRST);
+
+    boolean outranks(Seat other) {
+      return !cluster.equals(other.cluster) && BY_RANK.compare(this, other) < 0;
+    }
 
     boolean hasLeader() {
       return !leader.isEmpty();
     }
 
     JsonObject toJson() {
-      return JsonObject.of("group", group, "cluster", cluster.text(), "memberId", memberId, "leader", leader,
-        "commitIndex", commitIndex, "lastIndex", lastIndex, "members", new JsonArray(members));
+      return JsonObject.of("group", group, "cluster", cluster.text(), "size", size, "memberId", memberId,
+        "leader", leader, "commitIndex", commitIndex, "lastIndex", lastIndex, "members", new JsonArray(members));
     }
 
     static Seat of(Fields json) {
-      return new Seat(json.text("group"), ClusterId.parse(json.text("cluster")), json.text("memberId"),
-        json.text("leader"), json.number("commitIndex"), json.number("lastIndex"), json.texts("members"));
+      return new Seat(json.text("group"), ClusterId.parse(json.text("cluster")), json.number("size"),
+        json.text("memberId"), json.text("leader"), json.number("commitIndex"), json.number("lastIndex"),
+        json.texts("members"));
     }
   }
 

@@ -131,6 +131,11 @@ final class Replica<M extends StateMachine> {
     });
   }
 
+  /** On the leader: succeeds when all entries that its log has now are committed. */
+  Future<?> commitAll() {
+    return node.machine(Barrier.NAME).request(Buffer.buffer());
+  }
+
   boolean confirmedAfter(long time) {
     return established && confirmedAt > time;
   }
@@ -159,7 +164,7 @@ final class Replica<M extends StateMachine> {
     NodeState state = node.state();
     String leader = state.leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)
       .map(Replica::nodeAddress).orElse("");
-    return new Seat(group, cluster(), id(), leader, state.commitIndex(), state.lastIndex(),
-      state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
+    return new Seat(group, cluster(), configuration().members().size(), id(), leader, state.commitIndex(),
+      state.lastIndex(), state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
   }
 }

@@ -132,7 +132,7 @@ final class Consumers {
     return consumer.removing == NEVER && consumer.removalsOfNode == fleet.rosters.removals(consumer.node);
   }
 
-  /** A node that goes to an older cluster leaves its Raft group at once, and the list only after the node timeout. */
+  /** A node that goes to another cluster leaves its Raft group at once, and the list only after the node timeout. */
   private static boolean hasMovedAway(Consumer consumer, SimNode asker) {
     return (!consumer.node.connected() || !consumer.node.replica().cluster().equals(consumer.cluster))
       && asker.host.state(Directory.GROUP).flatMap(state -> state.configuration().member(consumer.memberId)).isEmpty();

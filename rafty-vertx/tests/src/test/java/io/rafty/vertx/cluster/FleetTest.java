@@ -35,6 +35,11 @@ class FleetTest {
   }
 
   @Test
+  void aClusterWithoutALeaderFollowsAVoterThatHasMovedToAnother() {
+    FleetSeeds.run("MERGER", 177, 1);
+  }
+
+  @Test
   void callsWaitForAnElectionIfANewNodeHasTheAddressOfTheDeadLeader() {
     FleetSeeds.run("CHURN", 60, 1);
   }

@@ -33,17 +33,17 @@ class MergeTest {
   }
 
   @Test
-  void aClusterKeepsRunningUntilTheOlderOneCanReachIt() {
-    SimNode older = clusterOf(1, 0).get(0);
+  void aClusterKeepsRunningUntilTheLargerOneCanReachIt() {
+    List<SimNode> larger = clusterOf(4, 0);
     List<SimNode> younger = clusterOf(3, 1);
     List<BooleanSupplier> connected = younger.stream().map(SimNode::staysConnected).toList();
     fleet.heal();
-    younger.forEach(node -> fleet.block(older, node));
+    younger.forEach(node -> larger.forEach(other -> fleet.block(other, node)));
     fleet.run(4 * NODE_TIMEOUT);
     assertTrue(connected.stream().allMatch(BooleanSupplier::getAsBoolean));
 
     meet();
-    assertEquals(2, count(older));
+    assertEquals(2, count(larger.get(0)));
   }
 
   @Test
@@ -111,11 +111,11 @@ class MergeTest {
   void oneSideKeepsItsDataIfANodeJoinsDuringTheMerger() {
     for (int seed = 0; seed < 30; seed++) {
       fleet = new Fleet(seed);
-      SimNode older = clusterOf(1, 1).get(0);
-      List<SimNode> younger = clusterOf(2, 1);
+      SimNode older = clusterOf(1 + seed % 2, 1).get(0);
+      clusterOf(2, 1);
       fleet.heal();
       fleet.network.weather(new Weather(0, 0, 10_000, 10_000, 0));
-      fleet.runUntil(2 * NODE_TIMEOUT, () -> younger.stream().anyMatch(node -> !node.connected()));
+      fleet.runUntil(2 * NODE_TIMEOUT, () -> fleet.nodes().stream().anyMatch(node -> !node.connected()));
       fleet.run(fleet.random.nextInt(100));
       fleet.start(2);
       fleet.run(4 * NODE_TIMEOUT);
@@ -135,17 +135,18 @@ class MergeTest {
   }
 
   @Test
-  void theNodesOfTheYoungerClusterMoveTogether() {
-    SimNode older = clusterOf(1, 0).get(0);
+  void theNodesOfTheSmallerClusterMoveTogether() {
+    SimNode larger = clusterOf(3, 0).get(0);
     SimNode first = clusterOf(1, 0).get(0);
     fleet.run(NODE_TIMEOUT / 2);
     sides.put(fleet.start(1).get(0), List.of(first));
     fleet.awaitJoins();
 
-    fleet.heal();
-    fleet.runUntil(2 * NODE_TIMEOUT, () -> older.told.size() > 1);
+    // Only the smaller cluster finds the other, so that no invitation hurries it.
+    fleet.dns(1, asker -> Fleet.addresses(sides.get(asker).contains(first) ? fleet.nodes() : sides.get(asker)));
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> larger.told.size() > 3);
     fleet.run(NODE_TIMEOUT / 10);
-    assertEquals(3, older.told.size());
+    assertEquals(5, larger.told.size());
   }
 
   @Test
@@ -206,24 +207,30 @@ class MergeTest {
 
   @Test
   void aStrayNodeThatDiesBeforeItsDataIsCopiedDoesNotDisableACluster() {
-    SimNode healthy = clusterOf(3, 0).get(0);
-    SimNode stray = clusterOf(1, 1).get(0);
-    fleet.heal();
-    fleet.runUntil(2 * NODE_TIMEOUT, () -> healthy.manager.view().directory().dataPlan().open());
-    fleet.kill(stray);
+    for (int millis = 0; millis < 400; millis += 20) {
+      fleet = new Fleet(millis);
+      clusterOf(3, 0);
+      SimNode stray = clusterOf(1, 1).get(0);
+      fleet.heal();
+      fleet.network.weather(new Weather(0, 0, 5000, 5000, 0));
+      fleet.runUntil(2 * NODE_TIMEOUT, () -> !stray.connected());
+      fleet.run(millis);
+      fleet.kill(stray);
 
-    fleet.settle();
+      fleet.settle();
+    }
   }
 
   @Test
   void anOlderStrayNodeThatDiesDuringTheMergerDoesNotDisableACluster() {
     SimNode stray = clusterOf(1, 0).get(0);
-    clusterOf(5, 1);
+    List<BooleanSupplier> connected = clusterOf(5, 1).stream().map(SimNode::staysConnected).toList();
     fleet.heal();
     fleet.runUntil(2 * NODE_TIMEOUT, () -> stray.told.size() > 1);
     fleet.kill(stray);
 
     fleet.settle();
+    assertTrue(connected.stream().allMatch(BooleanSupplier::getAsBoolean));
   }
 
   @Test
@@ -233,7 +240,7 @@ class MergeTest {
     List<SimNode> two = clusterOf(2, 1);
     fleet.heal();
     fleet.isolate(List.of(stray));
-    fleet.runUntil(2 * NODE_TIMEOUT, () -> oldest.get(0).manager.view().directory().dataPlan().open());
+    fleet.runUntil(2 * NODE_TIMEOUT, () -> oldest.get(0).told.size() > 3);
     SimNode behind = two.get(oldest.get(0).told.contains(two.get(0).id) ? 1 : 0);
     fleet.heal();
     fleet.isolate(List.of(stray, behind));
