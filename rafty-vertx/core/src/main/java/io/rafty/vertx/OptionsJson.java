@@ -26,6 +26,7 @@ final class OptionsJson {
     Map.entry("priority", OptionKind.INTEGER), Map.entry("witness", OptionKind.FLAG),
     Map.entry("leaseReads", OptionKind.FLAG), Map.entry("maxClockDrift", OptionKind.SHARE),
     Map.entry("snapshots", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS),
+    Map.entry("commitNoticeDelay", OptionKind.MILLIS),
     Map.entry("maxVoters", OptionKind.INTEGER), Map.entry("sessionTimeout", OptionKind.MILLIS)));
 
   private OptionsJson() {

@@ -52,6 +52,7 @@ final class OptionsRules {
     range("maxEntriesPerAppend", options.getMaxEntriesPerAppend(), 1, 1 << 20);
     range("maxBytesPerAppend", options.getMaxBytesPerAppend(), 1, 1 << 28);
     range("maxAppendsInFlight", options.getMaxAppendsInFlight(), 1, 1024);
+    range("commitNoticeDelay", options.getCommitNoticeDelay(), 0, 1000);
     range("maxPendingRequests", options.getMaxPendingRequests(), 1, 1 << 24);
     range("maxPendingBytes", options.getMaxPendingBytes(), 1024, 1L << 40);
     range("tailBytes", options.getTailBytes(), 0, 1L << 40);

@@ -23,6 +23,7 @@ public final class RaftOptions {
   /** Of {@link #getMaxEntriesPerAppend()}. */ public static final int DEFAULT_MAX_ENTRIES_PER_APPEND = 1024;
   /** Of {@link #getMaxBytesPerAppend()}. */ public static final int DEFAULT_MAX_BYTES_PER_APPEND = 1 << 20;
   /** Of {@link #getMaxAppendsInFlight()}. */ public static final int DEFAULT_MAX_APPENDS_IN_FLIGHT = 8;
+  /** Of {@link #getCommitNoticeDelay()}. */ public static final long DEFAULT_COMMIT_NOTICE_DELAY = 10;
   /** Of {@link #getMaxPendingRequests()}. */ public static final int DEFAULT_MAX_PENDING_REQUESTS = 65_536;
   /** Of {@link #getMaxPendingBytes()}. */ public static final long DEFAULT_MAX_PENDING_BYTES = 64L << 20;
   /** Of {@link #getTailBytes()}. */ public static final long DEFAULT_TAIL_BYTES = 16L << 20;
@@ -33,7 +34,6 @@ public final class RaftOptions {
   /** Of {@link #isLeaseReads()}. */ public static final boolean DEFAULT_LEASE_READS = false;
   /** Of {@link #getMaxClockDrift()}. */ public static final double DEFAULT_MAX_CLOCK_DRIFT = 0.1;
   /** Of {@link #getSessionTimeout()}. */ public static final long DEFAULT_SESSION_TIMEOUT = 600_000;
-
   private String nodeId = "";
   private String host = DEFAULT_HOST;
   private int port = DEFAULT_PORT;
@@ -50,6 +50,7 @@ public final class RaftOptions {
   private int maxEntriesPerAppend = DEFAULT_MAX_ENTRIES_PER_APPEND;
   private int maxBytesPerAppend = DEFAULT_MAX_BYTES_PER_APPEND;
   private int maxAppendsInFlight = DEFAULT_MAX_APPENDS_IN_FLIGHT;
+  private long commitNoticeDelay = DEFAULT_COMMIT_NOTICE_DELAY;
   private int maxPendingRequests = DEFAULT_MAX_PENDING_REQUESTS;
   private long maxPendingBytes = DEFAULT_MAX_PENDING_BYTES;
   private long tailBytes = DEFAULT_TAIL_BYTES;
@@ -248,6 +249,16 @@ public final class RaftOptions {
   /** Sets {@link #getMaxAppendsInFlight()}. */
   public RaftOptions setMaxAppendsInFlight(int maxAppendsInFlight) {
     this.maxAppendsInFlight = maxAppendsInFlight;
+    return this;
+  }
+
+  /** Milliseconds by which followers may learn of a commit late in a stream of commands. 0 costs more messages. */
+  public long getCommitNoticeDelay() {
+    return commitNoticeDelay;
+  }
+  /** Sets {@link #getCommitNoticeDelay()}. */
+  public RaftOptions setCommitNoticeDelay(long commitNoticeDelay) {
+    this.commitNoticeDelay = commitNoticeDelay;
     return this;
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.RaftSharedData;
@@ -178,6 +179,12 @@ final class ClusterNode implements Group.Owner<Directory> {
   @Override
   public Directory newMachine() {
     return new Directory();
+  }
+
+  /** Selectors must have a new consumer one round trip later, also after a burst of changes. */
+  @Override
+  public void tune(RaftOptions raftOptions) {
+    raftOptions.setCommitNoticeDelay(0);
   }
 
   /** A node that has been listed does not wait for discovery: DNS may be on the other side of a cut. */

@@ -1,7 +1,9 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.Presence.Seat;
 import io.rafty.vertx.node.Env;
@@ -154,6 +156,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   void tick() {
+    // No plan can be opened during an outage, so that time does not count.
+    plannedAt = directory.get().isEmpty() ? host.env().now() : plannedAt;
     access = access.map(open -> open.raised.failed() ? raiseTokens(open.replica, open.data) : open);
     changed();
     if (!plan.equals(DataPlan.NONE) || !waiting.isEmpty() || group.replica().isPresent()) {
@@ -246,8 +250,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       group.found(plan.origin());
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
       // Until its configuration is committed, the group would still die with its founder.
-      proposeAfter(group.replica().get()::commitAll, plan, new DataPlan(plan.origin(), true));
-    } else if (!durable && (needsNewData() || stalled() && lacksLeader())) {
+      proposeAfter(group.replica().get()::commitConfiguration, plan, new DataPlan(plan.origin(), true));
+    } else if (!durable && (needsNewData() || stalled() && group.replica().isPresent())) {
       propose(plan, new DataPlan(ownOrigin, false));
     } else if (news) {
       group.tick();
@@ -258,17 +262,14 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     return !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled());
   }
 
-  private boolean lacksLeader() {
-    return group.replica().filter(own -> own.node().state().leaderId().isEmpty()).isPresent();
-  }
-
   /** True if the founder seems to have died. It has acknowledged nothing in this cluster. */
   private boolean stalled() {
-    return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2;
+    return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2
+      && group.replica().flatMap(own -> own.node().state().leaderId()).isEmpty();
   }
 
   private boolean isSafe(Replica<SharedStateMachine> own, Replica<Directory> nodes) {
-    return own.node().state().isLeader() && !own.configuration().joint() && own.configuration().voters().size()
+    return own.hasMajority() && !own.configuration().joint() && own.configuration().voters().size()
       >= Math.min(Math.min(SAFE_VOTERS, self.options().getMaxVoters()), nodes.machine().nodes().size());
   }
 
@@ -314,8 +315,9 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** Each snapshot copies all maps, so larger ones call for fewer. */
   @Override
-  public long logBytes() {
-    return self.options().getSharedData().getMaxBytes() / 4;
+  public void tune(RaftOptions options) {
+    long logBytes = Math.max(options.getSnapshots().getLogBytes(), self.options().getSharedData().getMaxBytes() / 4);
+    options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes));
   }
 
   @Override

@@ -30,10 +30,8 @@ final class Group<M extends StateMachine> {
 
     M newMachine();
 
-    /** How much log there is between two snapshots. */
-    default long logBytes() {
-      return LOG_BYTES;
-    }
+    /** Adapts the options of a new replica. */
+    void tune(RaftOptions options);
 
     /** The addresses at which replicas may be. */
     Future<List<String>> candidates();
@@ -184,7 +182,8 @@ final class Group<M extends StateMachine> {
       best.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
-      best.filter(seat -> own.counts() && seat.outranks(own.seat(name)))
+      // Without a majority, this replica may not know how large its cluster has grown.
+      best.filter(seat -> own.hasMajority() && seat.outranks(own.seat(name)))
         .ifPresent(seat -> yieldTo(seat.leader(), own));
       merger.invite(own, roll);
       if (lost) {
@@ -278,7 +277,8 @@ final class Group<M extends StateMachine> {
     RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
       .setMaxVoters(self.options().getMaxVoters()).setTailBytes(LOG_BYTES)
       .setMaxCommandBytes(self.options().maxCommandBytes())
-      .setSnapshots(new SnapshotOptions().setLogBytes(Math.max(LOG_BYTES, owner.logBytes())));
+      .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
+    owner.tune(options);
     Replica<M> own = new Replica<>(host.env(), timing, owner.newMachine(), storage,
       machines -> host.serve(name, options, storage, machines, () -> seeds));
     replica = Optional.of(own);

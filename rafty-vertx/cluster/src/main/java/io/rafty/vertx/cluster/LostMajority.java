@@ -54,18 +54,18 @@ final class LostMajority {
         .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (best.isEmpty() || lasts()));
     }
     // This node's own answer may still name a leader, if the process stood still during the roll call.
+    // Under CONTINUE, a cluster of the same origin may be a stale splinter, and this one may soon have a leader again.
     return best.filter(seat -> !seat.cluster().equals(own.cluster()))
-      .filter(seat -> seat.cluster().origin().equals(own.cluster().origin())
-        || lasts() && (continues || hasLostVoterTo(seat.cluster(), own, roll)))
+      .filter(seat -> !continues && seat.cluster().origin().equals(own.cluster().origin())
+        || lasts() && (continues || hasLostMajorityTo(seat.cluster(), own, roll)))
       .map(seat -> "the cluster continues at " + seat.leader());
   }
 
-  /** Without a leader, members may disagree on their number. One that has moved has taken its vote along. */
-  private boolean hasLostVoterTo(ClusterId other, Replica<?> own, RollCall roll) {
+  /** True if so many voters have moved to the other cluster that the rest can never elect a leader. */
+  private boolean hasLostMajorityTo(ClusterId other, Replica<?> own, RollCall roll) {
     List<String> moved = roll.seats(group).filter(seat -> seat.cluster().equals(other))
       .map(seat -> Replica.nodeId(seat.memberId())).toList();
-    return own.configuration().everybody().stream().map(Member::id).filter(own.configuration()::isVoter)
-      .map(Replica::nodeId).anyMatch(moved::contains);
+    return !canElect(own.configuration(), id -> !moved.contains(Replica.nodeId(id)));
   }
 
   /** Why this replica, and no other, should found the group anew, if so. */
@@ -74,9 +74,7 @@ final class LostMajority {
     Configuration members = own.configuration();
     Predicate<String> answers = id -> id.equals(own.id())
       || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
-    boolean canElect = isMajority(members.voters(), answers)
-      && (!members.joint() || isMajority(members.outgoingVoters(), answers));
-    if (!own.counts() || canElect || fellows.stream().anyMatch(Seat::hasLeader)) {
+    if (!own.counts() || canElect(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)) {
       return Optional.empty();
     }
     List<Member> missing = members.everybody().stream().filter(member -> !answers.test(member.id())).toList();
@@ -131,6 +129,10 @@ final class LostMajority {
 
   private boolean lasts() {
     return since.filter(first -> self.host().env().now() - first >= nodeTimeout).isPresent();
+  }
+
+  private static boolean canElect(Configuration members, Predicate<String> votes) {
+    return isMajority(members.voters(), votes) && (!members.joint() || isMajority(members.outgoingVoters(), votes));
   }
 
   private static boolean isMajority(List<String> voters, Predicate<String> answers) {

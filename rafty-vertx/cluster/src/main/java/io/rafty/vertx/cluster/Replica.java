@@ -131,9 +131,11 @@ final class Replica<M extends StateMachine> {
     });
   }
 
-  /** On the leader: succeeds when all entries that its log has now are committed. */
-  Future<?> commitAll() {
-    return node.machine(Barrier.NAME).request(Buffer.buffer());
+  /** Succeeds when the present voters are committed, which a later entry proves. Fails if they have changed. */
+  Future<?> commitConfiguration() {
+    List<String> voters = configuration().voters();
+    return node.machine(Barrier.NAME).request(Buffer.buffer()).compose(written -> confirm())
+      .expecting(current -> !configuration().joint() && configuration().voters().equals(voters));
   }
 
   boolean confirmedAfter(long time) {

@@ -23,11 +23,12 @@ final class Leadership {
   private long lastTick;
   private boolean news;
   private final Quiescence quiescence;
-  private final CommitNotice notice = new CommitNotice();
+  private final CommitNotice notice;
 
   /** Begins to lead the current term, by appending an entry of that term (section 8). */
   Leadership(Replica replica) {
     this.replica = replica;
+    this.notice = new CommitNotice(replica.options().getCommitNoticeDelay());
     this.began = replica.now();
     this.lastTick = began;
     this.firstIndexOfTerm = replica.log().lastIndex() + 1;

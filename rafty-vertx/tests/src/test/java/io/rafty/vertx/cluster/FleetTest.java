@@ -35,7 +35,7 @@ class FleetTest {
   }
 
   @Test
-  void aClusterWithoutALeaderFollowsAVoterThatHasMovedToAnother() {
+  void aVoterThatIsCutOffDoesNotDesertItsClusterForAnother() {
     FleetSeeds.run("MERGER", 177, 1);
   }
 

@@ -4,11 +4,14 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.sim.Network.Weather;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -276,6 +279,81 @@ class MergeTest {
     assertEquals(3, count(larger));
   }
 
+  @Test
+  void aNodeThatContinuedAloneDoesNotReplaceTheDataOfFourDuringTheirOutage() {
+    fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+    List<SimNode> five = clusterOf(5, 1);
+    List<SimNode> four = five.subList(1, 5);
+    fleet.heal();
+    fleet.isolate(five.subList(0, 1));
+    fleet.run(3 * NODE_TIMEOUT);
+    assertEquals(2, count(four.get(0)));
+    separate(four);
+    fleet.run(NODE_TIMEOUT / 2);
+    fleet.heal();
+    separate(four);
+    fleet.run(4100);
+
+    meet();
+    assertEquals(3, count(four.get(0)));
+  }
+
+  @Test
+  void dataThatIsBroughtAlongSurvivesAnOutageDuringTheMerger() {
+    for (int seed = 0; seed < 30; seed++) {
+      fleet = new Fleet(seed);
+      SimNode larger = clusterOf(4, 0).get(0);
+      clusterOf(3, 5);
+      fleet.heal();
+      fleet.network.weather(new Weather(0, 0, 5000, 5000, 0));
+      fleet.runUntil(2 * NODE_TIMEOUT, () -> !larger.manager.view().directory().dataPlan().equals(DataPlan.NONE));
+      fleet.run(fleet.random.nextInt(100));
+      separate(fleet.nodes());
+      fleet.run(8000);
+
+      meet();
+      assertEquals(6, count(larger), "seed " + seed);
+    }
+  }
+
+  @Test
+  void dataThatIsCopiedStaysThoughItsLeaderCannotMove() {
+    List<SimNode> larger = clusterOf(4, 0);
+    List<SimNode> smaller = clusterOf(3, 5);
+    fleet.heal();
+    fleet.block(those(larger, Directory.GROUP, NodeState::isLeader).get(0),
+      those(smaller, DataGroup.NAME, NodeState::isLeader).get(0));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertEquals(6, count(larger.get(0)));
+  }
+
+  @Test
+  void sevenNodesDoNotFollowAVoterThatHasMissedTheirGrowth() {
+    fleet = new Fleet(0);
+    SimNode stray = clusterOf(3, 2).get(0);
+    List<SimNode> three = clusterOf(3, 7);
+    List<SimNode> behind = those(three, Directory.GROUP, state -> !state.isLeader()).subList(0, 1);
+    List<SimNode> others = new ArrayList<>(fleet.start(4));
+    others.forEach(node -> sides.put(node, three));
+    fleet.isolate(behind);
+    fleet.awaitJoins();
+    fleet.run(200);
+    three.stream().filter(node -> !behind.contains(node)).forEach(others::add);
+    separate(others);
+    fleet.run(NODE_TIMEOUT / 2);
+    fleet.heal();
+    separate(others);
+    others.forEach(node -> separate(List.of(node, behind.get(0))));
+    fleet.run(NODE_TIMEOUT);
+    fleet.heal();
+    separate(others);
+    fleet.run(2 * NODE_TIMEOUT);
+
+    meet();
+    assertEquals(8, count(stray));
+  }
+
   @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")
   @CsvSource({"default, shop, bank, 1", "default, shop.test, shop.live, 1", "default, shop, shops, 1",
     "default, shop, Shop.live.svc., 2", "named, shop, store, 2"})
@@ -287,6 +365,15 @@ class MergeTest {
 
     meet();
     assertEquals(listed, node.told.size());
+  }
+
+  private List<SimNode> those(List<SimNode> nodes, String group, Predicate<NodeState> wanted) {
+    return nodes.stream().filter(node -> node.host.state(group).filter(wanted).isPresent()).toList();
+  }
+
+  /** Cuts these nodes off from each other, but not from the rest. */
+  private void separate(List<SimNode> nodes) {
+    nodes.forEach(node -> nodes.stream().filter(other -> other != node).forEach(other -> fleet.drop(node, other)));
   }
 
   /** Nodes to which DNS shows only each other, and which have counted so far. */

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** When the leader 'a' tells 'b' and 'c' of a commit. The clock moves only where a test says so. */
 class CommitNoticeTest {
 
-  private final CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c")
-    .pass(CommitNotice.PAUSE);
+  private CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c")
+    .pass(RaftOptions.DEFAULT_COMMIT_NOTICE_DELAY);
 
   /** The messages with a new command, to 'b' and to 'c'. */
   private List<Ready.SendAppend> propose() {
@@ -59,7 +59,7 @@ class CommitNoticeTest {
     }
     for (int i = 0; i < 100; i++) {
       commit();
-      leader.pass(CommitNotice.PAUSE - 1);
+      leader.pass(RaftOptions.DEFAULT_COMMIT_NOTICE_DELAY - 1);
       assertEquals(List.of(), told());
     }
     assertEquals(leader.now() + 1, leader.core().deadline());
@@ -67,6 +67,16 @@ class CommitNoticeTest {
     assertEquals(List.of("b", "c"), told(), "the last commit of the stream");
     commit();
     assertEquals(List.of("b", "c"), told(), "the stream is over");
+  }
+
+  @Test
+  void withoutADelayEachCommitOfAStreamIsToldAtOnce() {
+    leader = CoreBench.of(options -> options.setCommitNoticeDelay(0), List.of("a", "b", "c"), 1, 1).elected()
+      .followedBy("b", "c");
+    for (int i = 0; i < 2 * CommitNotice.STREAM; i++) {
+      commit();
+      assertEquals(List.of("b", "c"), told(), "commit " + i);
+    }
   }
 
   /** A lost notice must not become a flood of messages to a server that is down. */
