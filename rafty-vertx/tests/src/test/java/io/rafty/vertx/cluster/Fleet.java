@@ -48,6 +48,7 @@ final class Fleet {
   private final List<Violation> violations = new ArrayList<>();
   private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
   private long dnsDelay = 1;
+  private long delaysUntil;
   private boolean shortLogs;
   private boolean gentle;
   private boolean busy;
@@ -109,10 +110,18 @@ final class Fleet {
   /** Kills the process or, by chance, its machine, which then does not even refuse connections. */
   void kill(SimNode node) {
     happens("killed", node);
+    boolean joining = data.inUse()
+      && node.host.state(DataGroup.NAME).flatMap(state -> state.configuration().member(state.id())).isEmpty();
+    delaysUntil = Math.max(delaysUntil, now() + (joining ? 2 * NODE_TIMEOUT : 0));
     end(node);
     if (random.nextBoolean()) {
       switchedOff.add(node.address);
     }
+  }
+
+  /** A death may delay a node that is leaving. So may that of a newcomer, for whose copy of the data it waits. */
+  boolean deathMayDelay(long begin) {
+    return begin <= delaysUntil;
   }
 
   void end(SimNode node) {

@@ -40,6 +40,11 @@ class FleetTest {
   }
 
   @Test
+  void selectorsAreToldAtOnceAlsoAfterABurstOfJoins() {
+    FleetSeeds.run("CROWD", 192, 1);
+  }
+
+  @Test
   void callsWaitForAnElectionIfANewNodeHasTheAddressOfTheDeadLeader() {
     FleetSeeds.run("CHURN", 60, 1);
   }

@@ -100,7 +100,8 @@ enum Ordeal {
         fleet.at(peer).filter(fleet.voters::canSpare).ifPresent(SimNode::leave);
         fleet.run(moment(fleet, 3000));
       }
-      fleet.run(fleet.options.getLeaveTimeout());
+      fleet.await(Guarantee.IN_TIME, 4 * NODE_TIMEOUT,
+        () -> fleet.nodes().stream().filter(SimNode::leaving).findAny().map(node -> node + " has not left"));
       peers.stream().filter(peer -> fleet.at(peer).isEmpty()).forEach(fleet::startAt);
     }
   },

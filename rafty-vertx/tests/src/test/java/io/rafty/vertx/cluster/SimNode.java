@@ -104,8 +104,8 @@ final class SimNode implements View.Observer {
       fleet.world.tell(id + " has left");
       fleet.check(!joined || !fleet.gentle() || !led.getAsBoolean() || fleet.rosters.removals(this) > 0,
         Guarantee.NO_STALE_CONSUMER, () -> id + " has left, and is still listed");
-      fleet.check(!fleet.gentle() || !led.getAsBoolean() || fleet.now() - begin < 1000, Guarantee.IN_TIME,
-        () -> "leaving has taken " + id + " " + (fleet.now() - begin) + " ms without an election");
+      fleet.check(!fleet.gentle() || !led.getAsBoolean() || fleet.deathMayDelay(begin) || fleet.now() - begin < 1000,
+        Guarantee.IN_TIME, () -> "leaving has taken " + id + " " + (fleet.now() - begin) + " ms without an election");
       fleet.end(this);
     }));
   }

@@ -4,7 +4,9 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -15,6 +17,8 @@ final class Voters {
   static final List<String> GROUPS = List.of(Directory.GROUP, DataGroup.NAME);
 
   private final Fleet fleet;
+  /** By cluster. A leader's last configuration may still be on its way when the leader is killed. */
+  private final Map<String, NodeState> lastLed = new HashMap<>();
   private long changes;
 
   Voters(Fleet fleet) {
@@ -40,6 +44,7 @@ final class Voters {
     }
     if (state.isLeader()) {
       changes++;
+      lastLed.put(state.configuration().clusterId(), state);
       int voters = state.configuration().voters().size();
       fleet.check(voters <= 5 && (voters >= 3 || !fleet.gentle()), Guarantee.MAJORITY, () -> describe(state));
     }
@@ -65,6 +70,7 @@ final class Voters {
   boolean canSpare(SimNode victim) {
     List<SimNode> rest = fleet.staying().stream().filter(node -> node != victim).toList();
     return !rest.isEmpty() && GROUPS.stream().allMatch(group -> states(group, fleet.nodes()).stream()
+      .flatMap(state -> Stream.of(state, lastLed.getOrDefault(state.configuration().clusterId(), state)))
       .allMatch(state -> canElect(state, states(group, rest))));
   }
 

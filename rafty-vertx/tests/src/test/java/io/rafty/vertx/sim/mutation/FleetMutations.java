@@ -38,6 +38,8 @@ final class FleetMutations {
         "return Future.succeededFuture();", "STORM", "CONSUMER_FOUND|OWN_ORDER"),
       bug("a lookup shares a confirmation that began before it", "Lookups", "question.number <= last", "true",
         "STORM", "CONSUMER_FOUND|OWN_ORDER"),
+      bug("followers learn of a commit only by the next heartbeat", "ClusterNode", "setCommitNoticeDelay(0)",
+        "setCommitNoticeDelay(1000)", "CHURN", "CONSUMER_FOUND"),
       bug("a batch is reversed", "Enrollment", "changes.add(queued", "changes.add(0, queued", "CHURN", "OWN_ORDER"),
       bug("consumers that were removed in isolation stay", "Enrollment", "!registrations.contains(stale)", "false",
         "STORM", "OWN_ORDER|HEALS"),
