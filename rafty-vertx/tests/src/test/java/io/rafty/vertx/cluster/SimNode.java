@@ -100,12 +100,14 @@ final class SimNode implements View.Observer {
     leaving = true;
     BooleanSupplier led = fleet.voters.staysLed();
     long begin = fleet.now();
+    boolean dataElects = fleet.data.inUse() && fleet.leader(DataGroup.NAME).isEmpty();
     run(() -> inTime("leaving", fleet.options.getLeaveTimeout(), manager.leave()).onComplete(left -> {
       fleet.world.tell(id + " has left");
       fleet.check(!joined || !fleet.gentle() || !led.getAsBoolean() || fleet.rosters.removals(this) > 0,
         Guarantee.NO_STALE_CONSUMER, () -> id + " has left, and is still listed");
-      fleet.check(!fleet.gentle() || !led.getAsBoolean() || fleet.deathMayDelay(begin) || fleet.now() - begin < 1000,
-        Guarantee.IN_TIME, () -> "leaving has taken " + id + " " + (fleet.now() - begin) + " ms without an election");
+      boolean calm = fleet.gentle() && led.getAsBoolean() && !dataElects && !fleet.deathMayDelay(begin);
+      fleet.check(!calm || fleet.now() - begin < 1000, Guarantee.IN_TIME,
+        () -> "leaving has taken " + id + " " + (fleet.now() - begin) + " ms without an election");
       fleet.end(this);
     }));
   }
