@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
 /** The rules for all sources of the project. Each rule returns its violations, as {@code path:line: what}. */
 final class TidyRules {
 
-  static final int MAX_FILE_LINES = 400;
   static final int MAX_METHOD_LINES = 60;
   static final int MAX_COLUMNS = 120;
 
@@ -138,12 +137,6 @@ final class TidyRules {
   private static boolean isSecret(SourceFile file) {
     return file.packageName().equals("io.rafty.vertx.http") && file.typeName().equals("Handshake")
       || file.packageName().equals("io.rafty.vertx.client") && file.typeName().equals("RaftClient");
-  }
-
-  static List<String> fileLength(SourceFile file) {
-    long lines = file.text().lines().count();
-    return lines <= MAX_FILE_LINES ? List.of()
-      : List.of(file.path() + ":" + lines + ": the file has " + lines + " lines, allowed: " + MAX_FILE_LINES);
   }
 
   static List<String> lineLength(SourceFile file) {

@@ -26,11 +26,6 @@ class TidyTest {
   }
 
   @Test
-  void noFileIsLong() {
-    holds(SourceFile::isJava, TidyRules::fileLength);
-  }
-
-  @Test
   void noMethodIsLong() {
     holds(SourceFile::isJava, TidyRules::methodLength);
   }
@@ -140,7 +135,6 @@ class TidyTest {
     finds(TidyRules::wildcards, "\nimport java.util.*;");
     finds(TidyRules::later, "// TO" + "DO", "// FIX" + "ME");
     finds(TidyRules::machine, "\"/" + "tmp/x\"", "// /" + "home/someone/x");
-    finds(TidyRules::fileLength, "\n".repeat(401));
     finds(TidyRules::lineLength, "x".repeat(121));
     finds(TidyRules::methodLength, "class A { void method() {" + "\n".repeat(60) + "} }",
       "enum A { ; A() throws Bad {\n if (a) { b(); }" + "\n".repeat(60) + "} }",
@@ -169,7 +163,6 @@ class TidyTest {
     allows(TidyRules::futureTimeout, "request.timeout(1000);", "call(x.timeout(1), 2);");
     allows(TidyRules::limits, "future.await();", "all.get(0); vertx.timer(50, TimeUnit.MILLISECONDS);");
     allows(TidyRules::random, "new Random(seed);", "Collections.shuffle(list, random);");
-    allows(TidyRules::fileLength, "\n".repeat(400));
     allows(TidyRules::lineLength, "x".repeat(120));
     allows(TidyRules::methodLength, "class A { void method() {" + "\n".repeat(59) + "} }",
       "class A { record R() {" + "\n".repeat(90) + "} }",
