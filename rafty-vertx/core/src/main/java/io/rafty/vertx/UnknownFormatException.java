@@ -1,8 +1,8 @@
 package io.rafty.vertx;
 
 /**
- * A later version of this library wrote a log file, snapshot or backup in a format that this version does not know. The
- * file is unchanged. The message names the file and both formats.
+ * Another version of this library wrote a log file, snapshot or backup in a format that this version does not read. The
+ * file is not damaged, and is unchanged. The message names it, and says whether {@code rafty migrate} converts it.
  */
 public final class UnknownFormatException extends LogUnavailableException {
 
@@ -15,7 +15,16 @@ public final class UnknownFormatException extends LogUnavailableException {
    */
   public UnknownFormatException(String file, int found, int known) {
     super(file + " has format " + found + ", but this version of rafty-vertx knows only formats up to " + known
-      + ": use the version that wrote it. If other servers have the same data, you can also empty this server's data"
-      + " folder: it then joins them again");
+      + ": use the version that wrote it. Only if 'rafty status' shows that the other servers have a leader, you can"
+      + " instead move this server's data folder aside, and start it with them as its peers: it joins again");
+  }
+
+  /**
+   * For a format that its number does not identify.
+   *
+   * @param message names the file, and says what to do
+   */
+  public UnknownFormatException(String message) {
+    super(message);
   }
 }

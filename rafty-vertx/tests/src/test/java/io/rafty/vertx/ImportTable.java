@@ -59,6 +59,8 @@ final class ImportTable {
     new Row("java\\.(util|math)\\..*|io\\.vertx\\.core\\.json\\..*|io\\.rafty\\.vertx\\.options\\..*", NOT_PUBLIC),
     "io.rafty.vertx.cluster", new Row(API + "|io\\.rafty\\.vertx\\.((cluster|shared)\\..*|node\\.Env(\\.\\w+)?"
       + "|log\\.InMemory\\w+|http\\.PeerAddress)|" + JDK + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC),
+    "io.rafty.vertx.tool.migration", new Row(API + "|io\\.rafty\\.vertx\\.((tool\\.migration|log)\\..*"
+      + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.status", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.message", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),

@@ -75,6 +75,7 @@ public class FolderDisk implements Disk {
   @Override
   public void lock() throws IOException {
     lock = Optional.of(FolderLock.take(folder));
+    LocalDigits.rename(folder);
   }
 
   @Override
@@ -98,13 +99,17 @@ public class FolderDisk implements Disk {
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return open(name, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    return open(folder.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
   }
 
-  final DiskFile open(String name, OpenOption... options) throws IOException {
-    FileChannel file = DescriptorReserve.open(() -> PrivateFiles.open(folder.resolve(name), options));
+  final DiskFile open(Path path, OpenOption... options) throws IOException {
+    FileChannel file = DescriptorReserve.open(() -> PrivateFiles.open(path, options));
     files.add(file);
-    return new ChannelFile(folder.resolve(name), file);
+    return new ChannelFile(path, file);
+  }
+
+  final Path folder() {
+    return folder;
   }
 
   /** Called with the number of bytes of each read. */

@@ -73,6 +73,7 @@ final class HardStateFile {
       }
       return StateRecord.FIRST;
     }
+    FirstFormats.refuseLog(disk, names);
     List<Content> contents = new ArrayList<>();
     for (String name : names) {
       contents.add(Content.read(disk, name));

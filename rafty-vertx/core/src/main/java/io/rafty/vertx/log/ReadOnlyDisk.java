@@ -3,12 +3,17 @@ package io.rafty.vertx.log;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /** A folder that is only read, possibly while a server uses it. */
 final class ReadOnlyDisk extends FolderDisk {
 
   private final LongConsumer read;
+  /** The files that a server will rename, under the names that they will have. */
+  private Map<String, Path> localDigits = Map.of();
 
   ReadOnlyDisk(Path folder, LongConsumer read) {
     super(folder);
@@ -16,8 +21,15 @@ final class ReadOnlyDisk extends FolderDisk {
   }
 
   @Override
+  public List<String> list() throws IOException {
+    localDigits = LocalDigits.find(folder());
+    return Stream.concat(super.list().stream(), localDigits.keySet().stream()).sorted().toList();
+  }
+
+  @Override
   public DiskFile open(String name) throws IOException {
-    return open(name, StandardOpenOption.READ);
+    return open(localDigits.containsKey(name) ? localDigits.get(name) : folder().resolve(name),
+      StandardOpenOption.READ);
   }
 
   @Override

@@ -137,8 +137,8 @@ final class Segment {
   Disk.DiskFile file() throws IOException {
     if (open.isEmpty()) {
       if (!disk.list().contains(name())) {
-        throw new IOException("file '" + name() + "' of the log in " + disk.describe() + " is missing: restore it, or"
-          + " empty the folder, and the server joins again");
+        throw new IOException("file '" + name() + "' of the log in " + disk.describe() + " is missing: put it back."
+          + " Or, " + Finding.REJOIN);
       }
       open = Optional.of(disk.open(name()));
     }

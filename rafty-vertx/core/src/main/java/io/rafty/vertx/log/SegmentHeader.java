@@ -4,6 +4,7 @@ import io.rafty.vertx.UnknownFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -30,7 +31,7 @@ final class SegmentHeader {
 
   /** The name of the segment that begins with an index. Names sort in the order of their indexes. */
   static String name(long first) {
-    return String.format("%019d.log", first);
+    return String.format(Locale.ROOT, "%019d.log", first);
   }
 
   static long first(String name) {

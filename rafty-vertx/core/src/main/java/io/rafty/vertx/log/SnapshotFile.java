@@ -6,6 +6,7 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
@@ -46,7 +47,7 @@ record SnapshotFile(SnapshotMeta meta, int headerSize, int headerCrc) {
 
   /** The name of the file. Names sort in the order of their indexes. */
   String name() {
-    return String.format("%019d-%019d.snapshot", meta.lastIncludedIndex(), meta.lastIncludedTerm());
+    return String.format(Locale.ROOT, "%019d-%019d.snapshot", meta.lastIncludedIndex(), meta.lastIncludedTerm());
   }
 
   String temporaryName() {
@@ -84,13 +85,14 @@ record SnapshotFile(SnapshotMeta meta, int headerSize, int headerCrc) {
       throw new UnknownFormatException("The snapshot " + name + " in " + disk.describe(), version, VERSION);
     }
     Buffer json = Buffer.buffer(length).appendBytes(header.array(), FIXED, length);
+    FirstFormats.refuseSnapshot(disk, name, file, json, (long) end + CRC + CRC);
     try {
       SnapshotMeta meta = new SnapshotMeta(header.getLong(16), header.getLong(24), Configuration.fromBuffer(json),
         header.getLong(32));
       return new SnapshotFile(meta, end + CRC, header.getInt(end));
     } catch (IllegalArgumentException e) {
       // a CRC proves that nothing has changed since the header was written, but not who wrote it
-      throw Damage.ofSnapshot(disk, name, 0, "the header is not valid: " + e.getMessage());
+      throw Damage.unrecognized("The snapshot " + name + " in " + disk.describe(), e);
     }
   }
 

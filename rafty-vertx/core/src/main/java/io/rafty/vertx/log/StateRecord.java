@@ -133,6 +133,9 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
     if (magic >>> 8 != MAGIC >>> 8 || format < 1) {
       return Optional.empty();
     }
+    if (format == FirstFormats.MIGRATING) {
+      throw FirstFormats.interrupted(file);
+    }
     if (format > NEWEST_FORMAT) {
       throw new UnknownFormatException(file, format, NEWEST_FORMAT);
     }
@@ -150,7 +153,7 @@ record StateRecord(long number, HardState hardState, long durableIndex, long cut
       long ticket = magic == MAGIC_WITH_TICKET ? from.getLong() : NO_TICKET;
       return Optional.of(new StateRecord(number, state, durableIndex, cutIndex, cutWrite, base, ticket));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      return Optional.empty();
+      throw Damage.unrecognized(file, e);
     }
   }
 

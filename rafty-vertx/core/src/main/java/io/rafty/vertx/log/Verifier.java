@@ -252,15 +252,15 @@ public final class Verifier {
       findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "the log begins after entry " + base.index()
         + ", but " + newest.map(meta -> "the newest snapshot ends with entry " + covered).orElse("there is no"
         + " snapshot") + (snapshots.isPresent() ? "" : " in this place: if it is elsewhere, name its folder"),
-        "entries " + (covered + 1) + " to " + base.index(), "restore the snapshot folder that belongs to the log, or"
-        + " empty both folders and let this server join again"));
+        "entries " + (covered + 1) + " to " + base.index(), "restore the snapshot folder that belongs to the log. Or, "
+        + Finding.REJOIN));
     }
     String cluster = newest.map(meta -> meta.configuration().clusterId()).orElse(hard.clusterId());
     if (!cluster.equals(hard.clusterId())) {
       findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "the newest snapshot is of cluster " + cluster
         + ", but the log " + (hard.fresh() ? "is empty" : "belongs to cluster " + hard.clusterId()),
-        "everything, as long as they are together", "restore the log that belongs to the snapshot, or empty both"
-        + " folders and let this server join again"));
+        "everything, as long as they are together", "restore the log that belongs to the snapshot. Or, "
+        + Finding.REJOIN));
       return;
     }
     newest.ifPresent(meta -> {

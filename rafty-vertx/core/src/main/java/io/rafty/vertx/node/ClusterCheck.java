@@ -80,7 +80,7 @@ final class ClusterCheck {
   private void replaced(String address, String successor) {
     var refusal = new LogUnavailableException("the log belongs to cluster " + clusterId + ", but " + address
       + " belongs to cluster " + successor + ", which has replaced it by a recovery or restore: move this data folder"
-      + " away, and start the server with an empty one");
+      + " aside, and start the server with an empty one");
     if (!verdict.tryFail(refusal)) {
       throw new NodeFailedException(refusal.getMessage(), refusal);
     }

@@ -83,8 +83,9 @@ final class FailedMachine {
     }
     if (state.failedAt() == 0) {
       String why = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
-        + " from that of the others. The entry is in its snapshot, too: empty the data folder and restart the server."
-        + " If several servers report this, do so one after the other";
+        + " from that of the others. The entry is in its snapshot, too: only if 'rafty status' shows that the others"
+        + " have a leader, move the data folder aside and restart the server with them as its peers. If several servers"
+        + " report this, do so one after the other";
       state.failAt(index, why);
       stopped.accept(new NodeFailedException(why));
     }

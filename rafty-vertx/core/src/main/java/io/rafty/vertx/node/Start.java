@@ -24,6 +24,8 @@ final class Start {
   }
 
   private static final int PATIENCE_IN_ELECTIONS = 10;
+  private static final String OR_REJOIN = ". Or, only if 'rafty status' shows that the other servers have a leader,"
+    + " move both folders aside, and start this server with them as its peers: it joins again";
 
   private final NodeContext context;
   private final NodeThread thread;
@@ -63,12 +65,11 @@ final class Start {
       if (!cluster.equals(recovered.hardState().clusterId())) {
         failure.accept(new LogUnavailableException("the newest snapshot is of cluster " + cluster + ", but the log "
           + (recovered.hardState().fresh() ? "is empty" : "belongs to cluster " + recovered.hardState().clusterId())
-          + ": restore the log that belongs to the snapshot, or empty both folders, and the server joins again"));
+          + ": restore the log that belongs to the snapshot" + OR_REJOIN));
       } else if (recovered.baseIndex() > snapshot.map(SnapshotMeta::lastIncludedIndex).orElse(0L)) {
         failure.accept(new LogUnavailableException("the log begins after entry " + recovered.baseIndex() + ", but "
           + snapshot.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
-            .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log, or empty both"
-          + " folders, and the server joins again"));
+            .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log" + OR_REJOIN));
       } else if (recovered.hardState().fresh() || recovered.lastIndex() == 0 && snapshot.isEmpty()) {
         restore(recovered, snapshot, success, failure);
       } else {

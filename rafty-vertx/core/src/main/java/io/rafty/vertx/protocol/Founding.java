@@ -89,7 +89,8 @@ final class Founding {
     }
     if (!founded.isEmpty()) {
       return founded.size() > 1
-        ? "two clusters were founded at the same addresses: empty the data folders of all but one"
+        ? "two clusters were founded at the same addresses: keep the one that has your data, stop the servers of the"
+          + " other, and move their data folders aside"
         : "the cluster was founded without this server: waiting for its leader to add it";
     }
     if (!peers.get(0).equals(replica.options().getAddress())) {

@@ -146,8 +146,8 @@ final class Reconfiguration {
     }
     return new RejectedException(Reason.CHANGE_NOT_MADE, "the change was not made, and no member was removed."
       + " Servers that did not catch up in time: " + behind + (absent.isEmpty() ? "" : "; not found at all: " + absent)
-      + ". Make sure that each runs, has the address of a member among its peers, and begins with an empty data folder"
-      + " if it was removed before. Then try again",
+      + ". Make sure that each runs, has the address of a member among its peers, and has its old data folder moved"
+      + " aside if it was removed before. Then try again",
       replica.leaderId());
   }
 

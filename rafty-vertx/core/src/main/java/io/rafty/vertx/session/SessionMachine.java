@@ -82,8 +82,25 @@ public final class SessionMachine implements StateMachine {
     if (!head.of(data).valid()) {
       return Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED));
     }
+    if (head.kind() == Envelope.PLAIN && head.machine(data).equals(MigratedCommand.MACHINE)) {
+      return MigratedCommand.decode(head.command(data)).map(migrated -> asDecided(index, migrated))
+        .orElseGet(() -> Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED)));
+    }
     table.advance(head.time());
     return head.kind() == Envelope.PLAIN ? through(index, data) : once(index, data);
+  }
+
+  /** Does with a migrated command what the release that accepted it has done. */
+  private Future<Buffer> asDecided(long index, MigratedCommand migrated) {
+    table.advanceFully(head.time());
+    migrated.key().ifPresent(key -> table.forget(key.id()));
+    if (migrated.command().isEmpty()) {
+      return Future.succeededFuture(Answer.FORGOTTEN);
+    }
+    Buffer command = migrated.command().get();
+    Future<Buffer> answer = through(index, StateMachines.UNNAMED, command);
+    return migrated.key().map(key -> table.begin(key, SessionId.digest(command.getBytes()).getLong(0)))
+      .map(session -> remember(session, 1, index, answer)).orElse(answer);
   }
 
   /**
@@ -106,7 +123,10 @@ public final class SessionMachine implements StateMachine {
     }
     Session session = known.isPresent() ? known.get()
       : table.begin(head.session(), head.timeout(), digest, head.lowest());
-    Future<Buffer> answer = through(index, data);
+    return remember(session, number, index, through(index, data));
+  }
+
+  private Future<Buffer> remember(Session session, long number, long index, Future<Buffer> answer) {
     if (answer.succeeded()) {
       table.keep(session, number, index, answer.result());
     } else {
@@ -166,17 +186,20 @@ public final class SessionMachine implements StateMachine {
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
   private Future<Buffer> through(long index, Buffer data) {
+    return through(index, head.machine(data), head.command(data));
+  }
+
+  private Future<Buffer> through(long index, String name, Buffer command) {
     if (!skipped.isEmpty() && skipped.contains(index)) {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
     }
-    String name = head.machine(data);
     if (machines.hasApplied(name, index)) {
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
     Future<Buffer> result;
     try {
-      result = machines.get(name).apply(index, table.time(), head.command(data));
+      result = machines.get(name).apply(index, table.time(), command);
     } catch (CommandFailedException e) {
       return Future.succeededFuture(Answer.failed(e));
     }

@@ -71,13 +71,26 @@ final class SessionTable {
   void advance(long entryTime) {
     if (entryTime > time) {
       time = entryTime;
-      expire();
+      expire(EXPIRED_AT_ONCE);
     }
   }
 
-  private void expire() {
+  /** As {@link #advance}, however many sessions expire: see {@link MigratedCommand}. */
+  void advanceFully(long entryTime) {
+    if (entryTime > time) {
+      time = entryTime;
+      expire(Integer.MAX_VALUE);
+    }
+  }
+
+  /** Drops a session, if it is known. */
+  void forget(SessionId id) {
+    Optional.ofNullable(sessions.remove(id)).ifPresent(this::dropped);
+  }
+
+  private void expire(int most) {
     Iterator<Session> all = sessions.values().iterator();
-    for (int i = 0; i < EXPIRED_AT_ONCE && all.hasNext(); i++) {
+    for (int i = 0; i < most && all.hasNext(); i++) {
       Session eldest = all.next();
       if (!eldest.expiredAt(time)) {
         return;
@@ -124,6 +137,13 @@ final class SessionTable {
   Session begin(SessionId id, long timeout, long digest, long lowest) {
     Session session = new Session(id, timeout, digest, forgotten, generation);
     session.restore(time, 0, lowest);
+    add(session);
+    return session;
+  }
+
+  /** Begins the session of a migrated key. */
+  Session begin(MigratedCommand.Key key, long digest) {
+    Session session = new Session(key.id(), key.expires(), digest, 0, generation);
     add(session);
     return session;
   }

@@ -192,7 +192,7 @@ final class Survey {
     }
     return switch (condition) {
       case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> "";
-      case REMOVED -> "Stop %s. To use it again, start it with an empty data folder.";
+      case REMOVED -> "Stop %s. To use it again, move its data folder aside and start it.";
       case BEHIND -> "If %s does not catch up, check its disk, CPU and network.";
       case CUT_OFF -> "If this lasts, check the network and the keys between %s and the leader.";
       case UNREACHABLE -> "Check that %s runs, and that every server can reach it.";

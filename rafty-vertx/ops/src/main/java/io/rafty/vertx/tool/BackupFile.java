@@ -1,5 +1,6 @@
 package io.rafty.vertx.tool;
 
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.SnapshotScan;
@@ -7,13 +8,17 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The file of a backup. It has the format of a snapshot file, and any name. */
 final class BackupFile {
+
+  private static final String MAGIC = "RAFTYSNP";
 
   private BackupFile() {
   }
@@ -24,6 +29,7 @@ final class BackupFile {
     if (!Files.isRegularFile(file)) {
       throw new ToolException(ExitCode.NO_INPUT, "there is no file " + file);
     }
+    refuseOtherFile(file);
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), what,
       Files.size(file))) {
       Disk disk = FolderDisk.readOnly(file.toAbsolutePath().getParent(), bar::add);
@@ -32,6 +38,29 @@ final class BackupFile {
       } finally {
         disk.close();
       }
+    }
+  }
+
+  /** As {@link #read}, before anything is made of the file. */
+  static SnapshotScan check(ToolContext context, Path file, boolean progress) throws IOException {
+    try {
+      return read(context, file, progress, "Checking", block -> { });
+    } catch (CorruptLogException e) {
+      throw new ToolException(ExitCode.DAMAGED, file + " is damaged: " + e.what() + " at byte " + e.offset()
+        + ". Nothing was created. Take another backup", e);
+    }
+  }
+
+  /** A backup that is cut short, or has a few wrong bytes, is a damaged one. Any other file is not. */
+  private static void refuseOtherFile(Path file) throws IOException {
+    byte[] beginning;
+    try (InputStream in = Files.newInputStream(file)) {
+      beginning = in.readNBytes(MAGIC.length());
+    }
+    if (2 * IntStream.range(0, beginning.length).filter(i -> beginning[i] != MAGIC.charAt(i)).count()
+      > beginning.length) {
+      throw new ToolException(ExitCode.NO_INPUT, file + " is not a backup: it does not begin with " + MAGIC
+        + ". If it is compressed or encrypted, unpack it first");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.rafty.vertx.tool;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
@@ -37,7 +36,7 @@ final class ClusterRestore {
 
   /** Creates the folders of the first member. Returns the id of the new cluster. */
   String into(DataFolder folder, Member first) throws IOException {
-    SnapshotMeta backup = check();
+    SnapshotMeta backup = BackupFile.check(context, file, progress).meta();
     mustBeEmpty(folder.log());
     mustBeEmpty(folder.snapshots());
     String clusterId = context.newClusterId(backup.configuration().clusterId());
@@ -57,15 +56,6 @@ final class ClusterRestore {
     } finally {
       store.close();
       log.close();
-    }
-  }
-
-  private SnapshotMeta check() throws IOException {
-    try {
-      return BackupFile.read(context, file, progress, "Checking", block -> { }).meta();
-    } catch (CorruptLogException e) {
-      throw new ToolException(ExitCode.DAMAGED, file + " is not a backup, or is damaged: " + e.what() + " at byte "
-        + e.offset() + ". Nothing was created. Take another backup", e);
     }
   }
 
@@ -89,7 +79,7 @@ final class ClusterRestore {
     try (Stream<Path> files = Files.list(folder)) {
       if (files.findAny().isPresent()) {
         throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: a new cluster needs an"
-          + " empty one. If a restore was interrupted, empty it and restore again");
+          + " empty one. Name another folder, or move this one aside");
       }
     }
   }

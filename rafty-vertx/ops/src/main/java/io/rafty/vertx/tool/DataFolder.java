@@ -8,6 +8,7 @@ import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.migration.Migration;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,7 @@ record DataFolder(Path log, Path snapshots, String prefix) {
     if (!Files.isDirectory(log)) {
       throw new ToolException(ExitCode.NO_INPUT, "there is no folder " + log);
     }
+    refuseOldGroups();
     refuseServerOfGroups();
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), "Reading",
       bytes(log) + bytes(snapshots))) {
@@ -52,6 +54,14 @@ record DataFolder(Path log, Path snapshots, String prefix) {
         snapshotDisk.ifPresent(Disk::close);
         journal.ifPresent(Disk::close);
       }
+    }
+  }
+
+  /** A server of groups has no log of its own, so that nothing else would recognize its release. */
+  private void refuseOldGroups() throws IOException {
+    if (Migration.hasOldGroups(log)) {
+      throw new ToolException(ExitCode.NO_INPUT, log + " has groups that were written by release af37554, and need a"
+        + " migration. Keep them as they are: stop all servers, and run 'rafty migrate' on the data folder of each");
     }
   }
 

@@ -4,6 +4,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.tool.migration.Migration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -60,7 +61,15 @@ final class Download {
 
   private SnapshotScan check(Path part) throws IOException {
     try {
+      if (Migration.isOldBackup(part)) {
+        context.err().println("rafty: " + server + " runs release af37554: later releases restore this backup after"
+          + " 'rafty migrate'");
+        return Migration.checkOldBackup(part);
+      }
       return BackupFile.read(context, part, progress, "Checking", block -> { });
+    } catch (ToolException e) {
+      throw new ToolException(ExitCode.UNAVAILABLE, server + " sent something that is not a backup: check the address."
+        + " Nothing was kept", e);
     } catch (CorruptLogException e) {
       throw new ToolException(ExitCode.UNAVAILABLE, server + " sent something that is not a backup: " + e.what()
         + " at byte " + e.offset() + ". Nothing was kept", e);

@@ -72,7 +72,7 @@ public final class Rafty {
     List<?> all = List.of(new StatusCommand(context), new MembersCommand(context), new AddCommand(context),
       new RemoveCommand(context), new LeadCommand(context), new SnapshotCommand(context), new SkipCommand(context),
       new BackupCommand(context), new RestoreCommand(context), new VerifyCommand(context), new RecoverCommand(context),
-      new CompletionCommand());
+      new MigrateCommand(context), new CompletionCommand());
     List<?> named = all.stream().filter(command -> !(command instanceof CompletionCommand)
       && command.getClass().getAnnotation(Command.class).name().equals(name)).toList();
     return named.isEmpty() ? all : named;

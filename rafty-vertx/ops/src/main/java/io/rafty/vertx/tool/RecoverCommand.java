@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
   "It prints the name of the survivor, with the end of its log. It also asks the other members whether they are up: a"
     + " recovery is refused if they can continue, with or without this server.",
   "Then run the command on the survivor with the best log, and name all survivors. It becomes the only member of a new"
-    + " cluster. On every other survivor the command refuses: empty their folders, and start them to let them join."
+    + " cluster. On every other survivor the command refuses: once the new cluster has a leader, move their folders"
+    + " aside, and start them to let them join."
     + " Keep the lost servers from coming back: a majority of them would accept writes as a second cluster."})
 final class RecoverCommand implements Callable<Integer> {
 
@@ -133,7 +134,7 @@ final class RecoverCommand implements Callable<Integer> {
     if (RecoveryPlan.suffices(configuration, ids)) {
       throw RecoveryPlan.refused(ids.size() + " of " + configuration.everybody().size() + " servers answer: there is"
         + " nothing to recover. These can go on without this one: " + running + ". " + (interrupted
-        ? "Empty the folder of this one, whose recovery has begun, and start it to let it join them"
+        ? "The recovery of this one has begun: move its folder aside, and start it to let it join them"
         : "Start this one again, and keep its folder until it follows them") + ". --offline skips this check");
     }
     if (!interrupted) {
@@ -207,9 +208,8 @@ final class RecoverCommand implements Callable<Integer> {
       .filter(member -> !ids.contains(member.id())).map(Reports::member).collect(Collectors.joining(", ")));
     out.println("                  It is unknown whether any of it was acknowledged.");
     out.println("then              1. Start server '" + self.id() + "' at " + self.address() + ", without the others.");
-    out.println("                  2. Empty the data folders of all other servers, and start them with "
-      + self.address());
-    out.println("                     among their peers: they join.");
+    out.println("                  2. Once it is the leader, move the data folders of all other servers aside,");
+    out.println("                     and start them with " + self.address() + " among their peers: they join.");
     out.println("                  3. Never start a server again with a folder of the old cluster:");
     out.println("                     a majority of them would accept writes as a second cluster.");
     out.println();

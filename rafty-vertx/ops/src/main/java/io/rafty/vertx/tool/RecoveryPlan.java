@@ -68,8 +68,8 @@ record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuration befor
         + " copy: recover another survivor");
     }
     if (sorted.get(0) != self) {
-      throw refused("server '" + sorted.get(0).id() + "' has the better log: recover that one. Empty the folder of this"
-        + " server, and let it join");
+      throw refused("server '" + sorted.get(0).id() + "' has the better log: recover that one. Once it is the leader,"
+        + " move the folder of this server aside, and let it join");
     }
     Configuration after = new Configuration(clusterId, List.of(new Member(self.id(), self.address(),
       MemberRole.VOTER).in(server.incarnation()))).skipping(passedOver(report));

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "remove", description = {"Removes members permanently.",
-  "A removed server can join again only with an empty data folder."})
+  "To let a removed server join again, move its data folder aside."})
 final class RemoveCommand implements Callable<Integer> {
 
   static final String FORCE = "even if no majority of the remaining voters answers: the cluster stops until one does";

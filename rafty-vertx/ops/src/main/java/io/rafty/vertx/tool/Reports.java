@@ -13,6 +13,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** Prints what was found in a data folder, for people or for programs. */
@@ -84,8 +85,8 @@ final class Reports {
   private static void files(PrintWriter out, List<FileReport> files) {
     int width = files.stream().mapToInt(file -> file.name().length()).max().orElse(0);
     for (FileReport file : files) {
-      out.println("  " + file.name() + " ".repeat(width - file.name().length()) + String.format("  %10s  ",
-        Sizes.of(file.bytes())) + content(file));
+      out.println("  " + file.name() + " ".repeat(width - file.name().length()) + String.format(Locale.ROOT,
+        "  %10s  ", Sizes.of(file.bytes())) + content(file));
     }
   }
 

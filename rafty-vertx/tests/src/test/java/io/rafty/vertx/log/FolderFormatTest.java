@@ -174,7 +174,7 @@ class FolderFormatTest {
     String why = assertInstanceOf(UnknownFormatException.class, opened.cause(), name).getMessage();
     assertTrue(why.contains(name.substring(name.indexOf('/') + 1)) && why.contains(folder.toString())
       && why.contains("format " + found) && why.contains(known)
-      && why.contains("use the version that wrote it") && why.contains("empty this server's data folder"), why);
+      && why.contains("use the version that wrote it") && why.contains("this server's data folder aside"), why);
     assertEquals(before, files(folder), "nothing was changed");
   }
 

@@ -320,7 +320,7 @@ class PoisonTest {
     supervise(10_000);
     write("b");
     for (SimServer server : healthy) {
-      assertTrue(server.state().note().contains("The entry is in its snapshot, too: empty the data folder"),
+      assertTrue(server.state().note().contains("The entry is in its snapshot, too: only if 'rafty status' shows"),
         server.state()::note);
       server.wipe();
       supervise(10_000);

@@ -69,10 +69,10 @@ class BackupFormatTest {
   }
 
   @Test
-  void anInvalidHeaderWithAValidChecksumIsDamage() throws IOException {
-    Program members = restored(sealed(kept().setByte(FIXED, (byte) 'x'))).ends(ExitCode.DAMAGED);
+  void anInvalidHeaderWithAValidChecksumIsRefusedButNotCalledDamaged() throws IOException {
+    Program members = restored(sealed(kept().setByte(FIXED, (byte) 'x'))).ends(ExitCode.NO_INPUT);
     assertTrue(members.err().contains("a.backup") && members.err().contains("not a configuration"), members::toString);
-    restored(sealed(kept().setLong(INDEX_AT, -1))).ends(ExitCode.DAMAGED);
+    restored(sealed(kept().setLong(INDEX_AT, -1))).ends(ExitCode.NO_INPUT);
     assertFalse(Files.exists(temp.resolve("data")));
   }
 }

@@ -151,7 +151,7 @@ class MemberProbeTest {
       beginRecovery(servers.data("1"));
       servers.startTogether("2", "3");
       Program refused = recover(servers.data("1")).ends(ExitCode.REFUSED);
-      assertTrue(refused.err().contains("Empty the folder of this one"), refused::toString);
+      assertTrue(refused.err().contains("has begun: move its folder aside"), refused::toString);
       servers.stopAll();
       answer(servers, "2", "{\"running\":true,\"term\":1,\"lastIndex\":1}");
       Program done = recover(servers.data("1")).ends(ExitCode.OK);

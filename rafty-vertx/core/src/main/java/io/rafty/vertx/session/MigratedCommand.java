@@ -1,0 +1,58 @@
+package io.rafty.vertx.session;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/**
+ * A command of release af37554 in a migrated log, with what that release decided about it. Its rules for sessions were
+ * different, and each server is migrated alone, from a snapshot of its own. Applying these commands leaves exactly the
+ * sessions that a migrated snapshot has, so that all servers decide alike afterwards.
+ *
+ * <p>It travels in a plain envelope for a state machine whose name no application can use. So no client can send one,
+ * and a release that does not know it stops at it, instead of going on with another state. The envelope holds a byte of
+ * flags, the id and expiry of a key if there is one, and the command.
+ *
+ * @param key     the idempotency key that the command has used up, or has found expired
+ * @param command the command for the state machine without a name; empty if it was not applied
+ */
+public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
+
+  static final String MACHINE = "migrated from af37554";
+
+  private static final int APPLIED = 1;
+  private static final int KEYED = 2;
+  private static final int KEY_BYTES = 3 * Long.BYTES;
+
+  /**
+   * An idempotency key. A snapshot of af37554 does not say when it was last used, so its session counts as last used at
+   * time 0, with {@code expires} as its timeout.
+   *
+   * @param expires the cluster's time after which the key is forgotten
+   */
+  public record Key(SessionId id, long expires) {
+  }
+
+  /** The data of a log entry. */
+  public Buffer envelope(long time) {
+    Buffer body = Buffer.buffer(1 + KEY_BYTES + command.map(Buffer::length).orElse(0))
+      .appendByte((byte) ((command.isPresent() ? APPLIED : 0) | (key.isPresent() ? KEYED : 0)));
+    key.ifPresent(used -> body.appendLong(used.id().high()).appendLong(used.id().low()).appendLong(used.expires()));
+    command.ifPresent(body::appendBuffer);
+    Buffer envelope = new Envelope.Writer(MACHINE).plain(body);
+    Envelope.stamp(envelope, time);
+    return envelope;
+  }
+
+  /** Reads the content of an envelope; empty if it is malformed. */
+  static Optional<MigratedCommand> decode(Buffer body) {
+    int flags = body.length() == 0 ? -1 : body.getByte(0);
+    int start = (flags & KEYED) == 0 ? 1 : 1 + KEY_BYTES;
+    if ((flags & ~(APPLIED | KEYED)) != 0 || body.length() < start) {
+      return Optional.empty();
+    }
+    Optional<Key> key = (flags & KEYED) == 0 ? Optional.empty()
+      : Optional.of(new Key(new SessionId(body.getLong(1), body.getLong(9)), body.getLong(17)));
+    return Optional.of(new MigratedCommand(key,
+      (flags & APPLIED) == 0 ? Optional.empty() : Optional.of(body.getBuffer(start, body.length()))));
+  }
+}

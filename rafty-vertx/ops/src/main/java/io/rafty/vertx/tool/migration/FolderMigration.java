@@ -1,0 +1,201 @@
+package io.rafty.vertx.tool.migration;
+
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Migrates the data folder of one node. A data folder is often a mount point, which cannot be renamed, so its files are
+ * exchanged inside it:
+ *
+ * <ol>
+ * <li>The new log and the new snapshot are written into work folders. Until they are complete, nothing else changes.
+ * <li>A marker replaces the hard state. From now on no release starts with the folder, and a rerun goes on from here.
+ * <li>The old segments move to the old hard state, and that folder gets its final name.
+ * <li>The new files move in. Their hard state comes last, and replaces the marker.
+ * <li>The old snapshots are kept with the old log, and the new one replaces them. Until then, servers refuse them.
+ * </ol>
+ */
+final class FolderMigration {
+
+  private static final String LOCK = "lock";
+
+  private final Path folder;
+  private final Path snapshots;
+  private final Path work;
+  private final Path oldLog;
+  private final Path snapshotWork;
+  private final Path original;
+  private final FileChanges changes;
+  private final Progress progress;
+
+  FolderMigration(Path folder, Path snapshots, FileChanges changes, Progress progress) {
+    this.folder = folder;
+    this.snapshots = snapshots;
+    this.work = folder.resolve(Migration.WORK);
+    this.oldLog = work.resolve(Migration.ORIGINAL);
+    this.snapshotWork = snapshots.resolve(Migration.WORK);
+    this.original = folder.resolve(Migration.ORIGINAL);
+    this.changes = changes;
+    this.progress = progress;
+  }
+
+  /** True if the folder has anything of af37554 in use, or the remains of an interrupted migration. */
+  private boolean needed() throws IOException {
+    return Migration.read(folder, disk -> OldHardState.isIn(disk) || OldHardState.isMarked(disk))
+      || !oldSnapshots().isEmpty() || Files.exists(work) || Files.exists(snapshotWork);
+  }
+
+  void refuseRunningServer() throws IOException {
+    if (FolderDisk.inUse(folder) && needed()) {
+      throw new LogUnavailableException("a running server, or another migration, uses " + folder + ": stop it first");
+    }
+  }
+
+  void run() throws IOException {
+    if (!needed()) {
+      progress.done(folder, Optional.empty());
+      return;
+    }
+    Disk log = FolderDisk.of(folder);
+    Disk store = FolderDisk.of(snapshots);
+    try {
+      log.lock();
+      FileChanges.adopt(folder.resolve(LOCK), folder.resolve(OldHardState.NAME));
+      if (Files.isDirectory(snapshots)) {
+        store.lock();
+        FileChanges.adopt(snapshots.resolve(LOCK), folder.resolve(OldHardState.NAME));
+      }
+      migrate();
+    } finally {
+      store.close();
+      log.close();
+    }
+    progress.done(folder, Optional.of(original));
+  }
+
+  private void migrate() throws IOException {
+    if (Migration.read(folder, OldHardState::isMarked)) {
+      exchangeLog();
+    }
+    clearWork();
+    boolean withLog = Migration.read(folder, OldHardState::isIn);
+    List<String> old = oldSnapshots();
+    if (!withLog && old.isEmpty()) {
+      return;
+    }
+    Optional<Path> snapshot;
+    try {
+      snapshot = prepare(withLog, old);
+    } catch (Exception e) {
+      // Half a copy must not keep a disk full.
+      clearWork();
+      throw e;
+    }
+    if (withLog) {
+      changes.move(work.resolve("marker"), folder.resolve(OldHardState.NAME));
+      exchangeLog();
+    }
+    exchangeSnapshots(old, snapshot);
+    clearWork();
+  }
+
+  /** Writes all new files, and returns the snapshot. As in af37554, that of a server without a cluster is ignored. */
+  private Optional<Path> prepare(boolean withLog, List<String> old) throws IOException {
+    if (withLog && Files.exists(original)) {
+      throw FileChanges.occupied(original);
+    }
+    if (!withLog && !Files.exists(original.resolve(OldHardState.NAME))) {
+      throw new MigrationException(MigrationException.Reason.NO_DATA, "the snapshots in " + snapshots + " are of"
+        + " release af37554, but " + folder + " has no log of that release: name the data folder that belongs to them");
+    }
+    OldHardState state = Migration.read(withLog ? folder : original, OldHardState::read);
+    Optional<SnapshotConversion> snapshot = Optional.empty();
+    if (!old.isEmpty() && !state.fresh()) {
+      String newest = old.get(old.size() - 1);
+      changes.makeFolder(snapshotWork, snapshots);
+      snapshot = Optional.of(SnapshotConversion.of(snapshots, newest, snapshotWork, Optional.of(state.clusterId()),
+        progress));
+      FileChanges.adopt(snapshot.get().file(), snapshots.resolve(newest));
+    }
+    if (withLog) {
+      Path hardState = folder.resolve(OldHardState.NAME);
+      changes.makeFolder(work, folder);
+      LogConversion.run(folder, state, snapshot, work, progress);
+      changes.write(work.resolve("marker"), OldHardState.marker());
+      for (Path file : FileChanges.list(work)) {
+        FileChanges.adopt(file, hardState);
+      }
+      changes.makeFolder(oldLog, folder);
+      changes.keep(hardState, oldLog.resolve(OldHardState.NAME));
+    }
+    return snapshot.map(SnapshotConversion::file);
+  }
+
+  /** Old and new segments have the same names. Those in the folder are old until {@link #oldLog} has been renamed. */
+  private void exchangeLog() throws IOException {
+    if (!Files.exists(work.resolve(OldHardState.NAME))) {
+      throw new MigrationException(MigrationException.Reason.NO_DATA, "the migration of " + folder + " was interrupted,"
+        + " and its new files in " + work + " are gone: put them back, or start again from " + original);
+    }
+    if (Files.exists(oldLog)) {
+      for (Path segment : segments(folder)) {
+        changes.move(segment, oldLog.resolve(segment.getFileName()));
+      }
+      changes.move(oldLog, original);
+    }
+    for (Path file : FileChanges.list(work)) {
+      if (!file.endsWith(OldHardState.NAME) && !file.endsWith(LOCK)) {
+        changes.move(file, folder.resolve(file.getFileName()));
+      }
+    }
+    changes.move(work.resolve(OldHardState.NAME), folder.resolve(OldHardState.NAME));
+  }
+
+  /** The newest comes last, so that it is the newest of the old ones in any rerun. */
+  private void exchangeSnapshots(List<String> old, Optional<Path> converted) throws IOException {
+    Path kept = original.resolve("snapshots");
+    for (String name : old) {
+      changes.makeFolder(kept, snapshots);
+      changes.keep(snapshots.resolve(name), kept.resolve(name));
+      if (converted.isPresent() && name.equals(old.get(old.size() - 1))) {
+        changes.move(converted.get(), snapshots.resolve(name));
+      } else {
+        changes.delete(snapshots.resolve(name));
+      }
+    }
+  }
+
+  private void clearWork() throws IOException {
+    if (!segments(oldLog).isEmpty()) {
+      throw new MigrationException(MigrationException.Reason.OCCUPIED, oldLog + " has segments of the original log, and"
+        + " the hard state was replaced by hand: move them back into " + folder + ", and run the command again");
+    }
+    changes.delete(snapshotWork);
+    changes.delete(work);
+  }
+
+  private static List<Path> segments(Path in) throws IOException {
+    return FileChanges.list(in).stream().filter(file -> OldSegment.isName(file.getFileName().toString())).toList();
+  }
+
+  /**
+   * The names of the snapshots, oldest first, if they are of af37554. Beside its log they are, even if they are too
+   * damaged to be recognized.
+   */
+  private List<String> oldSnapshots() throws IOException {
+    if (!Files.isDirectory(snapshots)) {
+      return List.of();
+    }
+    boolean withLog = Migration.read(folder, OldHardState::isIn);
+    return Migration.read(snapshots, disk -> {
+      List<String> names = disk.list().stream().filter(OldSnapshot::isName).toList();
+      return withLog || (!names.isEmpty() && OldSnapshot.is(disk, names.get(names.size() - 1))) ? names : List.of();
+    });
+  }
+}
