@@ -357,7 +357,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- checks and signs: src-docs/releases.adoc -->
+      <!-- checks and signs: src-docs/contributing.adoc -->
       <id>release</id>
       <build>
         <plugins>
@@ -372,7 +372,7 @@
                 <configuration>
                   <rules>
                     <requireReleaseVersion>
-                      <message>${project.version} is a snapshot: set the version as src-docs/releases.adoc says</message>
+                      <message>${project.version} is a snapshot: set the version as src-docs/contributing.adoc says</message>
                     </requireReleaseVersion>
                     <requireProperty>
                       <property>project.url</property>

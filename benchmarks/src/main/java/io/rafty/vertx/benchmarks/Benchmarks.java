@@ -14,7 +14,7 @@ public final class Benchmarks {
     java -jar benchmarks.jar WHAT [name=value ...]
 
       compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
-                   parts=goals, which is durable,http,start,idle,client,groups,failover,follower (25 minutes)
+                   parts=main, which is durable,http,start,idle,client,groups,failover,follower (25 minutes)
                    parts=more, which is loads,memory,elections,alone (15 minutes a round)
                    rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100,1 neighbours=0 example=launcher (or java)
                    contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,MicroRaft,etcd out=benchmarks/target/results

@@ -31,7 +31,9 @@ final class ClusterRun {
     Files.createDirectories(folder);
     for (String part : parts) {
       Results results = new Results();
-      results.note(Machine.look(arguments).text() + " JVMs ran with `" + String.join(" ", Fleet.JVM)
+      Machine machine = Machine.look(arguments);
+      results.note(machine.text());
+      results.note(machine.command() + " JVMs ran with `" + String.join(" ", Fleet.JVM)
         + "`. A step counts as failed after " + patience + " s.");
       for (String manager : managers) {
         // Each fault gets a new cluster, so that the damage of one does not count for the next.

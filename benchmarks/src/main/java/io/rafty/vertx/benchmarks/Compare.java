@@ -26,9 +26,11 @@ import java.util.stream.Stream;
  */
 final class Compare {
 
-  private static final List<String> GOALS =
+  private static final List<String> MAIN =
     List.of("durable", "http", "start", "idle", "client", "groups", "failover", "follower");
   private static final List<String> MORE = List.of("loads", "memory", "elections", "alone");
+  /** "goals" is another name of "main", which scripts may use. */
+  private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN, "more", MORE);
   private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client");
 
   private final List<String> parts;
@@ -42,8 +44,8 @@ final class Compare {
   private final Path folder;
 
   Compare(Choices choices) {
-    parts = choices.texts("parts", "goals", joined(List.of("goals", "more"), joined(GOALS, MORE))).stream()
-      .flatMap(part -> Map.of("goals", GOALS, "more", MORE).getOrDefault(part, List.of(part)).stream()).toList();
+    parts = choices.texts("parts", "main", joined(List.of("main", "goals", "more"), joined(MAIN, MORE))).stream()
+      .flatMap(part -> SETS.getOrDefault(part, List.of(part)).stream()).toList();
     rounds = choices.number("rounds", 3, 1);
     timing = Timing.of(choices);
     losses = choices.number("losses", 20, 1);
@@ -90,7 +92,7 @@ final class Compare {
   /** A part that fails keeps its earlier file, and the other parts go on. Returns the parts that failed. */
   List<String> run(List<String> arguments) throws Exception {
     Files.createDirectories(folder);
-    String machine = Machine.look(arguments).text();
+    Machine machine = Machine.look(arguments);
     String limits;
     try (Scratch scratch = Scratch.create()) {
       limits = Limits.measure(scratch.path()).text();
@@ -98,7 +100,8 @@ final class Compare {
     List<String> failed = new ArrayList<>();
     for (String part : parts) {
       Results results = new Results();
-      results.note(machine + " Its limits: " + limits + ".");
+      results.note(machine.text());
+      results.note(machine.command() + " Baseline: " + limits + ".");
       Neighbours busy = Neighbours.start(neighbours);
       try (busy) {
         for (int round = 0; round < (part.equals("failover") ? 1 : rounds); round++) {

@@ -128,8 +128,8 @@ record LibraryParts(Timing timing, List<String> contenders, Results results) {
     throws IOException, InterruptedException {
     Results ours = new Results();
     LoadProcess.measure(ours, Contender.OURS, setup, List.of(
-      timing.warmed(name + ", " + outstanding + " outstanding", Work.of(kind, outstanding)),
-      timing.next(name + ", 1 outstanding", Work.of(kind, 1))));
+      timing.warmed(name + ", " + outstanding + " in flight", Work.of(kind, outstanding)),
+      timing.next(name + ", 1 in flight", Work.of(kind, 1))));
     results.addAll(Names.ALONE, ours);
   }
 }

@@ -81,7 +81,11 @@ class ManualTest {
           .forEach(name -> tests.add(name.replace(".java", "")));
       }
     }
-    pages().forEach((page, text) -> all("`(\\w+(?:Test|Trial))`", text).forEach(named ->
+    TreeMap<String, String> pages = pages();
+    for (String readme : List.of("rafty-vertx/tests/README.md", "benchmarks/README.md")) {
+      pages.put(readme, Files.readString(Path.of("..", readme)));
+    }
+    pages.forEach((page, text) -> all("`(\\w+(?:Test|Trial))`", text).forEach(named ->
       assertTrue(tests.contains(named.group(1)), () -> page + ": there is no test " + named.group(1))));
   }
 }

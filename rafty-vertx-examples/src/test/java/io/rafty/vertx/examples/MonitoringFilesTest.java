@@ -44,7 +44,7 @@ class MonitoringFilesTest {
   private static final Path DASHBOARD = Path.of("src/main/grafana/rafty.json");
   private static final Path ALERTS = Path.of("src/main/prometheus/rafty-alerts.yml");
   private static final Path ALERT_TESTS = Path.of("src/test/prometheus/rafty-alerts-test.yml");
-  private static final Path MANUAL = Path.of("../src-docs/observability.adoc");
+  private static final Path MANUAL = Path.of("../src-docs/monitoring.adoc");
 
   @TempDir
   private static Path folder;

@@ -10,10 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * README as steps for a {@link Typist}, who does what a reader does: starts each server in a terminal of its own, waits
- * until the servers have a leader, and types the next command.
+ * A README as steps for a {@link Typist}, who does what a reader does: starts each server in a terminal of its own,
+ * waits until the servers have a leader, and types the next command.
  */
 final class Readme {
+
+  static final String MAIN = "README.md";
+  static final String EXAMPLES = "rafty-vertx-examples/README.md";
 
   /** The one command that is left out, since it runs this test. {@code .ci/run} runs it. */
   private static final String TESTS = "./mvnw -B verify";
@@ -34,14 +37,14 @@ final class Readme {
   private Readme() {
   }
 
-  static String text() throws IOException {
-    return Files.readString(Path.of("..", "README.md"));
+  static String text(String file) throws IOException {
+    return Files.readString(Path.of("..", file));
   }
 
   /** All commands in order. Those that neither start nor call a server are marked as {@link Step#build}. */
-  static List<Step> steps() throws IOException {
+  static List<Step> steps(String file) throws IOException {
     Readme readme = new Readme();
-    BLOCK.matcher(text()).results().forEach(block -> readme.read(block.group(1), block.group(2)));
+    BLOCK.matcher(text(file)).results().forEach(block -> readme.read(block.group(1), block.group(2)));
     readme.awaitServers();
     return List.copyOf(readme.steps);
   }
@@ -60,12 +63,15 @@ final class Readme {
   private void type(String command, String shown) {
     if (command.contains("exec:java") || command.startsWith(Launcher.SCRIPT)) {
       start(command);
+    } else if (command.startsWith("git clone ")) {
+      // not in a subshell, since it also changes the folder
+      steps.add(new Step("", true, command + " || exit", ""));
     } else if (command.contains(" jmh ")) {
-      String anyFigures = shown.replaceAll("(?<= )\\d+(\\.\\d+)?(?= )|±", "…");
-      expect(true, command + " | tail -n " + shown.lines().count(), anyFigures);
+      expect(true, command + " | tail -n 1 | cut -d . -f 1", command.split(" jmh ")[1] + "Benchmark");
     } else {
       // one more election is one more entry in the log
-      expect(!command.contains("curl "), command, shown.replaceAll("(?<=etag: \")\\d+", "…"));
+      expect(!command.contains("curl ") && !command.contains("KeyValueClient"), command,
+        shown.replaceAll("(?<=etag: \"|version )\\d+", "…"));
     }
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** README agrees with the sources, and with running servers. */
+/** README and that of the examples agree with the sources, and with running servers. */
 class ReadmeTest {
 
   private static final Path ROOT = Path.of("..");
@@ -34,30 +34,40 @@ class ReadmeTest {
   @Test
   @DisabledOnOs(OS.WINDOWS)
   void freshServersAnswerEveryCommandAsPrinted(@TempDir Path folder) throws IOException {
+    follow(Readme.MAIN, 3, folder);
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void freshServersAnswerEveryCommandOfTheExamplesAsPrinted(@TempDir Path folder) throws IOException {
+    follow(Readme.EXAMPLES, 20, folder);
+  }
+
+  private static void follow(String readme, int moreStepsThan, Path folder) throws IOException {
     String example = FreePorts.prefix(6);
     String others = FreePorts.prefix(6);
     Path maven = Files.writeString(folder.resolve("mvnw"), EXEC_JAVA.formatted(Pom.root().first("exec.mainClass")));
     assertTrue(maven.toFile().setExecutable(true));
     Launcher.install(folder);
     // in two passes, since a free port may itself contain 808 or 900
-    List<Step> steps = Readme.steps().stream().filter(step -> !step.build())
+    List<Step> steps = Readme.steps(readme).stream().filter(step -> !step.build())
       .map(step -> step.with("exec:java >", "exec:java -Dexec.args=--base-port=8081 >")
         .with("900", "OTHERS").with("808", example).with("OTHERS", others)).toList();
-    assertTrue(steps.size() > 20, steps::toString);
+    assertTrue(steps.size() > moreStepsThan, steps::toString);
     Typist.in(folder, Map.of("CLASSPATH", System.getProperty("java.class.path"))).run(steps, Duration.ofMinutes(4));
   }
 
   @Test
   void noCommandHidesInTheProseWhereNoTestRunsIt() throws IOException {
-    assertEquals(List.of(), Pattern.compile("`(\\./mvnw|curl|java) [^`]+`").matcher(Readme.text()).results()
-      .map(MatchResult::group).toList());
+    assertEquals(List.of(), Pattern.compile("`(\\./mvnw|curl|java) [^`]+`")
+      .matcher(Readme.text(Readme.MAIN) + Readme.text(Readme.EXAMPLES)).results().map(MatchResult::group).toList());
   }
 
   @Test
-  void theVersionsAtTheTopAreThoseOfTheBuild() throws IOException {
-    String top = Readme.text().split("\n## ")[0];
+  void theVersionsAreThoseOfTheBuild() throws IOException {
+    String top = Readme.text(Readme.MAIN).split("\n## ")[0];
     Pom pom = Pom.root();
-    assertTrue(top.contains("<version>" + pom.first("version") + "<"), top);
+    assertTrue(Readme.text(Readme.MAIN).contains("<version>" + pom.first("version") + "<"));
     assertTrue(top.contains("Java " + pom.first("maven.compiler.release") + " "), top);
     assertTrue(top.contains("Vert.x " + pom.first("vertx.version").replaceFirst("\\d+$", "")), top);
   }
@@ -65,17 +75,20 @@ class ReadmeTest {
   @Test
   void theMinimalApplicationIsAFileOfTheExamples() throws IOException {
     String name = "rafty-vertx-examples/src/main/java/io/rafty/vertx/examples/MinimalApplication.java";
-    assertTrue(Readme.text().contains(name), name);
-    assertTrue(Readme.text().contains("```java\n" + Files.readString(ROOT.resolve(name)) + "```"));
+    assertTrue(Readme.text(Readme.MAIN).contains(name), name);
+    String source = Files.readString(ROOT.resolve(name));
+    String main = source.substring(source.indexOf("  public static void main"), source.indexOf("\n  private Minimal"));
+    assertTrue(Readme.text(Readme.MAIN).contains("```java\n" + main.replaceAll("(?m)^  ", "") + "```"), main);
   }
 
   @Test
-  void quickStartHasTwoCommandsOfOneLine() throws IOException {
-    String quickStart = Readme.text().split("\n## ")[1];
+  void quickStartClonesAndRunsThenTestsInOneLine() throws IOException {
+    String quickStart = Readme.text(Readme.MAIN).split("\n## ")[1];
     assertTrue(quickStart.startsWith("Quick start\n"), quickStart);
     List<String> commands = Pattern.compile("(?s)```shell\n(.*?)\n```").matcher(quickStart).results()
       .map(result -> result.group(1)).toList();
     assertEquals(2, commands.size());
-    commands.forEach(command -> assertTrue(command.matches("\\./mvnw .+"), command));
+    assertTrue(commands.get(0).matches("git clone .+\n\\./mvnw .+"), commands::toString);
+    assertTrue(commands.get(1).matches("\\./mvnw .+"), commands::toString);
   }
 }

@@ -47,9 +47,6 @@ class NewcomerTrial {
     String table = rows.entrySet().stream().map(row -> "| " + row.getKey() + row.getValue() + "\n")
       .collect(Collectors.joining("", "|===\n" + head + "\n\n", "|===\n"));
     System.out.println(table);
-    if (Boolean.getBoolean("rafty.docs.regenerate")) {
-      Files.writeString(MANUAL.resolve("_newcomer.adoc"), table);
-    }
   }
 
   /** Follows the page, and returns the time under each heading. */

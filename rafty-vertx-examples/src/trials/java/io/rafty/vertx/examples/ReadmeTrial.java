@@ -11,14 +11,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of README, as they are written, in a fresh clone. The ports of README must be free. */
+/** The commands of both READMEs, as they are written, in a fresh clone. Their ports must be free. */
 class ReadmeTrial {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void everyCommandPrintsWhatReadmeSays(@TempDir Path home) throws IOException {
+    new Newcomer(home).typist().run(Readme.steps(Readme.MAIN), Duration.ofMinutes(25));
+  }
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void everyCommandPrintsWhatTheReadmeOfTheExamplesSays(@TempDir Path home) throws IOException {
     List<Step> steps = new ArrayList<>(List.of(Newcomer.CLONE));
-    steps.addAll(Readme.steps());
+    steps.addAll(Readme.steps(Readme.EXAMPLES));
     new Newcomer(home).typist().run(steps, Duration.ofMinutes(25));
   }
 }

@@ -38,10 +38,11 @@ public interface StateMachine {
    * that wraps another one must pass the call on. By default it ignores the time.
    *
    * @param clusterMillis the cluster time in milliseconds. It is stored in the log with the command, so it is the same
-   *                      on every server and in every replay, and it never goes back. It advances with the leader's
-   *                      clock, and stands still while there is no leader or no command. Between two commands it never
-   *                      advances by more than the time between their arrivals at the leader, as measured by the
-   *                      leaders' clocks
+   *                      on every server and in every replay, and it never goes back. It starts at 0 and advances with
+   *                      the leader's clock, even between commands. A new leader continues from the last command in
+   *                      the log, so the time between that command and the change of leader is lost. Between two
+   *                      commands it never advances by more than the time between their arrivals at the leader, as
+   *                      measured by the leaders' clocks
    */
   default Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
     return apply(index, command);
@@ -92,7 +93,8 @@ public interface StateMachine {
   /**
    * Begins a snapshot of the current state, between two commands. The node reads the chunks afterwards, one at a time,
    * while it applies further commands; all chunks must show the state at the time of this call. Called on the node's
-   * context, so this method must be fast.
+   * context, so this method must be fast. Commands also continue while the returned Future is open: capture the state
+   * before this method returns, never later on a worker, or the snapshot contains commands that are then applied twice.
    *
    * @return the chunks, of any size; empty for a state machine without snapshots, whose log grows for ever. A failure
    *     stops the node

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /** Generates the tables of options, from their Javadoc and their validation. */
 public final class OptionsTable {
 
-  private static final String HEAD = "[cols=\"2,1,2,5\"]\n|===\n| option | default | allowed | what\n";
+  private static final String HEAD = "[cols=\"2,1,2,5\"]\n|===\n| option | default | allowed | what\n\n";
   /** Nested options of this library have their own rows. Those of Vert.x share one. */
   private static final Set<String> LISTED_BELOW = Set.of("snapshots", "security");
   private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -59,9 +59,9 @@ public final class OptionsTable {
     String source = Files.readString(SourceFile.ofLibrary(type).orElseThrow());
     known.kinds().forEach((name, kind) -> {
       if (!LISTED_BELOW.contains(name)) {
-        text.append("\n| `").append(known.prefix()).append(name).append("`\n| ")
-          .append(standard(kind, defaults.getValue(name, ""))).append("\n| ").append(allowed(name, kind, validate))
-          .append("\n| ").append(javadoc(source, name)).append('\n');
+        text.append("| `").append(known.prefix()).append(name).append("` | ")
+          .append(standard(kind, defaults.getValue(name, ""))).append(" | ").append(allowed(name, kind, validate))
+          .append(" | ").append(javadoc(source, name)).append('\n');
       }
     });
   }

@@ -56,7 +56,7 @@ public record Costs(Fleet fleet, int rounds, int registrations, Results results)
     }
   }
 
-  /** Makes the archive as the manual's page on startup time says. */
+  /** Makes the archive as the manual's page on deployment says. */
   private void visitsWithClassData() throws IOException, InterruptedException {
     Path classes = Files.createTempFile("node", ".classes");
     Path archive = Files.createTempFile("node", ".jsa");

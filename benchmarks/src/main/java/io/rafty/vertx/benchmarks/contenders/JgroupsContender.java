@@ -35,7 +35,7 @@ import org.jgroups.raft.StateMachine;
 
 /**
  * jgroups-raft over the TCP stack of {@code tcp.xml}, with the protocols of {@code raft.xml} on top, at the fastest
- * settings that trials have found; the manual has their effects. Flow control and fragmentation are left to TCP. The
+ * settings that trials have found; the manual has the reasons. Flow control and fragmentation are left to TCP. The
  * log is {@link FileBasedLog} with synced writes, or its log in memory, with a snapshot as often as ours by default.
  *
  * <p>A frozen server is found by FD_ALL3 alone, after 40 s in {@code tcp.xml}. With a shorter election timeout

@@ -3,7 +3,7 @@ package io.rafty.vertx.benchmarks.load;
 /** The figures that a measurement can have. Shares of the processor are in percent of one core. */
 public enum Metric {
 
-  PER_SECOND("a second"),
+  PER_SECOND("per second"),
   P50("p50 ms"),
   P99("p99 ms"),
   P999("p99.9 ms"),

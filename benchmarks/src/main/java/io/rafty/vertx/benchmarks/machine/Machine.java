@@ -3,29 +3,23 @@ package io.rafty.vertx.benchmarks.machine;
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Where, when and with what a run measures. It is recorded before the run, so that later changes, of the sources for
- * instance, do not affect it.
+ * Where, when and with what a run measures.
  *
  * @param date      today
- * @param commit    of the sources, with a mark if they were changed since
  * @param hardware  processor, cores and memory
  * @param software  system, file system and JDK
  * @param arguments of the command line
  */
-public record Machine(String date, String commit, String hardware, String software, String arguments) {
+public record Machine(String date, String hardware, String software, String arguments) {
 
-  private static final String UNKNOWN = "unknown";
-  private static final int PATIENCE_SECONDS = 10;
   private static final OperatingSystemMXBean SYSTEM =
     (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
@@ -37,7 +31,7 @@ public record Machine(String date, String commit, String hardware, String softwa
       if (!warning.isEmpty()) {
         System.err.println("warning: " + warning);
       }
-      return new Machine(LocalDate.now().toString(), described(),
+      return new Machine(LocalDate.now().toString(),
         processor() + ", " + SYSTEM.getAvailableProcessors() + " cores, "
           + Math.round(SYSTEM.getTotalMemorySize() / (double) (1 << 30)) + " GiB of memory",
         SYSTEM.getName() + " " + SYSTEM.getVersion() + ", files on " + fileSystem + ", JDK " + Runtime.version(),
@@ -45,24 +39,13 @@ public record Machine(String date, String commit, String hardware, String softwa
     }
   }
 
+  /** The same for all runs on one machine, so that a report has it once. */
   public String text() {
-    return "Measured on " + date + " at commit " + commit + " by `" + arguments + "`: " + hardware + ", "
-      + software + ".";
+    return hardware + ", " + software + ".";
   }
 
-  private static String described() {
-    try {
-      Process process = new ProcessBuilder("git", "describe", "--always", "--dirty", "--abbrev=7")
-        .redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      boolean well = process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) && process.exitValue() == 0;
-      return well && !said.isEmpty() ? said : UNKNOWN;
-    } catch (IOException e) {
-      return UNKNOWN;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return UNKNOWN;
-    }
+  public String command() {
+    return "`" + arguments + "` on " + date + ".";
   }
 
   private static String processor() throws IOException {

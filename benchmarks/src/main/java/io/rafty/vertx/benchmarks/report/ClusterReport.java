@@ -16,35 +16,8 @@ public record ClusterReport(Results results, List<String> managers) {
 
   private static final List<Metric> COUNTS = List.of(Metric.SENT, Metric.FAILURES, Metric.LOST, Metric.LATE);
 
-  private static final String METHOD = """
-    // written by: java -jar benchmarks/target/benchmarks.jar publish-cluster
-
-    === Measured beside vertx-hazelcast
-
-    `java -jar benchmarks/target/benchmarks.jar cluster` runs ten processes on one machine, each in its own network
-    namespace. Each fault hits a new cluster, once. The nodes are restarted one by one, each when the last is ready; or
-    the leader (for Hazelcast, the master) and the oldest other node are killed; or they are cut off; or the leader is
-    frozen. The last three last 12 s, so a time near 12 s means "throughout". `faults=cut` runs one fault alone.
-
-    In each second, the healthy nodes send 100 numbered messages to each other, and 100 to an address that all nodes
-    consume, dying and closing ones included. They also register 20 consumers at fresh addresses, to each of which
-    another node sends right after `completion()`. A message that has not arrived by the end of the run has
-    _failed_ if the sender was told so, and is _lost_ otherwise. A _late_ one took more than a second. The same goes
-    for the `completion()` of new consumers. The bus is _whole_ when all nodes list each other and
-    messages have passed both ways between each returning node and each healthy one; this is checked every 0.2 s.
-
-    rafty-vertx has its defaults. vertx-hazelcast 5.2.3 (Hazelcast 5.6.0) has its own, which keep one backup, with a
-    list of members and the same 5 s of failure detection (default: 60 s). It sends a heartbeat each second, and looks
-    for split clusters every 5 s (default: after 300 s, then every 120 s).
-
-    """;
-
-  private static final String COSTS = """
-    Figures are medians, with their ranges. Where no fault is named, a fourth node visits a cluster of three. Joining is
-    all of `buildClustered()`; a warm JVM has joined once before. Registrations are made 1,000 at a time, with the map
-    still there. Stalls include garbage collections and waiting for a core. The heap is read after a full collection.
-
-    """;
+  private static final String HEAD =
+    "// written by: java -jar benchmarks/target/benchmarks.jar publish-cluster\n\n";
 
   public void write(Path folder) throws IOException {
     Path images = Files.createDirectories(folder.resolve("images"));
@@ -55,10 +28,10 @@ public record ClusterReport(Results results, List<String> managers) {
   }
 
   String page() {
-    return METHOD + table("Messages under faults", "sent / failed / lost / late", names().filter(this::isCount))
+    return HEAD + table("Messages under faults", "sent / failed / lost / late", names().filter(this::isCount))
       + plots().stream().map(Report::image).collect(Collectors.joining())
       + table("Times and memory", "", names().filter(name -> !isCount(name))
-        .sorted(Comparator.comparing(name -> has(name, Metric.HEAP)))) + COSTS + new Report(results).notes();
+        .sorted(Comparator.comparing(name -> has(name, Metric.HEAP)))) + new Report(results).notes();
   }
 
   private List<Plot> plots() {

@@ -11,18 +11,18 @@ public final class Names {
   public static final String TUNED = ", timeouts of 150-300 ms";
   public static final String DETECTED = ", after detection";
 
-  public static final String KIB = "durable, 1 KiB, 1024 outstanding";
-  public static final String LARGE = "durable, 64 KiB, 256 outstanding";
-  public static final String READS = "linearizable reads, 256 outstanding";
-  public static final String IN_PROCESS = "in process, memory, 1024 outstanding";
+  public static final String KIB = "durable, 1 KiB, 1024 in flight";
+  public static final String LARGE = "durable, 64 KiB, 256 in flight";
+  public static final String READS = "linearizable reads, 256 in flight";
+  public static final String IN_PROCESS = "in process, memory, 1024 in flight";
   public static final String START = "start of three processes to the first write";
-  public static final String STEADY = "2,000 puts a second from the first write on";
-  public static final String STEADY_LATER = "2,000 puts a second from 5 s after the start";
-  public static final String CLIENT = "own client, 256 outstanding";
+  public static final String STEADY = "2,000 puts per second from the first write on";
+  public static final String STEADY_LATER = "2,000 puts per second from 5 s after the start";
+  public static final String CLIENT = "own client, 256 in flight";
   public static final String IDLE = "three idle servers";
   public static final String AT_REST = "the largest idle server";
   public static final String AFTER_LOAD = "the largest server after the load over HTTP";
-  public static final String GROUPS = "busy groups, durable, 1024 outstanding in all";
+  public static final String GROUPS = "busy groups, durable, 1024 in flight in all";
   public static final String KILLED = "leader killed to next commit";
   public static final String FROZEN = "leader frozen to next commit";
   public static final String FOLLOWER = "commit seen by both quiet followers";
@@ -33,7 +33,7 @@ public final class Names {
   public static final String CUT = "cut network";
   public static final String ASTRAY = ": until no message goes to a dead node";
 
-  /** The subject of the results that have no peer and no goal. */
+  /** The subject of the results that have no peer. */
   public static final String ALONE = "rafty-vertx alone";
 
   /** The commands a second that all libraries are offered. */
@@ -43,11 +43,11 @@ public final class Names {
   }
 
   public static String durable(int outstanding) {
-    return "durable, " + outstanding + " outstanding";
+    return "durable, " + outstanding + " in flight";
   }
 
   public static String memory(int outstanding) {
-    return "memory, " + outstanding + " outstanding";
+    return "memory, " + outstanding + " in flight";
   }
 
   public static String offered(int rate) {

@@ -38,14 +38,14 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
 
   static List<Plot> all(Results results) {
     return List.of(
-      new Plot("throughput.svg", "Durable commands in each second, 1024 outstanding", SECONDS, false,
+      new Plot("throughput.svg", "Durable commands per second, 1024 in flight", SECONDS, false,
         Contender.NAMES.stream().map(name -> new Curve(name, course(results, name, Names.durable(1_024)))).toList()),
-      new Plot("puts.svg", "Puts to three processes in each second, 256 outstanding", SECONDS, false,
+      new Plot("puts.svg", "Puts to three processes per second, 256 in flight", SECONDS, false,
         Stream.of(Contender.OURS, Etcd.NAME).flatMap(name -> Stream.of(
           new Curve(name + ", own client", course(results, name, Names.CLIENT)),
           new Curve(name + ", plain HTTP", course(results, name, Names.http(256))))).toList()),
       new Plot("latency.svg", "Durable commands at rising rates: p99 in ms from when they were due",
-        "commands answered in a second", true,
+        "commands answered per second", true,
         Contender.NAMES.stream().map(name -> new Curve(name, latencies(results, name))).toList()));
   }
 

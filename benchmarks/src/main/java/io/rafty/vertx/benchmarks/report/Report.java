@@ -16,12 +16,14 @@ public record Report(Results results) {
 
   private static final Path README = Path.of("README.md");
   private static final String BEGIN = "<!-- benchmarks: written by `publish` -->\n";
+  private static final String LOAD = "generator; other load, %";
   private static final String END = "<!-- end of benchmarks -->\n";
 
-  /** The goals that were measured, for the console. */
+  /** The rows that were measured, for the console. */
   public String summary() {
-    return new Rows(results).goals().stream().filter(row -> !row.of(row.ours()).values().isEmpty())
-      .map(row -> String.join(" | ", goal(row))).collect(Collectors.joining("\n", "\n", "\n"));
+    Rows rows = new Rows(results);
+    return Stream.of(rows.libraries(), rows.servers(), rows.withoutPeers()).flatMap(Report::attempted).distinct()
+      .map(row -> String.join(" | ", comparison(row))).collect(Collectors.joining("\n", "\n", "\n"));
   }
 
   public void write(Path folder) throws IOException {
@@ -43,9 +45,9 @@ public record Report(Results results) {
 
   String page() {
     return "// written by: java -jar benchmarks/target/benchmarks.jar publish\n\n"
-      + table("Goals", "5,3,3,2,2,2,2,2", List.of("", Contender.OURS, "compared with", "ratio", "goal", "",
-        "load generator, %", "other load, %"), new Rows(results).goals().stream().map(Report::goal).toList())
-      + plots().map(Report::image).collect(Collectors.joining()) + libraries() + alone() + notes();
+      + libraries() + comparisons("The key-value example and etcd", new Rows(results).servers())
+      + plots().map(Report::image).collect(Collectors.joining())
+      + comparisons("Failover, followers and groups", new Rows(results).withoutPeers()) + alone() + notes();
   }
 
   static String image(Plot plot) {
@@ -54,25 +56,42 @@ public record Report(Results results) {
 
   String notes() {
     return results.notes().entrySet().stream().map(note -> "* `" + String.join("`, `", note.getValue()) + "`: "
-      + note.getKey() + "\n").collect(Collectors.joining("", "=== The runs behind these figures\n\n", ""));
+      + note.getKey() + "\n").collect(Collectors.joining("", "=== Machine and commands\n\n", ""));
   }
 
   private Stream<Plot> plots() {
     return Plot.all(results).stream().filter(plot -> !plot.curves().isEmpty());
   }
 
-  private static List<String> goal(Row row) {
-    String ours = row.figure(row.ours());
-    return List.of(row.label(), ours.isEmpty() || row.ours().equals(Contender.OURS) ? ours : ours + ", " + row.ours(),
-      row.rival(), row.ratio(), row.goal().text(), row.verdict(), row.share(Metric.GENERATOR),
-      row.share(Metric.OTHER_LOAD));
+  private static Stream<Row> attempted(List<Row> rows) {
+    return rows.stream().filter(row -> !row.of(row.ours()).values().isEmpty());
   }
 
+  private static String comparisons(String title, List<Row> rows) {
+    return table(title, "5,3,3,2,2", List.of("", Contender.OURS, "compared with", "ratio", LOAD),
+      attempted(rows).map(Report::comparison).toList());
+  }
+
+  private static List<String> comparison(Row row) {
+    String ours = row.figure(row.ours());
+    return List.of(row.label(), row.ours().equals(Contender.OURS) ? ours : ours + ", " + row.ours(), row.rival(),
+      row.ratio(), load(row));
+  }
+
+  private static String load(Row row) {
+    return Stream.of(Metric.GENERATOR, Metric.OTHER_LOAD).map(row::share).map(share -> share.isEmpty() ? "-" : share)
+      .collect(Collectors.joining("; "));
+  }
+
+  /** A library that was not measured has no column. */
   private String libraries() {
-    return table("Each library", "4,2,2,2,2,2,2", cells("", Contender.NAMES.stream(), "ratio"),
-      new Rows(results).libraries().stream().filter(row -> !row.rival().isEmpty())
-        .map(row -> cells(row.label(), Contender.NAMES.stream().map(name -> library(row, name)), row.ratio()))
-        .toList());
+    List<Row> rows = new Rows(results).libraries().stream()
+      .filter(row -> !row.rival().isEmpty() || !row.name().equals(Names.KILLED)).toList();
+    List<String> names = Contender.NAMES.stream()
+      .filter(name -> attempted(rows).anyMatch(row -> !row.of(name).values().isEmpty())).toList();
+    return table("Java libraries", "4" + ",2".repeat(names.size() + 2), cells("", names.stream(), "ratio", LOAD),
+      attempted(rows).map(row -> cells(row.label(), names.stream().map(name -> library(row, name)), row.ratio(),
+        row.metric() == Metric.PER_SECOND ? load(row) : "")).toList());
   }
 
   private static String library(Row row, String name) {
@@ -80,7 +99,7 @@ public record Report(Results results) {
     return row.figure(name) + (counts || !row.of(name).measured() ? "" : ", not comparable");
   }
 
-  private static List<String> cells(String first, Stream<String> middle, String last) {
+  private static List<String> cells(String first, Stream<String> middle, String... last) {
     return Stream.of(Stream.of(first), middle, Stream.of(last)).flatMap(each -> each).toList();
   }
 
@@ -102,9 +121,7 @@ public record Report(Results results) {
   String headlines() {
     return "| | rafty-vertx | best of the others | ratio |\n|---|---|---|---|\n"
       + new Rows(results).headlines().stream().map(row -> "| " + String.join(" | ", row.label(),
-        row.figure(row.ours()), row.rival(), row.ratio()) + " |\n").collect(Collectors.joining())
-      + plots().limit(1).map(plot -> "\n![" + plot.title() + "](" + MANUAL + "/images/" + plot.file() + ")\n")
-        .collect(Collectors.joining()) + "\n";
+        row.figure(row.ours()), row.rival(), row.ratio()) + " |\n").collect(Collectors.joining()) + "\n";
   }
 
   /**

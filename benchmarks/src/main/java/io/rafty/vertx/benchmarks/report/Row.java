@@ -1,8 +1,6 @@
 package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.load.Metric;
-import io.rafty.vertx.benchmarks.load.Sample;
-import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,43 +11,12 @@ import java.util.stream.Stream;
 /**
  * One figure of ours beside that of the best rival.
  *
- * @param ours the subject that is judged
+ * @param ours the subject that is compared with the rivals
  */
-record Row(Results results, String name, Metric metric, String ours, List<String> rivals, Goal goal) {
-
-  /** What a row must reach. */
-  record Goal(Kind kind, double bound) {
-
-    enum Kind { NONE, RATIO, MEDIAN, WORST }
-
-    String text() {
-      String number = BigDecimal.valueOf(bound).stripTrailingZeros().toPlainString();
-      return switch (kind) {
-        case NONE -> "";
-        case RATIO -> number + " x";
-        case MEDIAN, WORST -> "at most " + number;
-      };
-    }
-  }
-
-  Row(Results results, String name, Metric metric, String ours, List<String> rivals) {
-    this(results, name, metric, ours, rivals, new Goal(Goal.Kind.NONE, 0));
-  }
-
-  Row times(double ratio) {
-    return new Row(results, name, metric, ours, rivals, new Goal(Goal.Kind.RATIO, ratio));
-  }
-
-  Row atMost(double median) {
-    return new Row(results, name, metric, ours, rivals, new Goal(Goal.Kind.MEDIAN, median));
-  }
-
-  Row worstAtMost(double worst) {
-    return new Row(results, name, metric, ours, rivals, new Goal(Goal.Kind.WORST, worst));
-  }
+record Row(Results results, String name, Metric metric, String ours, List<String> rivals) {
 
   String label() {
-    return name + (goal.kind == Goal.Kind.WORST ? ", the worst" : "") + ": " + metric.unit();
+    return name + ": " + metric.unit();
   }
 
   Spread of(String subject) {
@@ -59,9 +26,6 @@ record Row(Results results, String name, Metric metric, String ours, List<String
   String figure(String subject) {
     Spread figure = of(subject);
     long failures = results.of(subject, name, Metric.FAILURES).values().stream().mapToLong(Double::longValue).sum();
-    if (goal.kind == Goal.Kind.WORST && figure.measured() && figure.failed() == 0) {
-      return Spread.number(figure.most()) + " of " + figure.values().size() + " attempts";
-    }
     return figure.text() + (failures == 0 ? "" : ", " + failures + " requests failed");
   }
 
@@ -92,23 +56,6 @@ record Row(Results results, String name, Metric metric, String ours, List<String
     Spread rounds = new Spread(IntStream.range(0, our.size() == their.size() ? our.size() : 0)
       .mapToObj(round -> advantage(our.get(round), their.get(round))).toList());
     return Spread.number(ratioOfMedians()) + " x" + rounds.range();
-  }
-
-  /** An attempt of ours that has failed misses the goal, however good the others were. */
-  String verdict() {
-    return switch (goal.kind) {
-      case NONE -> "";
-      case RATIO -> verdict(ratioOfMedians() - goal.bound);
-      case MEDIAN -> verdict(goal.bound - of(ours).median());
-      case WORST -> verdict(goal.bound - of(ours).most());
-    };
-  }
-
-  private String verdict(double margin) {
-    if (margin < 0 || results.samples(ours, name).contains(Sample.FAILED)) {
-      return "*missed*";
-    }
-    return Double.isNaN(margin) ? "not measured" : "met";
   }
 
   /** A share of the processor during our measurement, and during the best rival's. */

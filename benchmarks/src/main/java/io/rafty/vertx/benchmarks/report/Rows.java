@@ -6,56 +6,55 @@ import io.rafty.vertx.benchmarks.servers.Etcd;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rows of the tables, and the project's goals. */
+/** The rows of the tables. Each figure is in one table of the manual. */
 record Rows(Results results) {
 
-  List<Row> goals() {
+  List<Row> servers() {
     return List.of(
-      peers(Names.durable(256), Metric.PER_SECOND).times(2),
-      peers(Names.durable(1_024), Metric.PER_SECOND).times(2),
-      peers(Names.durable(256) + Names.COLD, Metric.PER_SECOND).times(1.2),
-      peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND).times(1.2),
-      peers(Names.durable(256) + Names.BUSY, Metric.PER_SECOND).times(1.3),
-      peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND).times(1.3),
-      etcd(Names.START, Metric.MILLIS).times(1),
-      etcd(Names.STEADY, Metric.P99).times(1),
+      etcd(Names.START, Metric.MILLIS),
+      etcd(Names.STEADY, Metric.P99),
       etcd(Names.STEADY, Metric.MAX),
-      etcd(Names.STEADY_LATER, Metric.P99).times(1),
+      etcd(Names.STEADY_LATER, Metric.P99),
       etcd(Names.STEADY_LATER, Metric.MAX),
       etcd(Names.http(64) + Names.COLD, Metric.PER_SECOND),
       etcd(Names.http(256) + Names.COLD, Metric.PER_SECOND),
-      etcd(Names.http(64), Metric.PER_SECOND).times(4),
-      etcd(Names.http(256), Metric.PER_SECOND).times(4),
-      etcd(Names.CLIENT + Names.COLD, Metric.PER_SECOND).times(1),
-      etcd(Names.CLIENT, Metric.PER_SECOND).times(10),
-      groups(Metric.PER_SECOND).times(0.8),
-      groups(Metric.CPU),
-      etcd(Names.IDLE, Metric.BUSY).atMost(3),
-      etcd(Names.AT_REST, Metric.RESIDENT).atMost(64),
-      etcd(Names.AFTER_LOAD, Metric.RESIDENT),
-      alone(Names.KILLED, Metric.MILLIS).atMost(50),
-      alone(Names.KILLED, Metric.MILLIS).worstAtMost(150),
-      alone(Names.FOLLOWER, Metric.P50).atMost(1),
-      alone(Names.FOLLOWER, Metric.MAX));
+      etcd(Names.http(64), Metric.PER_SECOND),
+      etcd(Names.http(256), Metric.PER_SECOND),
+      etcd(Names.CLIENT + Names.COLD, Metric.PER_SECOND),
+      etcd(Names.CLIENT, Metric.PER_SECOND),
+      etcd(Names.IDLE, Metric.BUSY),
+      etcd(Names.AT_REST, Metric.RESIDENT),
+      etcd(Names.AFTER_LOAD, Metric.RESIDENT));
+  }
+
+  /** Failover is among the {@link #libraries()} instead, once a peer has been measured. */
+  List<Row> withoutPeers() {
+    return Stream.of(
+      peers(Names.KILLED, Metric.MILLIS),
+      alone(Names.FOLLOWER, Metric.P50),
+      alone(Names.FOLLOWER, Metric.MAX),
+      groups(Metric.PER_SECOND),
+      groups(Metric.CPU)).filter(row -> !row.name().equals(Names.KILLED) || row.rival().isEmpty()).toList();
   }
 
   /** For README: chosen by what readers ask, whoever wins. */
   List<Row> headlines() {
     return List.of(
+      peers(Names.KILLED, Metric.MILLIS),
       peers(Names.durable(1), Metric.P50),
-      peers(Names.durable(256), Metric.PER_SECOND),
       peers(Names.durable(1_024), Metric.PER_SECOND),
       peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
-      peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND),
-      etcd(Names.START, Metric.MILLIS),
-      etcd(Names.STEADY, Metric.P99),
-      etcd(Names.http(256), Metric.PER_SECOND),
-      etcd(Names.CLIENT, Metric.PER_SECOND),
-      etcd(Names.AT_REST, Metric.RESIDENT));
+      etcd(Names.http(256), Metric.PER_SECOND));
   }
 
   List<Row> libraries() {
-    return Stream.concat(goals().stream().filter(row -> row.rivals().equals(Contender.PEERS)), Stream.of(
+    return List.of(
+      peers(Names.durable(256), Metric.PER_SECOND),
+      peers(Names.durable(1_024), Metric.PER_SECOND),
+      peers(Names.durable(256) + Names.COLD, Metric.PER_SECOND),
+      peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
+      peers(Names.durable(256) + Names.BUSY, Metric.PER_SECOND),
+      peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND),
       peers(Names.durable(1_024), Metric.P99),
       peers(Names.durable(1_024), Metric.CPU),
       peers(Names.durable(1_024), Metric.ALLOCATED),
@@ -74,7 +73,7 @@ record Rows(Results results) {
       peers(Names.KILLED + Names.TUNED, Metric.MILLIS),
       peers(Names.FROZEN, Metric.MILLIS),
       peers(Names.FROZEN + Names.DETECTED, Metric.MILLIS),
-      peers(Names.FROZEN + Names.TUNED, Metric.MILLIS))).toList();
+      peers(Names.FROZEN + Names.TUNED, Metric.MILLIS));
   }
 
   private Row peers(String name, Metric metric) {

@@ -1,2 +1,2 @@
-/** Kept results, the goals, and the tables and plots that show both. */
+/** Kept results, and the tables and plots that show them. */
 package io.rafty.vertx.benchmarks.report;

@@ -10,6 +10,7 @@ import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,17 +38,40 @@ class ReportTest {
     keep("failover", Names.KILLED, 70, "On Monday.");
     keep("failover", Names.KILLED, 40, "On Tuesday.");
     String page = new Report(Results.read(folder)).page();
-    for (String said : List.of("first write: ms | 900 |", "next commit: ms | 40.0 |  |  | at most 50 | met |  | 7",
+    for (String said : List.of("first write: ms | 900 |", "next commit: ms | 40.0 |  |  | -; 7",
       "* `start`: On Monday.", "* `failover`: On Tuesday.")) {
       assertTrue(page.contains(said), () -> said + " is not in " + page);
     }
   }
 
   @Test
-  void withoutResultsNoGoalIsMetAndNothingIsPlotted() {
+  void withoutResultsThereIsNoTableAndNothingIsPlotted() {
     String page = new Report(new Results()).page();
-    assertTrue(page.contains("not measured"));
-    assertFalse(page.contains("| met") || page.contains("image::"), page);
+    assertFalse(page.contains("|===") || page.contains("image::"), page);
+  }
+
+  @Test
+  void eachFigureStandsOnceAndOnlyMeasuredLibrariesHaveAColumn() {
+    Results results = new Results();
+    results.add(Contender.OURS, Names.durable(256), Sample.of(Metric.PER_SECOND, 333));
+    results.add(Contender.OURS, Names.KILLED, Sample.of(Metric.MILLIS, 444));
+    for (int round = 0; round < 2; round++) {
+      String page = new Report(results).page();
+      assertEquals(List.of(2, 2), List.of(page.split("333").length, page.split("444").length), page);
+      assertEquals(round == 1, page.contains("Ratis"), page);
+      results.add("Ratis", Names.KILLED, Sample.of(Metric.MILLIS, 900));
+    }
+  }
+
+  @Test
+  void readmeHasTheRowsThatPublishWrites() throws IOException {
+    String readme = Files.readString(Path.of("..", "README.md"));
+    String manual = Files.readString(Path.of("..", "src-docs", "_benchmarks.adoc"));
+    for (Row row : new Rows(new Results()).headlines()) {
+      String start = "| " + row.label() + " | ";
+      String line = readme.lines().filter(each -> each.startsWith(start)).findFirst().orElseThrow();
+      assertTrue(manual.contains(line.substring(0, line.indexOf(" |", start.length()))), line);
+    }
   }
 
   @Test

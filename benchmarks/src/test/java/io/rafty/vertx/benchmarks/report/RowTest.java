@@ -26,8 +26,6 @@ class RowTest {
     Row row = measured("ours", Metric.PER_SECOND, 400, 300, 200);
     assertEquals("100 (100-200), fast", row.rival());
     assertEquals("3.00 x (1.50-4.00)", row.ratio());
-    assertEquals("met", row.times(3).verdict());
-    assertEquals("*missed*", row.times(3.1).verdict());
   }
 
   @Test
@@ -38,25 +36,19 @@ class RowTest {
   }
 
   @Test
-  void withoutARivalThereIsNoRatioAndNoVerdict() {
-    Row row = measured("ours", Metric.PER_SECOND, 300).times(2);
-    assertEquals("", row.ratio());
-    assertEquals("not measured", row.verdict());
+  void withoutARivalThereIsNoRatio() {
+    assertEquals("", measured("ours", Metric.PER_SECOND, 300).ratio());
   }
 
   @Test
-  void aGoodMedianDoesNotExcuseTheWorstAttempt() {
-    Row row = measured("ours", Metric.MILLIS, 40, 200, 30);
-    assertEquals("met", row.atMost(50).verdict());
-    assertEquals("*missed*", row.worstAtMost(150).verdict());
+  void aGoodMedianDoesNotHideTheWorstAttempt() {
+    assertEquals("40.0 (30.0-200)", measured("ours", Metric.MILLIS, 40, 200, 30).figure("ours"));
   }
 
   @Test
-  void aFailedAttemptIsShownAndMissesTheGoal() {
+  void aFailedAttemptIsShown() {
     results.add("ours", "load", Sample.FAILED);
-    Row row = measured("ours", Metric.MILLIS, 40).atMost(50);
-    assertEquals("40.0, 1 of 2 failed", row.figure("ours"));
-    assertEquals("*missed*", row.verdict());
+    assertEquals("40.0, 1 of 2 failed", measured("ours", Metric.MILLIS, 40).figure("ours"));
   }
 
   @Test

@@ -86,8 +86,8 @@ class ManualSiteTrial {
     browser.look(360, 740, false);
     assertEquals(false, browser.evaluate(visible));
     browser.click("#menu");
-    browser.click("#pages [href='sizing.html']");
-    arrivesAt("sizing.html");
+    browser.click("#pages [href='operations.html']");
+    arrivesAt("operations.html");
   }
 
   @Test
@@ -100,14 +100,14 @@ class ManualSiteTrial {
     arrivesAt(second);
     search("maxPendingRequests");
     press("Enter");
-    arrivesAt("options.html#row-maxPendingRequests");
+    arrivesAt("reference.html#row-maxPendingRequests");
   }
 
   @Test
   void topicsAndPastedErrorsFindTheirSection() {
-    Map.of("systemd", "deployment.html#_systemd",
-      "heap size", "sizing.html#_memory_and_heap_size",
-      "how do I rotate secrets", "security.html#_rotating_keys_and_secrets",
+    Map.of("systemd", "deployment.html#_run_under_systemd",
+      "heap size", "deployment.html#_choose_the_heap_size",
+      "how do I rotate secrets", "security.html#_rotate_keys_and_secrets",
       "NO_LEADER", "errors.html#_no_leader_503_no_leader",
       "the command has 2097152 bytes; option maxCommandBytes allows 1048576",
       "errors.html#_command_too_large_413_too_large").forEach((query, section) -> {

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Plants known bugs, one at a time. The expected invariant must catch each within some seeds. The seed from the
- * manual's table is tried first. {@code -Drafty.sim.mutation=words} tries only bugs whose name contains the words,
+ * table is tried first. {@code -Drafty.sim.mutation=words} tries only bugs whose name contains the words,
  * prints what was seen, and writes a page about it.
  *
- * @param table the file with the table of the manual
+ * @param table the file of the {@link MutationTable}
  * @param seeds the number of seeds to try
  * @param all   the bugs of that table
  */

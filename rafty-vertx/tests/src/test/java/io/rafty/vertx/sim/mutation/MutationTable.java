@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A table of the manual. It lists every planted bug, with the seed that has shown it before, which is tried first. It
+ * A table in Markdown. It lists every planted bug, with the seed that has shown it before, which is tried first. It
  * also says whether {@code verify} plants the bug, or only the {@code trials} because it takes too long. That choice is
  * made by hand, in the table.
  */
@@ -28,24 +28,23 @@ record MutationTable(Path file, Map<String, Row> rows) {
 
   private static final String VERIFY = "verify";
   private static final String TRIALS = "trials";
-  private static final Pattern ROW = Pattern.compile("\\| (.+?) \\| (.*) \\| (verify|trials) \\| [^|]* \\| (\\d+)");
+  private static final String FOLDER = "rafty-vertx/tests/src/test/resources/mutations";
+  private static final Pattern ROW = Pattern.compile("\\| (.+?) \\| (verify|trials) \\| [^|]* \\| (\\d+) \\|");
   private static final String HEAD = """
-    [cols="5,3,1,3,1",options="header"]
-    |===
-    | Bug | From | Planted by | Caught by | Seeds
-
+    | Bug | Planted by | Caught by | Seeds |
+    |---|---|---|---|
     """;
 
   /** The row of a bug. */
-  record Row(String name, String source, String plantedBy, int seeds) {
+  record Row(String name, String plantedBy, int seeds) {
 
     private static Row of(Matcher line) {
-      return new Row(line.group(1), line.group(2), line.group(3), Integer.parseInt(line.group(4)));
+      return new Row(line.group(1), line.group(2), Integer.parseInt(line.group(3)));
     }
   }
 
   static MutationTable read(String table) {
-    Path file = SourceFile.root().resolve("src-docs").resolve(table);
+    Path file = SourceFile.root().resolve(FOLDER).resolve(table);
     try {
       return new MutationTable(file, Files.readAllLines(file).stream().map(ROW::matcher).filter(Matcher::matches)
         .map(Row::of).collect(Collectors.toMap(Row::name, Function.identity())));
@@ -70,15 +69,15 @@ record MutationTable(Path file, Map<String, Row> rows) {
     return IntStream.concat(known, IntStream.range(0, seeds)).toArray();
   }
 
-  /** Compares only names and origins: invariants and seeds in the table may be outdated. */
+  /** Compares only names: invariants and seeds in the table may be outdated. */
   void assertComplete(List<Mutation> all) {
-    assertEquals(all.stream().collect(Collectors.toMap(Mutation::name, Mutation::source)), rows.values().stream()
-      .collect(Collectors.toMap(Row::name, Row::source)), "renew " + file + " with -Drafty.sim.regenerate=true");
+    assertEquals(all.stream().map(Mutation::name).sorted().toList(), rows.keySet().stream().sorted().toList(),
+      "renew " + file + " with -Drafty.sim.regenerate=true");
   }
 
   void write(List<Finding> findings) throws IOException {
     Files.writeString(file, HEAD + findings.stream().map(finding -> "| " + finding.mutation().name() + " | "
-      + finding.mutation().source() + " | " + (isLong(finding.mutation()) ? TRIALS : VERIFY) + " | "
-      + finding.invariant() + " | " + finding.seeds() + "\n").collect(Collectors.joining()) + "|===\n");
+      + (isLong(finding.mutation()) ? TRIALS : VERIFY) + " | "
+      + finding.invariant() + " | " + finding.seeds() + " |\n").collect(Collectors.joining()));
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Plants bugs in shared data one at a time. Clients must notice them, because a guarantee is broken. */
 class SharedMutationTest {
 
-  static final Hunt HUNT = new Hunt("_shared-mutations.adoc", 30, SharedMutations.all());
+  static final Hunt HUNT = new Hunt("shared-data.md", 30, SharedMutations.all());
 
   @Test
   void everyBugIsCaughtByTheExpectedInvariant() throws IOException {
