@@ -18,6 +18,13 @@ public final class RaftOptions {
   /** Of {@link #getHeartbeatInterval()}. */ public static final long DEFAULT_HEARTBEAT_INTERVAL = 100;
   /** Of {@link #getIdleSlowdown()}. */ public static final int DEFAULT_IDLE_SLOWDOWN = 0;
   /** Of {@link #getRequestTimeout()}. */ public static final long DEFAULT_REQUEST_TIMEOUT = 5000;
+  /**
+   * The default of the request timeout.
+   *
+   * @deprecated use {@link #DEFAULT_REQUEST_TIMEOUT}
+   */
+  @Deprecated
+  public static final long DEFAULT_COMMAND_TIMEOUT = DEFAULT_REQUEST_TIMEOUT;
   /** Of {@link #getMaxHops()}. */ public static final int DEFAULT_MAX_HOPS = 3;
   /** Of {@link #getMaxCommandBytes()}. */ public static final int DEFAULT_MAX_COMMAND_BYTES = 1 << 20;
   /** Of {@link #getMaxEntriesPerAppend()}. */ public static final int DEFAULT_MAX_ENTRIES_PER_APPEND = 1024;
@@ -200,6 +207,26 @@ public final class RaftOptions {
   public RaftOptions setRequestTimeout(long requestTimeout) {
     this.requestTimeout = requestTimeout;
     return this;
+  }
+
+  /**
+   * The request timeout.
+   *
+   * @deprecated use {@link #getRequestTimeout()}
+   */
+  @Deprecated
+  @GenIgnore public long getCommandTimeout() {
+    return getRequestTimeout();
+  }
+
+  /**
+   * Sets the request timeout.
+   *
+   * @deprecated use {@link #setRequestTimeout}, and {@code requestTimeout} in JSON
+   */
+  @Deprecated
+  @GenIgnore public RaftOptions setCommandTimeout(long commandTimeout) {
+    return setRequestTimeout(commandTimeout);
   }
 
   /** How often a request may be forwarded from server to server; 0 switches forwarding off. */

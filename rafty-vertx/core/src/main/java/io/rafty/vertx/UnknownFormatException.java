@@ -6,6 +6,9 @@ package io.rafty.vertx;
  */
 public final class UnknownFormatException extends LogUnavailableException {
 
+  private final int found;
+  private final int known;
+
   /**
    * The message says what to do.
    *
@@ -17,6 +20,8 @@ public final class UnknownFormatException extends LogUnavailableException {
     super(file + " has format " + found + ", but this version of rafty-vertx knows only formats up to " + known
       + ": use the version that wrote it. Only if 'rafty status' shows that the other servers have a leader, you can"
       + " instead move this server's data folder aside, and start it with them as its peers: it joins again");
+    this.found = found;
+    this.known = known;
   }
 
   /**
@@ -26,5 +31,27 @@ public final class UnknownFormatException extends LogUnavailableException {
    */
   public UnknownFormatException(String message) {
     super(message);
+    this.found = 0;
+    this.known = 0;
+  }
+
+  /**
+   * The number of the file's format; 0 if no number identifies it.
+   *
+   * @deprecated show the message, which names it
+   */
+  @Deprecated
+  public int found() {
+    return found;
+  }
+
+  /**
+   * The newest format that this version knows; 0 if {@link #found()} is.
+   *
+   * @deprecated show the message, which names it
+   */
+  @Deprecated
+  public int known() {
+    return known;
   }
 }

@@ -31,6 +31,10 @@ public final class BrowserGate implements Handler<RoutingContext> {
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|\\[.*]");
   private static final Set<String> IPV6_LOOPBACK = Set.of("0:0:0:0:0:0:0:1", "::1");
 
+  private static final Pattern BROWSER_HEADER =
+    Pattern.compile("(?i)Origin|Referer|Cookie|Accept-Language|Upgrade-Insecure-Requests|Sec-.*");
+  private static final Pattern BROWSER_AGENT = Pattern.compile("(?i)Mozilla/|Opera/");
+
   private final Predicate<HttpServerRequest> passes;
   private final String why;
 
@@ -70,6 +74,16 @@ public final class BrowserGate implements Handler<RoutingContext> {
     } else {
       Statuses.fail(context, new HttpException(403, why));
     }
+  }
+
+  /**
+   * True if a request has any mark of a browser. The origin is not enough: browsers send {@code Sec-Fetch-*} only over
+   * HTTPS and to the loopback, older ones send no {@code Origin} with a form, and a page can suppress {@code Referer}.
+   * A form cannot change {@code User-Agent} or {@code Accept-Language}.
+   */
+  static boolean mayBeBrowser(HttpServerRequest request) {
+    return request.headers().names().stream().anyMatch(BROWSER_HEADER.asMatchPredicate())
+      || request.headers().getAll(HttpHeaderNames.USER_AGENT).stream().anyMatch(BROWSER_AGENT.asPredicate());
   }
 
   /** Browsers name the origin of a request, and a page cannot change that. */

@@ -17,7 +17,10 @@ import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClient;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -51,6 +54,30 @@ public final class HttpPeer implements Peer {
     this.link = link;
     this.group = group;
     this.close = close;
+  }
+
+  /**
+   * Creates the connection to a server, over a client that stays open when the peer is closed.
+   *
+   * @deprecated use {@link HttpPeers#connect}
+   */
+  @Deprecated
+  public static HttpPeer create(Vertx vertx, HttpClient client, String address, RaftOptions options) {
+    RaftOptions checked = new RaftOptions(options).validate();
+    Link link = new Link(vertx, vertx.getOrCreateContext(), Objects.requireNonNull(client, "client"),
+      Objects.requireNonNull(address, "address"), PeerLimits.of(checked, WireLimits.of(checked)),
+      Security.open(vertx, checked.getSecurity()));
+    return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
+  }
+
+  /**
+   * The address of the other server.
+   *
+   * @deprecated keep the address with which the peer was created
+   */
+  @Deprecated
+  public String address() {
+    return link.address();
   }
 
   @Override
@@ -93,6 +120,16 @@ public final class HttpPeer implements Peer {
   @Override
   public void warmUp() {
     link.warmUp();
+  }
+
+  /**
+   * Prepares the connection.
+   *
+   * @deprecated use {@link #warmUp()}
+   */
+  @Deprecated
+  public void prepare() {
+    warmUp();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.rafty.vertx.ReplicatedMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
 
 /**
  * The header {@code Idempotency-Key}: a command that is sent again with the same key is applied once. An application
@@ -42,6 +43,21 @@ public final class IdempotencyKey {
     return request(key, context.request().getHeader(SINCE_HEADER), machine, command)
       .recover(failure -> Future.failedFuture(failure instanceof IllegalArgumentException
         ? new MalformedMessageException(HEADER + ": " + failure.getMessage()) : failure));
+  }
+
+  /** As {@link #request(RoutingContext, ReplicatedMachine, Buffer)}, for the state machine without a name. */
+  public static Future<Buffer> request(RoutingContext context, RaftNode node, Buffer command) {
+    return request(context, (ReplicatedMachine) node, command);
+  }
+
+  /**
+   * The key of a request, if it has one.
+   *
+   * @deprecated read the header {@link #HEADER}
+   */
+  @Deprecated
+  public static Optional<String> of(RoutingContext context) {
+    return Optional.ofNullable(context.request().getHeader(HEADER));
   }
 
   /** Adds the applied index to the answer, for the caller's next command. */

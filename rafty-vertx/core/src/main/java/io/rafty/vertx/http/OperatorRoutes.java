@@ -10,6 +10,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -17,6 +18,12 @@ import java.util.function.Supplier;
 
 /** The routes for operators: members, leadership, skipping a failing command, snapshots and backups. */
 final class OperatorRoutes {
+
+  /** The content type that {@code curl -d} declares, whatever it sends. */
+  private static final String FORM = "application/x-www-form-urlencoded";
+
+  /** The routes to which scripts written for release af37554 send JSON in that way. */
+  private static final Set<String> TAKE_FORMS = Set.of("/members", "/leader");
 
   private final AtomicInteger backups = new AtomicInteger();
   private final RaftNode node;
@@ -48,12 +55,14 @@ final class OperatorRoutes {
 
   private void post(Router router, String path, SecretGate operators, Function<Buffer, Future<Buffer>> operation) {
     router.post(path).handler(operators).handler(context -> Bodies.read(context, limits.command(),
-      body -> answer(context, () -> operation.apply(json(context, body)))));
+      body -> answer(context, () -> operation.apply(json(context, path, body)))));
   }
 
-  /** Requires JSON, because a form on another site's page could send any other content type. */
-  private static Buffer json(RoutingContext context, Buffer body) {
-    if (body.length() > 0 && !RaftRouter.isJson(context)) {
+  /** Requires JSON wherever a browser may be the sender: a form on another site's page can send any other type. */
+  private static Buffer json(RoutingContext context, String path, Buffer body) {
+    boolean curl = TAKE_FORMS.contains(path) && RaftRouter.contentType(context.request()).equals(FORM)
+      && !BrowserGate.mayBeBrowser(context.request());
+    if (body.length() > 0 && !RaftRouter.isJson(context) && !curl) {
       throw new HttpException(415, "the body must be JSON: send the header Content-Type: application/json");
     }
     return body;

@@ -264,7 +264,7 @@ public final class RaftRouter {
     return type.equals(JSON) || type.endsWith("+json");
   }
 
-  private static String contentType(HttpServerRequest request) {
+  static String contentType(HttpServerRequest request) {
     String header = Objects.requireNonNullElse(request.getHeader(HttpHeaderNames.CONTENT_TYPE), "");
     int parameters = header.indexOf(';');
     return (parameters < 0 ? header : header.substring(0, parameters)).trim().toLowerCase(Locale.ROOT);

@@ -32,6 +32,16 @@ public final class WireCodec {
     return out;
   }
 
+  /**
+   * The bytes of an answer that reports a failure.
+   *
+   * @deprecated serve a node with {@link RaftRouter}, which encodes its failures
+   */
+  @Deprecated
+  public static Buffer encodeFailure(Throwable failure) {
+    return encode(MessageKind.FAILURE, WireFailure.of(failure));
+  }
+
   /** Appends an encoded message. */
   static <T> void encode(int version, MessageKind<T> kind, T message, Buffer out) {
     WireWriter writer = new WireWriter(out, version);

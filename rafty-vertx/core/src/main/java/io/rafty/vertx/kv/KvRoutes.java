@@ -2,6 +2,7 @@ package io.rafty.vertx.kv;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.TypedNode;
 import io.rafty.vertx.http.Bodies;
@@ -41,6 +42,11 @@ public final class KvRoutes {
     router.put("/kv/:key").handler(BrowserGate.origins())
       .handler(context -> Bodies.read(context, maxValueBytes, body -> routes.put(context, body)));
     router.delete("/kv/:key").handler(BrowserGate.origins()).handler(routes::delete);
+  }
+
+  /** As {@link #mount(Router, ReplicatedMachine, int)}, for the state machine without a name. */
+  public static void mount(Router router, RaftNode node, int maxValueBytes) {
+    mount(router, (ReplicatedMachine) node, maxValueBytes);
   }
 
   private void get(RoutingContext context) {

@@ -74,6 +74,21 @@ public final class RaftSharedData {
     return new RaftSharedData(env, machine, new SharedDataOptions(options).validate());
   }
 
+  /** As {@link #create(Vertx, ReplicatedMachine)}, for the state machine without a name. */
+  public static RaftSharedData create(Vertx vertx, RaftNode node) {
+    return create(vertx, (ReplicatedMachine) node);
+  }
+
+  /** As {@link #create(Vertx, ReplicatedMachine, SharedDataOptions)}, for the state machine without a name. */
+  public static RaftSharedData create(Vertx vertx, RaftNode node, SharedDataOptions options) {
+    return create(vertx, (ReplicatedMachine) node, options);
+  }
+
+  /** As {@link #create(Env, ReplicatedMachine, SharedDataOptions)}, for the state machine without a name. */
+  public static RaftSharedData create(Env env, RaftNode node, SharedDataOptions options) {
+    return create(env, (ReplicatedMachine) node, options);
+  }
+
   /** As {@link #getLockWithTimeout}, for {@link SharedDataOptions#getLockTimeout()}. */
   public Future<FencedLock> getLock(String name) {
     return getLockWithTimeout(name, options.getLockTimeout());

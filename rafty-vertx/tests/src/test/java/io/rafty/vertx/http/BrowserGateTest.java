@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 /** What a web page can do to a server that its browser reaches. */
 class BrowserGateTest {
 
+  private static final String FORM = "application/x-www-form-urlencoded";
+
   private final HttpWorld world = new HttpWorld();
   private final StubNode node = new StubNode();
   private final HttpServer server = world.serve(node);
@@ -62,13 +64,45 @@ class BrowserGateTest {
   /** A form of another site can send text, and a script can omit the content type. */
   @Test
   void requestsOfOperatorsNeedTheContentTypeOfJson() {
-    for (String type : List.of("", "text/plain", "application/x-www-form-urlencoded")) {
-      for (String path : List.of("/members", "/leader", "/skip", "/snapshot")) {
+    for (String type : List.of("", "text/plain", "multipart/form-data", FORM)) {
+      for (String path : type.equals(FORM) ? List.of("/skip", "/snapshot")
+        : List.of("/members", "/leader", "/skip", "/snapshot")) {
         Answer answer = world.post(server, path, type, Buffer.buffer("{\"to\":\"b\"}"));
         assertEquals(415, answer.status(), type + " " + answer.body());
       }
     }
     assertEquals(0, node.calls.get(), "nothing has reached the node");
+  }
+
+  @Test
+  void curlMayDeclareItsJsonAsAFormToMoveTheLeaderAndChangeTheMembers() {
+    Answer led = form("/leader", "{\"to\": \"b\"}", Map.of("User-Agent", "curl/8.5.0", "Accept", "*/*"));
+    assertEquals("200 {\"leader\":\"b\"}", led.status() + " " + led.body());
+
+    Answer changed = form("/members", "{\"remove\": [\"b\"]}", Map.of());
+    assertEquals(200, changed.status(), changed.body()::toString);
+
+    assertEquals(400, form("/leader", "to=b", Map.of()).status(), "the fields of a real form are not JSON");
+    assertEquals(2, node.calls.get());
+  }
+
+  @Test
+  void aFormIsRefusedWithAnyMarkOfABrowser() {
+    Map<String, String> marks = Map.of("Origin", own(), "Sec-Fetch-Site", "same-origin", "sec-fetch-mode", "navigate",
+      "Sec-CH-UA-Mobile", "?0", "Referer", "https://evil.example/", "Cookie", "session=1", "Accept-Language", "en",
+      "Upgrade-Insecure-Requests", "1", "User-Agent", "Mozilla/5.0 (X11; Linux x86_64; rv:60.0) Firefox/60.0");
+    marks.forEach((name, value) -> {
+      assertEquals(415, form("/leader", "{\"to\": \"b\"}", Map.of(name, value)).status(), name);
+      assertEquals(415, form("/members", "{\"remove\": [\"b\"]}", Map.of(name, value)).status(), name);
+    });
+    assertEquals(0, node.calls.get(), "nothing has reached the node");
+  }
+
+  private Answer form(String path, String body, Map<String, String> headers) {
+    return world.request(server, HttpMethod.POST, path, request -> {
+      headers.forEach(request::putHeader);
+      request.putHeader("Content-Type", FORM).end(body);
+    });
   }
 
   /** DNS rebinding: a site gives its name the address of this machine, and its page passes for one of this server. */

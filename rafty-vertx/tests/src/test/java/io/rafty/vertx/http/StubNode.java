@@ -68,6 +68,7 @@ final class StubNode implements RaftNode, RaftEndpoint {
   final BlockingQueue<String> disconnected = new LinkedBlockingQueue<>();
 
   @Override
+  @SuppressWarnings("deprecation") // in RaftNode, but not in RaftEndpoint
   public void disconnected(String serverId) {
     disconnected.add(serverId);
   }
