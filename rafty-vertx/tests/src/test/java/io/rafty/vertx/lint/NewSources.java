@@ -54,6 +54,10 @@ final class NewSources {
 
   /** The sources that are not exempt, relative to their module and with slashes. */
   List<String> of(Path module) throws IOException {
+    if (!Files.isDirectory(module.resolve("src"))) {
+      // A parent: each of its modules is checked with its own class path.
+      return List.of();
+    }
     List<String> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(module)) {
       for (Path file : files.sorted().toList()) {

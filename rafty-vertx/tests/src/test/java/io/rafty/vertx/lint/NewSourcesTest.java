@@ -79,6 +79,13 @@ class NewSourcesTest {
   }
 
   @Test
+  void aParentLeavesTheSourcesToItsModules() throws IOException {
+    write("core/src/main/java/A.java", "class A { }");
+
+    assertEquals(List.of(), checkedIn(""));
+  }
+
+  @Test
   void mavenLearnsWhichOfTheSourcesAreMainSources() throws IOException {
     write("core/src/test/java/ATest.java", "class ATest { }");
     assertEquals(Map.of("lint.sources", "src/test/java/ATest.java", "lint.mainSources", "none"), toldToMaven());
