@@ -136,7 +136,7 @@ class CommonErrorsTest {
     answered(post.apply("/query").sendBuffer(HELLO));
     answered(post.apply("/query?consistency=strong").sendBuffer(HELLO));
     answered(post.apply("/query?consistency=stale").sendBuffer(HELLO));
-    answered(post.apply("/members").putHeader("Content-Type", "application/x-www-form-urlencoded").sendBuffer(HELLO));
+    answered(post.apply("/members").putHeader("Content-Type", "text/plain").sendBuffer(HELLO));
   }
 
   private void callWithoutAMajority() throws IOException {
