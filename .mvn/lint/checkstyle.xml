@@ -57,6 +57,11 @@
       <property name="arrayInitIndent" value="2"/>
       <property name="lineWrappingIndentation" value="2"/>
     </module>
+    <!-- Indentation takes a switch that is an argument for a wrapped line, and wants its cases further right -->
+    <module name="SuppressionXpathSingleFilter">
+      <property name="checks" value="Indentation"/>
+      <property name="query" value="//ELIST/EXPR/LITERAL_SWITCH/descendant-or-self::*"/>
+    </module>
     <module name="ArrayTypeStyle"/>
     <module name="EmptyLineSeparator">
       <property name="allowNoEmptyLineBetweenFields" value="true"/>
