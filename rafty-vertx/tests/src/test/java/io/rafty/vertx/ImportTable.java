@@ -110,7 +110,8 @@ final class ImportTable {
     Matcher named = NAMED.matcher(file.code());
     while (named.find()) {
       String name = named.group();
-      boolean known = name.matches(row.allowed()) || composer && name.matches(PARTS);
+      boolean known = name.matches(row.allowed()) || composer && name.matches(PARTS)
+        || name.equals("org.jspecify.annotations.Nullable");
       boolean bound = name.matches(BINDINGS.getOrDefault(file.typeName(), ""));
       if (!bound && (!known || name.matches(row.except()))) {
         broken.add(file.at(named.start()) + ": " + file.packageName() + " must not use " + name);

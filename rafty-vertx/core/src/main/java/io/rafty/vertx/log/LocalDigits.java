@@ -28,11 +28,12 @@ final class LocalDigits {
    * not see the files has begun again in this folder. Its log must not be mixed with theirs, so all are set aside.
    */
   static Map<String, Path> find(Path folder) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = DescriptorReserve.open(() -> Files.list(folder))) {
-      files = all.filter(file -> !file.getFileName().toString().matches("\\p{ASCII}*")).toList();
-    }
-    List<Path> local = files.stream().filter(file -> NAME.matcher(name(file)).matches()).toList();
+    List<Path> local = DescriptorReserve.open(() -> {
+      try (Stream<Path> all = Files.list(folder)) {
+        return all.filter(file -> !file.getFileName().toString().matches("\\p{ASCII}*"))
+          .filter(file -> NAME.matcher(name(file)).matches()).toList();
+      }
+    });
     String suffix = local.stream().anyMatch(LocalDigits::taken) ? SUPERSEDED : "";
     Map<String, Path> found = new TreeMap<>();
     local.forEach(file -> found.put(inAscii(file) + suffix, file));

@@ -61,7 +61,7 @@ final class MigrateCommand implements Callable<Integer> {
         case NO_DATA -> ExitCode.NO_INPUT;
         case OCCUPIED -> ExitCode.CANNOT_CREATE;
         case NOT_OWNER -> ExitCode.IO_ERROR;
-      }, e.getMessage(), e);
+      }, String.valueOf(e.getMessage()), e);
     }
   }
 

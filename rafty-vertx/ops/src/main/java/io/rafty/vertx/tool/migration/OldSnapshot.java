@@ -92,7 +92,9 @@ final class OldSnapshot extends InputStream {
   }
 
   private static Buffer members(ByteBuffer header) {
-    return Buffer.buffer().appendBytes(header.array(), FIXED, header.limit() - FIXED - CRC);
+    byte[] json = new byte[header.limit() - FIXED - CRC];
+    header.get(FIXED, json);
+    return Buffer.buffer(json);
   }
 
   /** Zeros stand for what is beyond the end of the file. */
