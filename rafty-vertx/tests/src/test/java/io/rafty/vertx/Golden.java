@@ -7,6 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -16,28 +17,38 @@ import java.util.Set;
 /**
  * Bytes that an earlier version has written, in a file of the tests: each name on a line of its own, then its bytes in
  * hexadecimal, with <code>[n]</code> for n zeros. These files never change. If you change a format, raise its number,
- * add a file, and keep the code that reads the old one.
+ * add a file, and keep the code that reads the old one. With {@code -Drafty.golden.record=true}, a file that does not
+ * exist yet is written; one that exists is checked as always.
  */
 public final class Golden implements AutoCloseable {
 
-  private static final boolean REGENERATE = Boolean.getBoolean("rafty.golden.regenerate");
+  private static final String RECORD = "rafty.golden.record";
   private static final int BYTES_PER_LINE = 50;
   private static final int ZEROS = 8;
   private static final int AROUND = 12;
 
   private final Path file;
+  private final boolean recording;
   private final Map<String, Buffer> entries = new LinkedHashMap<>();
   private final Set<String> checked = new HashSet<>();
 
-  private Golden(Path file) {
+  private Golden(Path file, boolean recording) {
     this.file = file;
+    this.recording = recording;
   }
 
   /** Opens the file with that name. */
   public static Golden open(String name) throws IOException {
-    Golden golden = new Golden(SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/formats").resolve(name));
-    if (!REGENERATE) {
+    return open(SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/formats").resolve(name),
+      Boolean.getBoolean(RECORD));
+  }
+
+  static Golden open(Path file, boolean mayRecord) throws IOException {
+    Golden golden = new Golden(file, Files.notExists(file));
+    if (!golden.recording) {
       golden.read();
+    } else if (!mayRecord) {
+      fail(file + " does not exist. If its format is new, write it with -D" + RECORD + "=true");
     }
     return golden;
   }
@@ -69,7 +80,7 @@ public final class Golden implements AutoCloseable {
   /** Returns the bytes under that name, for the current code to read. Fails if the current code writes other bytes. */
   public Buffer check(String name, Buffer current) {
     checked.add(name);
-    if (REGENERATE) {
+    if (recording) {
       entries.put(name, current);
     }
     Buffer before = entries.get(name);
@@ -99,10 +110,10 @@ public final class Golden implements AutoCloseable {
   /** Fails if an entry of the file was not checked. */
   @Override
   public void close() throws IOException {
-    if (REGENERATE) {
+    if (recording) {
       StringBuilder text = new StringBuilder();
       entries.forEach((name, bytes) -> text.append(name).append('\n').append(lines(bytes)));
-      Files.writeString(file, text);
+      Files.writeString(file, text, StandardOpenOption.CREATE_NEW);
     }
     assertEquals(entries.keySet(), checked, "entries of " + file + ", and those checked");
   }

@@ -1,16 +1,26 @@
 package io.rafty.vertx.release;
 
 import io.rafty.vertx.SourceFile;
+import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** The data that releases have written, in archives under {@code src/test/resources/releases}. */
 public final class Fixtures {
+
+  private static final Path RELEASES = SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/releases");
+  private static final String ARCHIVE = ".tar.gz";
 
   private Fixtures() {
   }
@@ -20,8 +30,7 @@ public final class Fixtures {
    * archive "backup" has the one file {@code kv.backup}.
    */
   public static void unpack(String release, String name, Path into) {
-    Path archive = SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/releases").resolve(release)
-      .resolve(name + ".tar.gz");
+    Path archive = RELEASES.resolve(release).resolve(name + ARCHIVE);
     try (TarArchiveInputStream in = new TarArchiveInputStream(new GZIPInputStream(Files.newInputStream(archive)))) {
       for (TarArchiveEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
         Path path = into.resolve(entry.getName());
@@ -33,5 +42,53 @@ public final class Fixtures {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static List<String> releases() throws IOException {
+    return namesIn(RELEASES);
+  }
+
+  /** The archives of a release, without their ending; none if the release has no folder. */
+  static List<String> of(String release) throws IOException {
+    Path folder = RELEASES.resolve(release);
+    return Files.notExists(folder) ? List.of() : namesIn(folder).stream().filter(file -> file.endsWith(ARCHIVE))
+      .map(file -> file.replace(ARCHIVE, "")).toList();
+  }
+
+  private static List<String> namesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.map(file -> file.getFileName().toString()).filter(name -> !name.startsWith(".")).sorted().toList();
+    }
+  }
+
+  /** What the release had acknowledged when it wrote that archive. */
+  static JsonObject contents(String release, String name) throws IOException {
+    return new JsonObject(Files.readString(RELEASES.resolve(release).resolve(name + ".json")));
+  }
+
+  /** Adds a fixture with a file or folder as it is now. Fails if the fixture exists. */
+  static void add(String release, String name, Path data, JsonObject contents) throws IOException {
+    byte[] archive = pack(data);
+    Path folder = Files.createDirectories(RELEASES.resolve(release));
+    Files.writeString(folder.resolve(name + ".json"), contents.encodePrettily().replace("\r", "") + "\n",
+      StandardOpenOption.CREATE_NEW);
+    Files.write(folder.resolve(name + ARCHIVE), archive, StandardOpenOption.CREATE_NEW);
+  }
+
+  private static byte[] pack(Path data) throws IOException {
+    ByteArrayOutputStream archive = new ByteArrayOutputStream();
+    try (TarArchiveOutputStream out = new TarArchiveOutputStream(new GZIPOutputStream(archive));
+         Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        byte[] bytes = Files.readAllBytes(file);
+        TarArchiveEntry entry = new TarArchiveEntry(data.getParent().relativize(file).toString());
+        entry.setSize(bytes.length);
+        entry.setModTime(0);
+        out.putArchiveEntry(entry);
+        out.write(bytes);
+        out.closeArchiveEntry();
+      }
+    }
+    return archive.toByteArray();
   }
 }

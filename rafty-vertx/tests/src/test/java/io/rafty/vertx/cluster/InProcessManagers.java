@@ -1,0 +1,197 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
+
+import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.Waiting;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * Cluster managers with real data folders, but without sockets: their ports are only names. The wall clock stands at
+ * the beginning of 1970, so that it cannot raise the tokens of locks above those in the folders.
+ */
+public final class InProcessManagers implements AutoCloseable {
+
+  private static final String HOST = "127.0.0.1";
+
+  private final Vertx vertx = Vertx.vertx();
+  private final Context context = vertx.getOrCreateContext();
+  private final InProcessPeers network = InProcessPeers.create();
+  private final List<Node> nodes = new CopyOnWriteArrayList<>();
+  private final List<RaftNode> replicas = new CopyOnWriteArrayList<>();
+
+  /** Starts a node for each port, with the folders 1, 2 and so on in that folder, and waits until all have joined. */
+  public List<Node> start(Path folder, List<Integer> ports) {
+    List<String> peers = ports.stream().map(port -> Self.address(HOST, port)).toList();
+    await(onContext(() -> {
+      List<Future<Void>> joined = new ArrayList<>();
+      for (int port : ports) {
+        Node node = new Node(new RaftClusterOptions().setPeers(peers).setHost(HOST).setPort(port)
+          .setExpectedNodes(ports.size()).setJoinTimeout(Waiting.HANGS)
+          .setDataFolder(folder.resolve(String.valueOf(nodes.size() + 1)).toString()).validate());
+        nodes.add(node);
+        joined.add(node.manager.join());
+      }
+      return Future.all(joined);
+    }));
+    return List.copyOf(nodes);
+  }
+
+  private <T> Future<T> onContext(Supplier<Future<T>> work) {
+    return Future.future(done -> context.runOnContext(begin ->
+      Future.succeededFuture().compose(begun -> work.get()).onComplete(done)));
+  }
+
+  /** Stops the replicas without leaving the cluster. */
+  @Override
+  public void close() {
+    replicas.forEach(replica -> await(replica.stop()));
+    await(vertx.close());
+  }
+
+  /** One manager, with its shared data as Vert.x gets it. */
+  public final class Node {
+
+    private final ClusterNode manager;
+    private final ClusterData data;
+
+    private Node(RaftClusterOptions options) {
+      Machine machine = new Machine(options);
+      this.manager = new ClusterNode(ClusterId.newOrigin(machine), machine, options, new Unobserved());
+      this.data = new ClusterData(vertx, machine.env(), manager::sharedData);
+    }
+
+    public AsyncMap<Object, Object> map(String name) {
+      return data.map(name);
+    }
+
+    public Counter counter(String name) {
+      return data.counter(name);
+    }
+
+    public Future<Lock> lock(String name) {
+      return data.lock(name, Waiting.HANGS);
+    }
+
+    /** Repeats a call while the shared data is not available, as when the machine stalls. */
+    public <T> T read(Supplier<Future<T>> call) {
+      AtomicReference<Future<T>> asked = new AtomicReference<>();
+      until("the shared data", () -> {
+        asked.set(call.get());
+        Throwable failure = await(asked.get().transform(end -> Future.succeededFuture(end.cause())));
+        return !(failure instanceof RejectedException || failure instanceof ClusterException refused
+          && refused.reason() == ClusterException.Reason.NO_MAJORITY);
+      });
+      return await(asked.get());
+    }
+  }
+
+  private final class Machine implements Host {
+
+    private final Env env = Env.of(vertx);
+    private final RaftClusterOptions options;
+
+    private Machine(RaftClusterOptions options) {
+      this.options = options;
+    }
+
+    @Override
+    public Env env() {
+      return env;
+    }
+
+    @Override
+    public long wallClock() {
+      return 1;
+    }
+
+    @Override
+    public int port() {
+      return options.getPort();
+    }
+
+    @Override
+    public Future<List<String>> discover() {
+      return Future.succeededFuture(options.getPeers());
+    }
+
+    @Override
+    public Future<Presence> ask(String address) {
+      return onContext(() -> nodes.stream().filter(node -> node.manager.self().address().equals(address)).findFirst()
+        .map(node -> Future.succeededFuture(node.manager.presence(HOST)))
+        .orElseGet(() -> Future.failedFuture("no node is at " + address)));
+    }
+
+    @Override
+    public Future<Presence> askThrough(String relay, String address) {
+      return ask(address);
+    }
+
+    @Override
+    public RaftNode serve(String group, RaftOptions ofReplica, Storage storage, StateMachines machines,
+                          Supplier<List<String>> seeds) {
+      RaftNode replica = LocalNode.create(env, new RaftOptions(ofReplica).setRequestTimeout(Waiting.HANGS),
+        storage.log(), storage.snapshots(), machines, new PeersProvider() {
+          @Override
+          public Future<List<String>> addresses() {
+            return Future.succeededFuture(seeds.get());
+          }
+
+          @Override
+          public Peer connect(String address) {
+            return network.connect(address);
+          }
+        });
+      network.register(ofReplica.getAddress(), replica);
+      replicas.add(replica);
+      return replica;
+    }
+
+    @Override
+    public Storage dataFolder() {
+      return new Storage(FileLog.create(vertx, options.getDataFolder(), RaftOptions.DEFAULT_SEGMENT_BYTES),
+        FileSnapshots.create(vertx, options.getDataFolder() + "/snapshots"));
+    }
+  }
+
+  private static final class Unobserved implements View.Observer {
+
+    @Override
+    public void nodeChanged(String nodeId, boolean added, List<String> after) {
+      // there is no event bus to tell
+    }
+
+    @Override
+    public boolean wantsUpdatesFor(String address) {
+      return false;
+    }
+
+    @Override
+    public void registrationsChanged(String address, List<RegistrationInfo> all) {
+      // none are wanted
+    }
+  }
+}

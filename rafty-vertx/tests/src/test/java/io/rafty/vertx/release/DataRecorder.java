@@ -1,0 +1,137 @@
+package io.rafty.vertx.release;
+
+import static io.rafty.vertx.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.cluster.InProcessManagers;
+import io.rafty.vertx.tool.Program;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Writes the data fixtures of a release with these sources. Folders are packed while their servers run and have nothing
+ * to do, so they are what a crash would leave.
+ *
+ * @param scratch an empty folder
+ */
+record DataRecorder(String release, Path scratch) {
+
+  /** Only names: nothing listens there. */
+  private static final List<Integer> PORTS = List.of(1, 2, 3);
+
+  /** Writes those that the release does not have yet. */
+  void recordMissing() throws IOException {
+    List<String> present = Fixtures.of(release);
+    if (!present.contains("kv")) {
+      keyValuesAndBackup();
+    }
+    if (!present.contains("groups")) {
+      several("groups", StoredCluster.GROUPS.get(0), StoredCluster.GROUPS.subList(0, 2));
+    }
+    if (!present.contains("machines")) {
+      several("machines", "", List.of("", "/archive"));
+    }
+    if (!present.contains("shared")) {
+      sharedData();
+    }
+    if (!present.contains("cluster-manager")) {
+      clusterManager();
+    }
+  }
+
+  private StoredCluster cluster(String name) {
+    return new StoredCluster(name, scratch.resolve(name), new JsonArray(PORTS));
+  }
+
+  private void add(String name, StoredCluster cluster, String part, JsonObject contents) throws IOException {
+    cluster.awaitAgreement();
+    Fixtures.add(release, name, scratch.resolve(name),
+      JsonObject.of("ports", PORTS, "clusters", cluster.clusters(0), part, contents));
+  }
+
+  /** The snapshots are of different entries, and server 3 lacks the last writes. */
+  private void keyValuesAndBackup() throws IOException {
+    try (StoredCluster cluster = cluster("kv")) {
+      cluster.start();
+      StoredKeys store = StoredKeys.empty(cluster, "");
+      store.fill("first");
+      store.putBytes("larger than a block", 70_000);
+      cluster.snapshot(0, "");
+      store.fill("second");
+      store.delete("first-4");
+      cluster.awaitAgreement();
+      Path backup = scratch.resolve("kv.backup");
+      Program saved = Program.run("backup", "--servers", "127.0.0.1:" + cluster.port(1), backup);
+      assertEquals(0, saved.code(), saved::toString);
+      final JsonObject inBackup = store.contents().copy();
+      cluster.snapshot(2, "");
+      store.fill("third");
+      store.delete("second-4");
+      cluster.stopLastServer();
+      store.fill("last");
+      Fixtures.add(release, "backup", backup, inBackup);
+      add("kv", cluster, "stores", JsonObject.of("", store.contents()));
+    }
+  }
+
+  /** The last writes to all stores come together, so that groups use their journal. */
+  private void several(String name, String withSnapshots, List<String> prefixes) throws IOException {
+    try (StoredCluster cluster = cluster(name)) {
+      cluster.start();
+      List<StoredKeys> stores = prefixes.stream().map(prefix -> StoredKeys.empty(cluster, prefix)).toList();
+      stores.forEach(store -> store.fill("first"));
+      for (int server = 0; server < cluster.size(); server++) {
+        cluster.snapshot(server, withSnapshots);
+      }
+      stores.stream().map(store -> CompletableFuture.runAsync(() -> List.of("second", "last").forEach(store::fill)))
+        .toList().forEach(CompletableFuture::join);
+      JsonObject contents = new JsonObject();
+      stores.forEach(store -> contents.put(store.prefix(), store.contents()));
+      add(name, cluster, "stores", contents);
+    }
+  }
+
+  /** The log is compacted, its files are reused, and a lock is held at the end. */
+  private void sharedData() throws IOException {
+    try (StoredCluster cluster = cluster("shared")) {
+      cluster.start();
+      JsonObject contents = StoredItems.nothing();
+      StoredItems items = new StoredItems(cluster, contents);
+      items.fill(0, 100);
+      for (int server = 0; server < cluster.size(); server++) {
+        cluster.snapshot(server, "");
+      }
+      items.fill(100, 106);
+      items.lock("kept");
+      add("shared", cluster, "shared", contents);
+    }
+  }
+
+  /** The early objects are in a snapshot, the late ones in the log. */
+  private void clusterManager() throws IOException {
+    Path folder = scratch.resolve("cluster-manager");
+    try (InProcessManagers managers = new InProcessManagers()) {
+      List<StoredObjects> nodes = managers.start(folder, PORTS).stream().map(StoredObjects::new).toList();
+      nodes.get(0).fill("early");
+      until("a snapshot on each node", () -> {
+        nodes.get(1).writeBulk();
+        return Stream.of("1", "2", "3").allMatch(node -> hasSnapshot(folder.resolve(node)));
+      });
+      nodes.get(2).fill("late");
+      long token = nodes.get(0).tokenOf("first");
+      JsonObject data = nodes.get(0).contents();
+      nodes.forEach(node -> assertEquals(data, node.contents()));
+      Fixtures.add(release, "cluster-manager", folder, JsonObject.of("ports", PORTS, "token", token, "data", data));
+    }
+  }
+
+  private static boolean hasSnapshot(Path folder) {
+    String[] names = folder.resolve("snapshots").toFile().list();
+    return names != null && Stream.of(names).anyMatch(name -> name.endsWith(".snapshot"));
+  }
+}

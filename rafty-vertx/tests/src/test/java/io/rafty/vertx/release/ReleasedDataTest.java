@@ -1,0 +1,130 @@
+package io.rafty.vertx.release;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.cluster.InProcessManagers;
+import io.rafty.vertx.tool.Program;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Opens the data of every release, and compares it whole with what that release had acknowledged. A second start shows
+ * that the first has left usable data. With {@code -Drafty.release=NAME}, these sources first write the fixtures that
+ * this release does not have yet.
+ */
+class ReleasedDataTest {
+
+  /** The one release whose data needs {@code rafty migrate}. */
+  private static final String MIGRATED = "af37554";
+  private static final List<String> SERVERS = List.of("1", "2", "3");
+  private static final int STARTS = 2;
+
+  @BeforeAll
+  static void recordIfAsked(@TempDir Path scratch) throws IOException {
+    String release = System.getProperty("rafty.release", "");
+    if (!release.isEmpty()) {
+      new DataRecorder(release, scratch).recordMissing();
+    }
+  }
+
+  static List<Arguments> fixtures() throws IOException {
+    List<Arguments> all = new ArrayList<>();
+    for (String release : Fixtures.releases()) {
+      assertFalse(Fixtures.of(release).isEmpty(), "the release " + release + " has no data");
+      Fixtures.of(release).forEach(name -> all.add(Arguments.of(release, name)));
+    }
+    return all;
+  }
+
+  @ParameterizedTest(name = "{1} of {0}")
+  @MethodSource("fixtures")
+  void opensWhole(String release, String name, @TempDir Path folder) throws IOException {
+    Fixtures.unpack(release, name, folder);
+    Path data = folder.resolve(name);
+    Path backup = folder.resolve("kv.backup");
+    if (release.equals(MIGRATED)) {
+      (name.equals("backup") ? List.of(backup) : SERVERS.stream().map(data::resolve).toList())
+        .forEach(old -> rafty("migrate", old));
+    }
+    JsonObject contents = Fixtures.contents(release, name);
+    switch (name) {
+      case "backup" -> backupIsRestored(backup, data, contents);
+      case "cluster-manager" -> managersHaveTheirData(data, contents);
+      default -> serversHaveTheirData(name, data, contents);
+    }
+  }
+
+  private static void serversHaveTheirData(String name, Path data, JsonObject contents) {
+    for (int start = 0; start < STARTS; start++) {
+      try (StoredCluster cluster = new StoredCluster(name, data, contents.getJsonArray("ports"))) {
+        cluster.start();
+        cluster.assertClusters(contents.getJsonObject("clusters"));
+        if (name.equals("shared")) {
+          assertWholeAndContinue(new StoredItems(cluster, contents.getJsonObject("shared")));
+        } else {
+          contents.getJsonObject("stores").forEach(store ->
+            assertWholeAndContinue(new StoredKeys(cluster, store.getKey(), (JsonObject) store.getValue())));
+        }
+      }
+    }
+    for (String server : SERVERS) {
+      for (String group : name.equals("groups") ? StoredCluster.GROUPS : List.of("")) {
+        rafty("verify", data.resolve(server + group));
+      }
+    }
+  }
+
+  private static void backupIsRestored(Path backup, Path data, JsonObject contents) {
+    rafty("verify", backup);
+    rafty("restore", backup, data.resolve("1"), "--id", "1", "--address", "localhost:1");
+    for (int start = 0; start < STARTS; start++) {
+      try (StoredCluster cluster = new StoredCluster("backup", data, JsonArray.of(1))) {
+        cluster.start();
+        assertWholeAndContinue(new StoredKeys(cluster, "", contents));
+      }
+    }
+  }
+
+  private static void managersHaveTheirData(Path data, JsonObject contents) {
+    List<Integer> ports = contents.getJsonArray("ports").stream().map(Integer.class::cast).toList();
+    long token = contents.getLong("token");
+    for (int start = 0; start < STARTS; start++) {
+      try (InProcessManagers managers = new InProcessManagers()) {
+        List<StoredObjects> nodes = managers.start(data, ports).stream().map(StoredObjects::new).toList();
+        nodes.forEach(node -> assertEquals(contents.getJsonObject("data"), node.contents()));
+        long next = nodes.get(0).tokenOf("start " + start);
+        assertTrue(next > token, "the token of a lock is " + next + ", after " + token);
+        token = next;
+      }
+    }
+  }
+
+  private static void assertWholeAndContinue(StoredKeys store) {
+    store.assertWhole();
+    store.addAKey();
+  }
+
+  private static void assertWholeAndContinue(StoredItems items) {
+    items.assertWhole();
+    await(items.lock("released").unlock());
+    await(items.lock("kept").unlock());
+    items.count("visits", 1);
+  }
+
+  private static void rafty(Object... args) {
+    Program program = Program.run(args);
+    assertEquals(0, program.code(), () -> "rafty " + List.of(args) + ": " + program);
+  }
+}
