@@ -1,0 +1,67 @@
+package io.rafty.vertx.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Golden;
+import io.rafty.vertx.release.StoredObjects;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The first formats of the cluster manager: what nodes tell each other, and the keys and values of their maps. */
+class ClusterFormatTest {
+
+  private static final List<Change> CHANGES = List.of(new Change.Register(new Registration("news", 4), true),
+    new Change.Register(new Registration("old", 3), false),
+    new Change.Describe(new NodeInfo("host", 15_701, JsonObject.of("zone", "a"))),
+    new Change.Put("map", "key", Optional.of("value")), new Change.Put("map", "gone", Optional.empty()),
+    new Change.Put(HighAvailability.GROUPS, "a", Optional.of("group")),
+    new Change.Put(HighAvailability.OWNERS, "verticle", Optional.of("b")), new Change.Inherit("b"));
+  private static final List<Command> COMMANDS = List.of(new Command.Enroll("a", 2, "a.1", "host:7700"),
+    new Command.Update("a", 2, 1, CHANGES), new Command.Remove("b", 5),
+    new Command.Plan(DataPlan.NONE, new DataPlan("origin", true)));
+  private static final Presence PRESENCE = new Presence("shop", "shop.svc", "a", "10.0.0.2", true, false, List.of(
+    new Presence.Seat(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700", 8, 9, List.of("a.1")),
+    new Presence.Seat(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, List.of())));
+
+  @Test
+  void commandsSnapshotsAndRollCallsKeepTheirFormat() throws IOException {
+    try (Golden golden = Golden.open("cluster-1.txt")) {
+      Directory directory = new Directory();
+      for (Command command : COMMANDS) {
+        Buffer kept = golden.check(command.getClass().getSimpleName(), command.toJson().toBuffer());
+        assertEquals(command, Command.of(Fields.of(kept)));
+        directory.apply(COMMANDS.indexOf(command) + 1, kept);
+      }
+      Buffer snapshot = golden.check("snapshot", snapshot(directory));
+      Directory restored = new Directory();
+      restored.restore(COMMANDS.size(), ChunkSource.of(snapshot));
+      assertEquals(snapshot, snapshot(restored));
+      assertEquals(PRESENCE, Presence.of(Fields.of(golden.check("presence", PRESENCE.toJson().toBuffer()))));
+      golden.check("application", Buffer.buffer(directory.application()));
+    }
+  }
+
+  private static Buffer snapshot(Directory directory) {
+    Buffer all = Buffer.buffer();
+    directory.snapshot().result().orElseThrow().forEach(all::appendBuffer);
+    return all;
+  }
+
+  @Test
+  void keysAndValuesKeepTheirFormat() throws IOException {
+    try (Golden golden = Golden.open("cluster-objects-1.txt")) {
+      for (int i = 0; i < StoredObjects.keys().size(); i++) {
+        Object key = StoredObjects.keys().get(i);
+        assertEquals(key, Serialization.decode(golden.check("key " + i, Serialization.encodeKey(key))));
+        Buffer value = golden.check("value " + i, Serialization.encode(StoredObjects.values("name").get(i)));
+        assertEquals(value, Serialization.encode(Serialization.decode(value)));
+      }
+    }
+  }
+}
