@@ -3,7 +3,6 @@ package io.rafty.vertx.http;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
-import io.rafty.vertx.upgrade.ReleaseLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -81,7 +80,7 @@ class RouteMutationTrial {
   @TestFactory
   Stream<DynamicTest> everyBugIsNoticed(@TempDir Path folder) {
     return BUGS.stream().map(bug -> DynamicTest.dynamicTest(bug.name(), () -> {
-      Runnable test = (Runnable) ReleaseLoader.load(Run.class, List.of(bug.edit()))
+      Runnable test = (Runnable) MutatedLibrary.load(Run.class, List.of(bug.edit()))
         .getConstructor(int.class, Path.class).newInstance(BUGS.indexOf(bug), folder);
       assertThrows(AssertionError.class, test::run);
     }));

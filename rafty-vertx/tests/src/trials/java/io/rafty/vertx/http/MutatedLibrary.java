@@ -1,4 +1,4 @@
-package io.rafty.vertx.upgrade;
+package io.rafty.vertx.http;
 
 import io.rafty.vertx.sim.mutation.MutatedSources;
 import java.io.IOException;
@@ -7,24 +7,19 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 
-/** Loads the library again, from changed sources: two releases in one process, connected by real sockets. */
-public final class ReleaseLoader extends ClassLoader {
+/** Loads the whole library and its tests again, with changes to its sources. */
+final class MutatedLibrary extends ClassLoader {
 
   private final Map<String, byte[]> changed;
 
-  private ReleaseLoader(Map<String, byte[]> changed) {
-    super(ReleaseLoader.class.getClassLoader());
+  private MutatedLibrary(Map<String, byte[]> changed) {
+    super(MutatedLibrary.class.getClassLoader());
     this.changed = changed;
   }
 
-  /** A release with these changes to the sources. */
-  static Release of(List<MutatedSources.Edit> edits) throws ReflectiveOperationException {
-    return (Release) load(ThisRelease.class, edits).getDeclaredConstructor().newInstance();
-  }
-
   /** Loads a class again, with a library that has these changes. */
-  public static Class<?> load(Class<?> type, List<MutatedSources.Edit> edits) throws ClassNotFoundException {
-    return new ReleaseLoader(MutatedSources.compile(edits)).loadClass(type.getName());
+  static Class<?> load(Class<?> type, List<MutatedSources.Edit> edits) throws ClassNotFoundException {
+    return new MutatedLibrary(MutatedSources.compile(edits)).loadClass(type.getName());
   }
 
   @Override
@@ -33,7 +28,7 @@ public final class ReleaseLoader extends ClassLoader {
     if (loaded != null) {
       return loaded;
     }
-    if (!name.startsWith("io.rafty.vertx.") || name.equals(Release.class.getName())) {
+    if (!name.startsWith("io.rafty.vertx.")) {
       return super.loadClass(name, resolve);
     }
     byte[] bytes = changed.containsKey(name) ? changed.get(name) : unchanged(name);

@@ -1,0 +1,87 @@
+package io.rafty.vertx.http;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Both ends of an exchange agree on the version of their messages, also with a server of another release. */
+class WireNegotiationTest {
+
+  private static final String VERSION = "x-raft-version";
+  private static final int LATER = WireCodec.NEWEST + 1;
+
+  private final HttpWorld world = new HttpWorld();
+  private final Promise<String> offered = Promise.promise();
+  private final Promise<Buffer> firstMessage = Promise.promise();
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  private HttpWorld.Answer exchangeWith(Map<String, String> headers) {
+    return world.request(world.serve(new StubNode()), HttpMethod.POST, "/exchange", request -> {
+      headers.forEach(request::putHeader);
+      request.putHeader("content-type", WireCodec.CONTENT_TYPE).end();
+    });
+  }
+
+  /** Agrees to every exchange with that version, and answers no message. */
+  private HttpServer serverThatWants(int version) {
+    return world.serve(request -> {
+      offered.tryComplete(request.getHeader(VERSION));
+      FrameReader frames = new FrameReader(1000);
+      request.exceptionHandler(reset -> { }).handler(piece -> {
+        frames.add(piece);
+        if (frames.next()) {
+          firstMessage.tryComplete(frames.message().copy());
+        }
+      });
+      request.response().setChunked(true).putHeader("content-type", WireCodec.CONTENT_TYPE)
+        .putHeader(VERSION, String.valueOf(version)).writeHead();
+    });
+  }
+
+  @Test
+  void aLaterReleaseIsToldTheNewestVersionOfThisOne() {
+    HttpWorld.Answer answer = exchangeWith(Map.of(VERSION, String.valueOf(LATER)));
+    assertEquals(200, answer.status());
+    assertEquals(String.valueOf(WireCodec.NEWEST), answer.headers().get(VERSION));
+  }
+
+  @Test
+  void aCallerThatNamesNoVersionGetsTheFirst() {
+    assertEquals("1", exchangeWith(Map.of()).headers().get(VERSION));
+  }
+
+  @Test
+  void aCallerWithoutACommonVersionIsRefused() {
+    HttpWorld.Answer answer = exchangeWith(Map.of(VERSION, String.valueOf(WireCodec.OLDEST - 1)));
+    assertEquals(400, answer.status());
+    assertTrue(answer.body().toString().contains("upgrade it first"), answer.body()::toString);
+  }
+
+  @Test
+  void aPeerOffersItsNewestVersionAndWritesTheOneThatWasAgreed() {
+    world.peer(serverThatWants(WireCodec.OLDEST).actualPort()).requestVote(HttpWorld.vote(1));
+    assertEquals(String.valueOf(WireCodec.NEWEST), await(offered.future()));
+    assertEquals(WireCodec.OLDEST, await(firstMessage.future()).getByte(0));
+  }
+
+  @Test
+  void aPeerSendsNothingToAServerThatInsistsOnALaterVersion() {
+    Throwable failure = HttpWorld.awaitFailure(world.peer(serverThatWants(LATER).actualPort())
+      .requestVote(HttpWorld.vote(1)));
+    assertTrue(failure.getMessage().contains("wants message version '" + LATER + "'"), failure::getMessage);
+    assertFalse(firstMessage.future().isComplete(), "a message has arrived");
+  }
+}

@@ -1,0 +1,65 @@
+package io.rafty.vertx.kill;
+
+import io.rafty.vertx.Waiting;
+import io.rafty.vertx.client.RaftClient;
+import io.rafty.vertx.client.RaftClientOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Callers of a {@link RaftClient}, which repeats each command until it has an answer. Only the sessions of the servers
+ * keep it from being applied twice, so none may fail, and each must get its own result.
+ */
+final class RepeatingWriters {
+
+  private final Vertx vertx;
+  private final RaftClient client;
+  private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+  private final List<Future<Void>> ends = new ArrayList<>();
+  private volatile boolean stopping;
+
+  RepeatingWriters(Vertx vertx, List<String> servers) {
+    this.vertx = vertx;
+    this.client = RaftClient.create(vertx, new RaftClientOptions().setServers(servers)
+      .setRequestTimeout(Waiting.HANGS));
+  }
+
+  void start(int callers) {
+    for (int i = 0; i < callers; i++) {
+      String caller = "caller" + i;
+      Promise<Void> end = Promise.promise();
+      ends.add(end.future());
+      vertx.runOnContext(begin -> write(caller, 1, end));
+    }
+  }
+
+  /** Without a pause, so that commands are under way whenever a server dies. */
+  private void write(String caller, int number, Promise<Void> end) {
+    String command = caller + "-" + number;
+    client.request(Buffer.buffer(command)).onComplete(answer -> {
+      if (answer.failed() || !answer.result().toString().equals(command)) {
+        end.fail(new AssertionError(command + " has ended with " + answer, answer.cause()));
+        return;
+      }
+      acknowledged.add(command);
+      if (stopping) {
+        end.complete();
+      } else {
+        write(caller, number + 1, end);
+      }
+    });
+  }
+
+  /** Waits for the last answers, and returns all commands. Fails if one of them has failed. */
+  List<String> stop() {
+    stopping = true;
+    Waiting.await(Future.all(ends));
+    return List.copyOf(acknowledged);
+  }
+}

@@ -1,0 +1,78 @@
+package io.rafty.vertx.kill;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An application whose state is the list of all commands, with small files of the log and frequent snapshots. It is
+ * compiled against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder. It stops
+ * properly on SIGTERM, and ends with its standard input.
+ */
+public final class UpgradeServer implements StateMachine {
+
+  private static final int SEGMENT_BYTES = 16 << 10;
+
+  private Buffer journal = Buffer.buffer();
+  private int taken;
+  private int received;
+
+  private UpgradeServer() {
+  }
+
+  public static void main(String[] args) throws IOException {
+    RaftOptions options = new RaftOptions().setNodeId(args[0]).setHost("127.0.0.1").setPort(Integer.parseInt(args[1]))
+      .setPeers(List.of(args[2].split(","))).setDataFolder(args[3]).setSegmentBytes(SEGMENT_BYTES)
+      .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES));
+    UpgradeServer machine = new UpgradeServer();
+    Vertx vertx = Vertx.vertx();
+    vertx.deployVerticle(RaftVerticle.create(options, machine).routes((router, node) -> {
+      node.onEvent(machine::count);
+      router.get("/journal").handler(context -> context.end(machine.journal.copy()));
+      router.get("/process").handler(context -> context.json(JsonObject.of("taken", machine.taken,
+        "received", machine.received,
+        "library", RaftVerticle.class.getProtectionDomain().getCodeSource().getLocation().toString())));
+    })).onFailure(failure -> {
+      failure.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
+    System.in.transferTo(OutputStream.nullOutputStream());
+    Runtime.getRuntime().halt(0);
+  }
+
+  private void count(RaftEvent event) {
+    if (event instanceof RaftEvent.SnapshotStored stored) {
+      received += stored.fromLeader() ? 1 : 0;
+      taken += stored.fromLeader() ? 0 : 1;
+    }
+  }
+
+  @Override
+  public Future<Buffer> apply(long index, Buffer command) {
+    journal.appendBuffer(command).appendString("\n");
+    return Future.succeededFuture(command.copy());
+  }
+
+  @Override
+  public Future<Optional<ChunkSource>> snapshot() {
+    return Future.succeededFuture(Optional.of(ChunkSource.of(journal.copy())));
+  }
+
+  @Override
+  public Future<Void> restore(long index, ChunkSource chunks) {
+    Buffer read = Buffer.buffer();
+    return chunks.forEach(read::appendBuffer).onSuccess(all -> journal = read);
+  }
+}
