@@ -79,6 +79,7 @@ class ReleasedCommandsTest {
     run("rafty restore ./one.backup ./restored --id 1 --address SERVER");
     run("rafty restore --json ./one.backup ./another --id 1 --address SERVER");
     run("rafty verify --json ./restored");
+    run("rafty migrate --json ./restored");
     run("rafty recover --json --dry-run --offline ./data");
     byte[] backup = Files.readAllBytes(folder.resolve("two.backup"));
     backup[backup.length / 2] ^= 1;
