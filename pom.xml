@@ -344,7 +344,7 @@
     <profile>
       <id>quick</id>
       <properties>
-        <tests.without>%regex[.*/(client|kill|mutation|page|shared|tool|upgrade|verticle)/.*|.*/SharedDataTest.*]</tests.without>
+        <tests.without>%regex[.*/(client|kill|mutation|page|shared|tool|release|verticle)/.*|.*/SharedDataTest.*]</tests.without>
       </properties>
     </profile>
     <profile>

@@ -48,7 +48,7 @@ class UpgradesPageTest {
     }
     String page = Files.readString(SourceFile.root().resolve("src-docs/upgrades.adoc")).replace("\r", "");
     Map<String, String> onPage = new TreeMap<>();
-    for (String row : page.split("\\|===\n")[1].split("\n\n")) {
+    for (String row : page.substring(page.indexOf("== Format versions")).split("\\|===\n")[1].split("\n\n")) {
       List<String> cells = row.lines().filter(line -> line.startsWith("| ")).map(line -> line.substring(2)).toList();
       for (String file : ROWS.getOrDefault(cells.get(0), List.of())) {
         onPage.put(file, cells.get(1));

@@ -4,6 +4,8 @@ import io.rafty.vertx.UnknownFormatException;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -51,6 +53,22 @@ final class FirstFormats {
       throw new UnknownFormatException("The file " + name + " in " + disk.describe() + " was written by release"
         + " af37554, and needs a migration. Keep it as it is: run 'rafty migrate' on it if it is a backup, and"
         + " otherwise on the data folder, with --snapshots if the snapshots are elsewhere");
+    }
+  }
+
+  /**
+   * Refuses migrated files if af37554 has gone on with the original: the two logs have different entries under the same
+   * indexes and terms. The migration leaves a copy of the original's hard state, which every new term changes.
+   */
+  static void refuseAbandoned(Path folder) throws IOException {
+    Path atMigration = folder.resolve("hard-state-af37554");
+    Path original = folder.resolve("af37554");
+    Path now = original.resolve(HardStateFile.NAME);
+    if (Files.exists(atMigration) && Files.exists(now) && Files.mismatch(atMigration, now) >= 0) {
+      throw new UnknownFormatException("The folder " + folder + " was migrated, but a server has run on the original"
+        + " in " + original + " since. Decide alike for all servers: to go on with the original, move the other files"
+        + " aside, put it in their place, and run 'rafty migrate'. To go on with the migrated data, move the original"
+        + " aside");
     }
   }
 

@@ -75,6 +75,7 @@ public class FolderDisk implements Disk {
   @Override
   public void lock() throws IOException {
     lock = Optional.of(FolderLock.take(folder));
+    FirstFormats.refuseAbandoned(folder);
     LocalDigits.rename(folder);
   }
 

@@ -57,7 +57,7 @@ final class BackupFile {
     try (InputStream in = Files.newInputStream(file)) {
       beginning = in.readNBytes(MAGIC.length());
     }
-    if (2 * IntStream.range(0, beginning.length).filter(i -> beginning[i] != MAGIC.charAt(i)).count()
+    if (4 * IntStream.range(0, beginning.length).filter(i -> beginning[i] != MAGIC.charAt(i)).count()
       > beginning.length) {
       throw new ToolException(ExitCode.NO_INPUT, file + " is not a backup: it does not begin with " + MAGIC
         + ". If it is compressed or encrypted, unpack it first");

@@ -129,7 +129,7 @@ class ReconfigurationTest {
       leader.leads(100, "b", "c");
     }
     String why = assertInstanceOf(Ready.Refusal.class, leader.reply(call)).reason().getMessage();
-    assertTrue(why.contains("begins with an empty data folder if it was removed before"), why);
+    assertTrue(why.contains("has its old data folder moved aside if it was removed before"), why);
   }
 
   /** The operator may have given a wrong address. The server reports its own, and the leader checks it. */

@@ -12,6 +12,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -113,18 +114,26 @@ class FileChanges {
     if (!has.permissions().equals(wanted.permissions())) {
       view.setPermissions(wanted.permissions());
     }
-    if (has.owner().equals(wanted.owner())) {
-      return;
+    boolean group = has.group().equals(wanted.group()) || allowed(() -> view.setGroup(wanted.group()));
+    boolean owner = has.owner().equals(wanted.owner()) || allowed(() -> view.setOwner(wanted.owner()));
+    // A volume may belong to root, and be writable for the server. Its files belong to the server, or to its group.
+    if (!owner && !Files.isDirectory(path)
+      && !(group && wanted.permissions().contains(PosixFilePermission.GROUP_WRITE))) {
+      throw new MigrationException(MigrationException.Reason.NOT_OWNER, like + " belongs to user "
+        + wanted.owner().getName() + ", who could not use the new files: run the command as that user, or as root");
     }
+  }
+
+  private interface Change {
+    void make() throws IOException;
+  }
+
+  private static boolean allowed(Change change) throws IOException {
     try {
-      view.setOwner(wanted.owner());
-      view.setGroup(wanted.group());
-    } catch (FileSystemException e) {
-      // A volume may belong to root, and be writable for the server. Its files belong to the server.
-      if (!Files.isDirectory(path)) {
-        throw new MigrationException(MigrationException.Reason.NOT_OWNER, like + " belongs to user "
-          + wanted.owner().getName() + ", who could not use the new files: run the command as that user, or as root");
-      }
+      change.make();
+      return true;
+    } catch (FileSystemException refused) {
+      return false;
     }
   }
 }

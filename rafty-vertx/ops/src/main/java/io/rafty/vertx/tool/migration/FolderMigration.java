@@ -1,13 +1,18 @@
 package io.rafty.vertx.tool.migration;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.SnapshotMeta;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Migrates the data folder of one node. A data folder is often a mount point, which cannot be renamed, so its files are
@@ -24,6 +29,8 @@ import java.util.Optional;
 final class FolderMigration {
 
   private static final String LOCK = "lock";
+  /** A copy of the old hard state. Locking the folder fails once the original has another one. */
+  private static final String AT_MIGRATION = OldHardState.NAME + "-" + Migration.ORIGINAL;
 
   private final Path folder;
   private final Path snapshots;
@@ -48,7 +55,13 @@ final class FolderMigration {
   /** True if the folder has anything of af37554 in use, or the remains of an interrupted migration. */
   private boolean needed() throws IOException {
     return Migration.read(folder, disk -> OldHardState.isIn(disk) || OldHardState.isMarked(disk))
-      || !oldSnapshots().isEmpty() || Files.exists(work) || Files.exists(snapshotWork);
+      || !oldSnapshots().isEmpty() || Files.exists(work) || Files.exists(snapshotWork) || originalWasUsed();
+  }
+
+  private boolean originalWasUsed() throws IOException {
+    Path now = original.resolve(OldHardState.NAME);
+    return Files.exists(folder.resolve(AT_MIGRATION)) && Files.exists(now)
+      && Files.mismatch(folder.resolve(AT_MIGRATION), now) >= 0;
   }
 
   void refuseRunningServer() throws IOException {
@@ -107,7 +120,7 @@ final class FolderMigration {
 
   /** Writes all new files, and returns the snapshot. As in af37554, that of a server without a cluster is ignored. */
   private Optional<Path> prepare(boolean withLog, List<String> old) throws IOException {
-    if (withLog && Files.exists(original)) {
+    if (withLog && (Files.isRegularFile(original) || !FileChanges.list(original).isEmpty())) {
       throw FileChanges.occupied(original);
     }
     if (!withLog && !Files.exists(original.resolve(OldHardState.NAME))) {
@@ -118,16 +131,19 @@ final class FolderMigration {
     Optional<SnapshotConversion> snapshot = Optional.empty();
     if (!old.isEmpty() && !state.fresh()) {
       String newest = old.get(old.size() - 1);
+      refuseForeign(newest, withLog ? folder : original, state);
       changes.makeFolder(snapshotWork, snapshots);
       snapshot = Optional.of(SnapshotConversion.of(snapshots, newest, snapshotWork, Optional.of(state.clusterId()),
         progress));
       FileChanges.adopt(snapshot.get().file(), snapshots.resolve(newest));
     }
     if (withLog) {
+      refuseMissingSnapshots(state);
       Path hardState = folder.resolve(OldHardState.NAME);
       changes.makeFolder(work, folder);
       LogConversion.run(folder, state, snapshot, work, progress);
       changes.write(work.resolve("marker"), OldHardState.marker());
+      changes.write(work.resolve(AT_MIGRATION), Files.readAllBytes(hardState));
       for (Path file : FileChanges.list(work)) {
         FileChanges.adopt(file, hardState);
       }
@@ -135,6 +151,39 @@ final class FolderMigration {
       changes.keep(hardState, oldLog.resolve(OldHardState.NAME));
     }
     return snapshot.map(SnapshotConversion::file);
+  }
+
+  /** A snapshot of another cluster fits only if the log goes on with a recovery: the new cluster, with one member. */
+  private void refuseForeign(String name, Path log, OldHardState state) throws IOException {
+    SnapshotMeta meta = Migration.read(snapshots, disk -> OldSnapshot.open(disk, name).meta());
+    String cluster = meta.configuration().clusterId();
+    if (!cluster.equals(state.clusterId()) && configurations(log, state).entrySet().stream()
+      .filter(each -> each.getValue().clusterId().equals(state.clusterId())).findFirst()
+      .filter(first -> first.getKey() > meta.lastIncludedIndex() && first.getValue().members().size() == 1).isEmpty()) {
+      throw new MigrationException(MigrationException.Reason.NO_DATA, "the snapshot " + snapshots.resolve(name)
+        + " is of cluster " + cluster + ", but the log in " + folder + " belongs to cluster " + state.clusterId()
+        + ": name the snapshots that belong to this log");
+    }
+  }
+
+  /** Without its snapshot, a member could pass for a server that has never caught up, and lose its vote. */
+  private void refuseMissingSnapshots(OldHardState state) throws IOException {
+    if (!Files.isDirectory(snapshots) && state.joinIndex() > 0
+      && configurations(folder, state).tailMap(state.joinIndex()).isEmpty()) {
+      throw new MigrationException(MigrationException.Reason.NO_DATA, "the log in " + folder + " does not name its"
+        + " members, and there is no folder " + snapshots + ": name its snapshots with --snapshots, or an empty folder"
+        + " if it has none");
+    }
+  }
+
+  private static SortedMap<Long, Configuration> configurations(Path log, OldHardState state) throws IOException {
+    SortedMap<Long, Configuration> found = new TreeMap<>();
+    Migration.read(log, disk -> OldLog.read(disk, state, entry -> {
+      if (entry.type() == EntryType.CONFIGURATION) {
+        found.put(entry.index(), OldMembers.convert(entry.data()));
+      }
+    }));
+    return found;
   }
 
   /** Old and new segments have the same names. Those in the folder are old until {@link #oldLog} has been renamed. */
@@ -147,6 +196,7 @@ final class FolderMigration {
       for (Path segment : segments(folder)) {
         changes.move(segment, oldLog.resolve(segment.getFileName()));
       }
+      Files.deleteIfExists(original);
       changes.move(oldLog, original);
     }
     for (Path file : FileChanges.list(work)) {

@@ -1,5 +1,6 @@
 package io.rafty.vertx.tool.migration;
 
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Converts data of release af37554 to today's formats, and keeps the original. It may be killed at any moment and run
@@ -47,7 +49,7 @@ public final class Migration {
    * @param snapshots where the snapshots are, if not in the data folder
    * @throws MigrationException                 if something is in the way
    * @throws LogUnavailableException            if a running server uses the folder
-   * @throws io.rafty.vertx.CorruptLogException if af37554 would find the data damaged
+   * @throws CorruptLogException                if af37554 would find data damaged; the other groups are migrated
    */
   public void folder(Path folder, Optional<Path> snapshots) throws IOException {
     if (snapshots.isPresent() && !Files.isDirectory(snapshots.get())) {
@@ -56,6 +58,9 @@ public final class Migration {
     List<FolderMigration> all = new ArrayList<>();
     if (hasLog(folder)) {
       all.add(new FolderMigration(folder, snapshots.orElse(folder.resolve("snapshots")), changes, progress));
+    } else if (snapshots.isPresent()) {
+      throw new MigrationException(MigrationException.Reason.NO_DATA, folder + " has no log of its own: with"
+        + " --snapshots, name the folder of one server or one group");
     }
     for (Path group : FileChanges.list(folder.resolve("groups"))) {
       if (hasLog(group)) {
@@ -70,8 +75,17 @@ public final class Migration {
     for (FolderMigration each : all) {
       each.refuseRunningServer();
     }
+    List<CorruptLogException> damaged = new ArrayList<>();
     for (FolderMigration each : all) {
-      each.run();
+      try {
+        each.run();
+      } catch (CorruptLogException e) {
+        damaged.add(e);
+      }
+    }
+    if (!damaged.isEmpty()) {
+      throw new CorruptLogException(damaged.stream().map(Throwable::getMessage)
+        .collect(Collectors.joining(". Also, ")));
     }
   }
 

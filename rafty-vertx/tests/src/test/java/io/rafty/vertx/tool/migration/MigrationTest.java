@@ -165,6 +165,7 @@ class MigrationTest {
     Path letter = Files.writeString(temporary.resolve("letter.txt"), "Dear Ann, this is no backup.");
     refuses(66, "is not a backup", "migrate", letter);
     refuses(66, "is not a backup", "verify", letter);
+    refuses(66, "is not a backup", "migrate", fixture("kv").resolve(FIRST_SEGMENT));
     refuses(66, "is not a data folder", "migrate", temporary);
     refuses(66, "there is no folder or file", "migrate", temporary.resolve("typo"));
   }
@@ -209,6 +210,8 @@ class MigrationTest {
   @Test
   void aServerThatLacksItsAdmissionIsNotTheVoterThatItsLogNames() throws IOException {
     new OldFolder(temporary, 0).configuration(1, THREE).endSegment().hardState(2, 40, 0, 0);
+    refuses(66, "name its snapshots with --snapshots", "migrate", temporary);
+    Files.createDirectory(temporary.resolve("snapshots"));
     FolderReport report = migrated();
     assertEquals(Optional.empty(), report.configuration().member(report.hardState().server()));
   }
@@ -218,6 +221,63 @@ class MigrationTest {
     new OldFolder(temporary, 7).configuration(2, OldFolder.members("c", "a:1")).endSegment().hardState(2, 8, 8, 7)
       .snapshot(7, 1, OldFolder.members("lost", "a:1", "b:1", "c:1"), 1);
     assertEquals("c", migrated().snapshot().orElseThrow().configuration().clusterId());
+  }
+
+  @Test
+  void theSnapshotOfAnotherClusterIsRefused() throws IOException {
+    new OldFolder(temporary, 0).configuration(1, OldFolder.members("c", "a:1")).command(1, COMMAND).endSegment()
+      .hardState(1, 1, 0, 0).snapshot(2, 1, OldFolder.members("other", "a:1"), 1);
+    refuses(66, "is of cluster other", "migrate", temporary);
+  }
+
+  @Test
+  void migratedFilesAreRefusedOnceTheOldReleaseHasGoneOnWithTheOriginal() throws IOException {
+    Path folder = fixture("kv");
+    says(0, "migrated", "migrate", folder);
+    new OldFolder(folder.resolve("af37554"), 0).hardState(9, 1, 0, 0);
+
+    refuses(66, "a server has run on the original", "migrate", folder);
+    assertThrows(UnknownFormatException.class, () -> FileLog.create(FolderDisk.of(folder), 1024).open().await());
+    Files.move(folder.resolve("af37554"), temporary.resolve("aside"));
+    refuses(0, "nothing to migrate", "migrate", folder);
+  }
+
+  @Test
+  void aFolderThatHasGoneBackAsTheManualSaysIsMigratedAgain() throws IOException {
+    Path folder = fixture("shared");
+    Path original = folder.resolve("af37554");
+    says(0, "migrated", "migrate", folder);
+    Map<String, String> once = contents(folder);
+    Path aside = Files.createDirectory(temporary.resolve("aside"));
+    for (Path file : FileChanges.list(folder).stream().filter(file -> !file.equals(original)).toList()) {
+      Files.move(file, aside.resolve(file.getFileName()));
+    }
+    for (Path file : FileChanges.list(original)) {
+      Files.move(file, folder.resolve(file.getFileName()));
+    }
+    says(0, "migrated", "migrate", folder);
+    assertEquals(once, contents(folder));
+  }
+
+  @Test
+  void aDamagedGroupDoesNotHoldUpTheOthers() throws IOException {
+    Path groups = fixture("groups").resolve("groups");
+    flipBit(FileChanges.list(groups.resolve("orders/snapshots")).get(0), 20);
+    says(2, groups.resolve("users") + ": migrated", "migrate", groups.getParent());
+    says(66, "rafty migrate", "verify", groups.resolve("orders"));
+  }
+
+  @Test
+  void whatRootMigratesKeepsItsGroup() throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
+    Path folder = fixture("kv");
+    for (Path path : everythingIn(folder)) {
+      Files.setAttribute(path, "unix:gid", 4711);
+    }
+    says(0, "migrated", "migrate", folder);
+    for (Path path : everythingIn(folder)) {
+      assertEquals(4711, Files.getAttribute(path, "unix:gid"), path::toString);
+    }
   }
 
   @Test
