@@ -91,13 +91,13 @@ public interface StateMachine {
   }
 
   /**
-   * Begins a snapshot of the current state, between two commands. The node reads the chunks afterwards, one at a time,
-   * while it applies further commands; all chunks must show the state at the time of this call. Called on the node's
-   * context, so this method must be fast. Commands also continue while the returned Future is open: capture the state
-   * before this method returns, never later on a worker, or the snapshot contains commands that are then applied twice.
+   * Begins a snapshot of the current state, between two commands. Called on the node's context. No command is applied
+   * until the returned Future completes, so the state can be captured on a worker, as a checkpoint of a database for
+   * example; queries continue. The node then reads the chunks, one at a time, while it applies further commands: all
+   * chunks must show the captured state.
    *
-   * @return the chunks, of any size; empty for a state machine without snapshots, whose log grows for ever. A failure
-   *     stops the node
+   * @return the chunks, of any size; empty for a state machine without snapshots, whose log grows for ever. After a
+   *     failure, here or in a chunk, the node warns, keeps its log, and tries again with the next snapshot
    */
   default Future<Optional<ChunkSource>> snapshot() {
     return Future.succeededFuture(Optional.empty());

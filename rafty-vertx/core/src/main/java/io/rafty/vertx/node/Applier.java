@@ -8,7 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +33,7 @@ final class Applier {
   private final RaftCore core;
   private final Proposals proposals;
   private final Reads reads;
-  private final LongConsumer batchEnded;
+  private final LongFunction<Future<?>> batchEnded;
   private final Runnable advanced;
   private final FailedMachine failedMachine;
   private final Supplier<Future<Buffer>> apply;
@@ -53,11 +53,12 @@ final class Applier {
   /**
    * Creates an applier.
    *
-   * @param batchEnded called between two commands with the number of bytes applied since the node started
+   * @param batchEnded called between two commands with the number of bytes applied since the node started; the next
+   *                   command waits for the Future that it returns
    * @param advanced   called after each command that completed asynchronously, before its result is returned
    */
   Applier(NodeContext context, RaftCore core, Proposals proposals, Reads reads, FailedMachine failedMachine,
-          LongConsumer batchEnded, Runnable advanced) {
+          LongFunction<Future<?>> batchEnded, Runnable advanced) {
     this.context = context;
     this.thread = context.thread();
     this.core = core;
@@ -97,7 +98,15 @@ final class Applier {
   /** Calls {@code batchEnded} between two commands: now, or at the end of the current batch. */
   void pause() {
     if (!busy) {
-      batchEnded.accept(appliedBytes);
+      endBatch();
+    }
+  }
+
+  private void endBatch() {
+    Future<?> work = batchEnded.apply(appliedBytes);
+    if (!work.isComplete()) {
+      busy = true;
+      thread.back(work, done -> applyBatch(), failed -> applyBatch());
     }
   }
 
@@ -206,7 +215,7 @@ final class Applier {
       return;
     }
     busy = false;
-    batchEnded.accept(appliedBytes);
+    endBatch();
     if (appliedTo < core.applicable()) {
       context.env().execute(() -> thread.run(this::advance));
     }

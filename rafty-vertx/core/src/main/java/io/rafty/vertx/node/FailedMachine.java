@@ -93,6 +93,7 @@ final class FailedMachine {
 
   private static NodeFailedException appliedThoughSkipped(long index) {
     return new NodeFailedException("an operator has skipped entry " + index + ", but this server had applied it, so its"
-      + " state differs from that of the others: restart the server to apply its log without that entry");
+      + " state differs from that of the others: restart the server to apply its log without that entry. If its"
+      + " state machine stores its state itself, move that state aside first");
   }
 }

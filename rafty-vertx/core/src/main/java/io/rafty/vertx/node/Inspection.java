@@ -218,7 +218,9 @@ final class Inspection {
   }
 
   private static Void refuseIfApplied(long index, Member member, JsonObject state) {
-    if (state.getLong("lastApplied", 0L) >= index && !state.getJsonArray("skipped", new JsonArray()).contains(index)) {
+    boolean skipped = state.getJsonArray("skipped", new JsonArray()).stream()
+      .anyMatch(each -> each instanceof Number number && number.longValue() == index);
+    if (state.getLong("lastApplied", 0L) >= index && !skipped) {
       throw new RejectedException(Reason.INVALID_CHANGE, "server '" + member.id() + "' has applied entry " + index
         + ", so the command can be applied: check the index. If other servers have failed at it, make sure that this"
         + " one can lead, or stop it to skip the command anyway");

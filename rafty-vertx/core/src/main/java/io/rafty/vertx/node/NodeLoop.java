@@ -93,11 +93,9 @@ final class NodeLoop {
     this.snapshots = new Snapshots(context, core, outbound, beginning.snapshot(), announcer.events(), this::input);
     this.failedMachine = new FailedMachine(context, core.appliedState(), beginning.recovered().lastIndex(),
       this::machineFailed);
-    this.applier = new Applier(context, core, proposals, reads, failedMachine, bytes -> {
-      if (!machine.isAheadOf(core.lastApplied())) {
-        snapshots.consider(bytes);
-      }
-    }, this::publish);
+    this.applier = new Applier(context, core, proposals, reads, failedMachine,
+      bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
+      this::publish);
     this.discovery = new Discovery(thread, options, provider, env.now(), addresses -> {
       core.seeds(env.now(), addresses);
       peerCache.closeUnusedSince(env.now() - 100 * options.getMaxElectionTimeout());

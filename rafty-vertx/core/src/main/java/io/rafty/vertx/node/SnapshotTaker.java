@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 
 /**
  * Takes snapshots of the state machine, one at a time and chunk by chunk, while commands go on (Raft paper, section 7;
- * dissertation, section 5.1). Each server takes its own. A snapshot that cannot be stored is given up: nothing is lost,
+ * dissertation, section 5.1). Each server takes its own. A snapshot that fails is given up: nothing is lost,
  * because the log still has all entries, and the next snapshot begins after as many bytes have been applied again.
  */
 final class SnapshotTaker {
@@ -59,7 +59,7 @@ final class SnapshotTaker {
       bytesAtLast = appliedBytes;
       SnapshotMeta meta = core.snapshots().next();
       source = thread.ask(context.machine()::snapshot);
-      ask(() -> source, chunks -> {
+      thread.back(source, chunks -> {
         if (chunks.isEmpty()) {
           able = false;
           wishes.fail(unable());
@@ -67,8 +67,16 @@ final class SnapshotTaker {
         } else {
           begin(meta, chunks.get());
         }
+      }, cause -> {
+        close();
+        machineFailed(cause);
       });
     }
+  }
+
+  /** Completes when the state machine has captured its state: a command before that would be in the snapshot. */
+  Future<?> captured() {
+    return source;
   }
 
   private boolean due(long appliedBytes) {
@@ -97,7 +105,7 @@ final class SnapshotTaker {
     }
     Future<Optional<Buffer>> next = thread.ask(chunks::next);
     reading = next;
-    ask(() -> next, chunk -> {
+    thread.back(next, chunk -> {
       if (chunk.isPresent()) {
         // commands and heartbeats get their turn between two chunks
         thread.ask(() -> writer.write(chunk.get()),
@@ -115,6 +123,9 @@ final class SnapshotTaker {
           wishes.taken();
         }, cause -> ask(writer::abort, aborted -> giveUp(cause)));
       }
+    }, cause -> {
+      close();
+      ask(writer::abort, aborted -> machineFailed(cause));
     });
   }
 
@@ -134,6 +145,14 @@ final class SnapshotTaker {
   private void giveUp(Throwable cause) {
     wishes.fail(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + cause.getMessage()));
     trouble.of("a snapshot could not be taken", cause);
+    end();
+  }
+
+  /** A snapshot changes no state, so the state machine is still right. All servers may fail at the same entry. */
+  private void machineFailed(Throwable cause) {
+    String why = "the state machine failed with " + cause;
+    wishes.fail(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + why));
+    trouble.warn("a snapshot could not be taken", why);
     end();
   }
 

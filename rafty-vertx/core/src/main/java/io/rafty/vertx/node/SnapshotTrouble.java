@@ -5,7 +5,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 
 /**
  * The reason why this server cannot store snapshots. A full or failing disk does not stop the node, because the log
- * still has everything that the snapshot would contain. Any other failure does.
+ * still has everything that the snapshot would contain. Any other failure of the store does.
  */
 final class SnapshotTrouble {
 
@@ -26,7 +26,12 @@ final class SnapshotTrouble {
     if (!SnapshotStore.mayWorkLater(cause)) {
       throw new NodeFailedException(what + ": " + cause.getMessage(), cause);
     }
-    note = what + ", so the log keeps growing: " + cause.getMessage();
+    warn(what, cause.getMessage());
+  }
+
+  /** A snapshot was given up, and the next one may work. */
+  void warn(String what, String why) {
+    note = what + ", so the log keeps growing: " + why;
     input.run();
   }
 

@@ -47,14 +47,19 @@ final class Snapshots {
     }, input);
   }
 
-  /** Called between two commands, with the number of bytes applied so far. */
-  void consider(long bytes) {
+  /**
+   * Called between two commands, with the number of bytes applied so far.
+   *
+   * @return completes when the next command may be applied
+   */
+  Future<?> consider(long bytes) {
     appliedBytes = bytes;
     if (core.snapshots().possible() && core.lastApplied() > compaction.newest()) {
       taker.consider(appliedBytes);
     } else if (core.lastApplied() <= compaction.newest()) {
       wishes.giveNewest();
     }
+    return taker.captured();
   }
 
   /** The requests for an up-to-date snapshot, which can begin between two commands. */

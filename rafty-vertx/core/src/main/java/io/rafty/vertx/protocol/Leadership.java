@@ -358,9 +358,10 @@ final class Leadership {
     long prevLogIndex = Math.max(follower.nextIndex() - 1, replica.log().baseIndex());
     boolean timeoutNow = entries.isEmpty() && transfer.filter(under -> under.tell(member.id(), follower)).isPresent();
     follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));
+    long commit = replica.membership().commitFor(prevLogIndex + entries.size(), replica.commitIndex());
     replica.send(new Ready.SendAppend(reads.round(), replica.membership().addressOf(member),
       new AppendEntries(replica.clusterId(), member.serverId(), replica.term(), replica.self(), prevLogIndex,
-        replica.log().termAt(prevLogIndex), entries, replica.commitIndex(), timeoutNow, quiescence.timeoutFactor())));
+        replica.log().termAt(prevLogIndex), entries, commit, timeoutNow, quiescence.timeoutFactor())));
   }
 
   /** When the next heartbeat or notice of a commit is due. */

@@ -25,6 +25,8 @@ final class Membership {
   private final String selfId;
   private final List<Placed> placed = new ArrayList<>();
   private final Map<String, String> metAt = new TreeMap<>();
+  /** For each skipped entry, the first configuration that is known to list it. */
+  private final TreeMap<Long, Long> skippedBy = new TreeMap<>();
   private final Map<LogEntry, Configuration> readInTurn = new IdentityHashMap<>();
 
   /**
@@ -35,6 +37,7 @@ final class Membership {
    */
   Membership(String selfId, Optional<SnapshotMeta> snapshot, List<LogEntry> configurations) {
     this.selfId = selfId;
+    snapshot.ifPresent(meta -> listSkipped(meta.configurationIndex(), meta.configuration()));
     // the log may report only its last two configurations: one between these and the snapshot's would then be unknown
     snapshot.filter(meta -> configurations.size() < 2 || configurations.get(0).index() <= meta.configurationIndex())
       .ifPresent(this::resetTo);
@@ -44,6 +47,7 @@ final class Membership {
   /** A snapshot replaces the whole log. */
   void resetTo(SnapshotMeta meta) {
     placed.clear();
+    skippedBy.clear();
     place(meta.configurationIndex(), meta.configuration());
   }
 
@@ -137,11 +141,29 @@ final class Membership {
       : new Configuration(configuration.clusterId(), voters, configuration.outgoing(), List.of(), List.of());
     placed.add(new Placed(index, configuration, electorate,
       configuration.everybody().stream().filter(member -> !member.id().equals(selfId)).toList()));
+    listSkipped(index, configuration);
     metAt.entrySet().removeIf(met -> configuration.member(met.getKey())
       .filter(member -> !member.address().equals(met.getValue())).isEmpty());
   }
 
+  private void listSkipped(long index, Configuration configuration) {
+    configuration.skipped().forEach(skipped -> skippedBy.putIfAbsent(skipped, index));
+  }
+
+  /**
+   * The commit index to tell a follower whose log will match up to {@code matching}. It ends before any entry that is
+   * skipped by a later configuration: the follower would apply that entry before it learns of the decision.
+   */
+  long commitFor(long matching, long commitIndex) {
+    if (skippedBy.isEmpty()) {
+      return commitIndex;
+    }
+    return skippedBy.entrySet().stream().filter(skip -> skip.getValue() > matching).findFirst()
+      .map(skip -> Math.min(commitIndex, skip.getKey() - 1)).orElse(commitIndex);
+  }
+
   void truncatedFrom(long index) {
+    skippedBy.values().removeIf(by -> by >= index);
     placed.removeIf(each -> each.index() >= index);
   }
 

@@ -62,12 +62,11 @@ final class LateMachine implements StateMachine {
     return oneAtATime(() -> machine.apply(index, clusterMillis, command));
   }
 
-  /** A snapshot of the current state, even if it completes later. */
+  /** A late snapshot has the state of the moment when it completes, as a checkpoint on a worker thread would. */
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     requireIdle();
-    Future<Optional<ChunkSource>> now = machine.snapshot();
-    return random.nextBoolean() ? now : delayed(() -> now);
+    return random.nextBoolean() ? machine.snapshot() : delayed(machine::snapshot);
   }
 
   @Override

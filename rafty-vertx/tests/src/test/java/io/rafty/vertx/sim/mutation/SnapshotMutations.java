@@ -27,14 +27,17 @@ final class SnapshotMutations {
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("A snapshot is said to contain what came after it", "Section 7", "node/SnapshotTaker",
         "SnapshotMeta meta = core.snapshots().next();\n      source = thread.ask(context.machine()::snapshot);\n"
-          + "      ask(() -> source, chunks -> {",
-        "source = thread.ask(context.machine()::snapshot);\n      ask(() -> source, chunks -> {\n"
+          + "      thread.back(source, chunks -> {",
+        "source = thread.ask(context.machine()::snapshot);\n      thread.back(source, chunks -> {\n"
           + "      SnapshotMeta before = core.snapshots().next();\n"
           + "      SnapshotMeta meta ="
           + " new SnapshotMeta(before.lastIncludedIndex() + (core.applicable() > before.lastIncludedIndex() ? 1 : 0),"
           + " before.lastIncludedTerm(), before.configuration(), before.configurationIndex());",
         "state machine safety", "equal replicas", "linearizability", "fail stop", "durability", "exactly once",
         "one change at a time"),
+      edit("Commands go on while the state is captured", "Dissertation 5.1", "node/Snapshots",
+        "return taker.captured();", "return Future.succeededFuture();",
+        "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("A snapshot has the members of the latest entry, applied or not", "Dissertation 5.1", "protocol/Membership",
         "Placed inForce = placed.get(0);", "Placed inForce = latest();", "fail stop", "one change at a time"),
       edit("A piece is kept wherever it belongs", "Figure 13, rule 3", "node/SnapshotReceiver",
