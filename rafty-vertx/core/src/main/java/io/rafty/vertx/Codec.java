@@ -24,7 +24,8 @@ public interface Codec<T> {
 
   /**
    * Decodes a command, for {@link StateMachine#apply}. If the bytes are not a command, only the caller gets a failure,
-   * and the node continues.
+   * and the node continues. But if the command comes from a newer version of the application, the server stops applying
+   * until it is upgraded: see {@link StateMachine#commandCodec()}.
    *
    * @throws CommandFailedException if the bytes are not a command
    */
@@ -32,7 +33,7 @@ public interface Codec<T> {
     try {
       return decode(bytes);
     } catch (RuntimeException e) {
-      throw new CommandFailedException("the command cannot be read: " + e.getMessage());
+      throw new CommandFailedException("the command cannot be read: " + e.getMessage(), true);
     }
   }
 

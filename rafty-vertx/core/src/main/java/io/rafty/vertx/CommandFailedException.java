@@ -10,8 +10,20 @@ package io.rafty.vertx;
  */
 public final class CommandFailedException extends RaftException {
 
+  private final boolean unreadable;
+
   /** The message goes to the caller. It is part of the replicated state, so it must be the same on every server. */
   public CommandFailedException(String message) {
+    this(message, false);
+  }
+
+  CommandFailedException(String message, boolean unreadable) {
     super(message);
+    this.unreadable = unreadable;
+  }
+
+  /** True if {@link Codec#command} has thrown this very exception. The copy that a caller gets does not tell. */
+  public boolean isUnreadable() {
+    return unreadable;
   }
 }

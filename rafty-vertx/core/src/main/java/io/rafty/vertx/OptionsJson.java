@@ -29,6 +29,7 @@ final class OptionsJson {
     Map.entry("maxPendingRequests", OptionKind.INTEGER), Map.entry("maxPendingBytes", OptionKind.BYTES),
     Map.entry("tailBytes", OptionKind.BYTES), Map.entry("segmentBytes", OptionKind.INT_BYTES),
     Map.entry("priority", OptionKind.INTEGER), Map.entry("witness", OptionKind.FLAG),
+    Map.entry("compareReplicas", OptionKind.FLAG),
     Map.entry("leaseReads", OptionKind.FLAG), Map.entry("maxClockDrift", OptionKind.SHARE),
     Map.entry("snapshots", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS),
     Map.entry("commitNoticeDelay", OptionKind.MILLIS),

@@ -91,6 +91,20 @@ public sealed interface RaftEvent {
     }
   }
 
+  /**
+   * The state of a member differs from that of the others. Every server that learns of it reports it, including that
+   * member. Nothing is stopped. See {@link RaftOptions#isCompareReplicas()}.
+   *
+   * @param index the first entry after which a difference is known; the cause may be earlier. 0 when the member no
+   *              longer differs, or has been removed
+   */
+  record Diverged(String nodeId, String memberId, long index) implements RaftEvent {
+    @Override
+    public JsonObject details() {
+      return new JsonObject().put("member", memberId).put("index", index);
+    }
+  }
+
   /** Snapshots cannot be stored, for this reason. The reason is empty when they can be stored again. */
   record SnapshotsFailing(String nodeId, String why) implements RaftEvent {
     @Override

@@ -39,6 +39,7 @@ public final class RaftOptions {
   /** Of {@link #getMaxVoters()}. */ public static final int DEFAULT_MAX_VOTERS = 0;
   /** Of {@link #isWitness()}. */ public static final boolean DEFAULT_WITNESS = false;
   /** Of {@link #isLeaseReads()}. */ public static final boolean DEFAULT_LEASE_READS = false;
+  /** Of {@link #isCompareReplicas()}. */ public static final boolean DEFAULT_COMPARE_REPLICAS = true;
   /** Of {@link #getMaxClockDrift()}. */ public static final double DEFAULT_MAX_CLOCK_DRIFT = 0.1;
   /** Of {@link #getSessionTimeout()}. */ public static final long DEFAULT_SESSION_TIMEOUT = 600_000;
   private String nodeId = "";
@@ -66,6 +67,7 @@ public final class RaftOptions {
   private int maxVoters = DEFAULT_MAX_VOTERS;
   private boolean witness = DEFAULT_WITNESS;
   private boolean leaseReads = DEFAULT_LEASE_READS;
+  private boolean compareReplicas = DEFAULT_COMPARE_REPLICAS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
   private SnapshotOptions snapshots = new SnapshotOptions();
   private long sessionTimeout = DEFAULT_SESSION_TIMEOUT;
@@ -365,6 +367,19 @@ public final class RaftOptions {
   /** Sets {@link #getSegmentBytes()}. */
   public RaftOptions setSegmentBytes(int segmentBytes) {
     this.segmentBytes = segmentBytes;
+    return this;
+  }
+
+  /**
+   * Whether this server compares a checksum of its results with those of the others, and warns of a difference. Switch
+   * it off only for a state machine whose results differ on purpose.
+   */
+  public boolean isCompareReplicas() {
+    return compareReplicas;
+  }
+  /** Sets {@link #isCompareReplicas()}. */
+  public RaftOptions setCompareReplicas(boolean compareReplicas) {
+    this.compareReplicas = compareReplicas;
     return this;
   }
 

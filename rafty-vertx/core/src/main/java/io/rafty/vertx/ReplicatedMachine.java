@@ -76,6 +76,17 @@ public interface ReplicatedMachine {
    */
   Future<Buffer> readLocal(Buffer query);
 
+  /**
+   * Asks all members, except witnesses, for the {@link StateMachine#machineVersion()} of this state machine. A member
+   * that names none, or lacks the state machine, counts as 0.
+   *
+   * @return the lowest version. Fails with a {@link RejectedException} if a member does not answer, since it may return
+   *     with an old version
+   */
+  default Future<Integer> lowestVersion() {
+    return MachineVersions.lowest(node(), name());
+  }
+
   /** The same state machine, with typed commands and results. */
   default <C, R> TypedNode<C, R> typed(Codec<C> commands, Codec<R> results) {
     return new TypedNode<>(this, commands, results);

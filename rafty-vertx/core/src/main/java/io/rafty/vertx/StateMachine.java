@@ -3,6 +3,7 @@ package io.rafty.vertx;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The application's state. It is the same on every server, because every server applies the same commands in the same
@@ -16,6 +17,9 @@ import java.util.Optional;
  * commands and answers no more requests from this state until it is restarted. If this happens on one server, the
  * others continue. If it happens on all servers, the cluster stops at that command until a version is deployed that can
  * apply it, or until an operator skips it with {@link RaftNode#skip}.
+ *
+ * <p>For work on another thread, see {@link BatchStateMachine}. For a state in a database, see {@link
+ * DiskStateMachine}, whose {@link DiskStateMachine#open()} and {@code close()} the node calls.
  */
 public interface StateMachine {
 
@@ -55,6 +59,37 @@ public interface StateMachine {
    */
   default String application() {
     return "";
+  }
+
+  /**
+   * The version of this state machine's commands. The status shows it for each server, and {@link
+   * ReplicatedMachine#lowestVersion()} tells when a new kind of command may be sent. Raise it with each new kind. By
+   * default it is 0.
+   */
+  default int machineVersion() {
+    return 0;
+  }
+
+  /**
+   * The codec of this state machine's commands. The leader decodes each command with it, on the node's context, and
+   * refuses one that cannot be decoded before it enters the log. A command in the log at which {@link Codec#command}
+   * fails must then come from a newer version: the server stops applying until it is upgraded, instead of refusing a
+   * command that the others apply. By default there is none.
+   */
+  default Optional<Codec<?>> commandCodec() {
+    return Optional.empty();
+  }
+
+  /**
+   * A hash of the whole state, equal on all servers with the same state and {@link #machineVersion()}. Servers always
+   * compare the results of commands; a digest also reveals differences that no result shows. Called on the node's
+   * context between two commands, at most about once per second, and less often if it is slow. The next command waits
+   * for the Future.
+   *
+   * @return by default empty, and then it is not called again. A failure is logged, and the node continues
+   */
+  default Future<OptionalLong> stateDigest() {
+    return Future.succeededFuture(OptionalLong.empty());
   }
 
   /**

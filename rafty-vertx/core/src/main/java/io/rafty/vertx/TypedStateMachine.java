@@ -42,6 +42,11 @@ public final class TypedStateMachine<C, R> implements StateMachine {
   }
 
   @Override
+  public Optional<Codec<?>> commandCodec() {
+    return Optional.of(commands);
+  }
+
+  @Override
   public Future<Buffer> query(Buffer query) {
     if (this.query.isEmpty()) {
       return Future.failedFuture(new UnsupportedOperationException("this state machine answers no queries: pass a"

@@ -1,0 +1,31 @@
+package io.rafty.vertx;
+
+import io.rafty.vertx.RejectedException.Reason;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** Finds the versions of a state machine in the reports of all members. */
+final class MachineVersions {
+
+  private MachineVersions() {
+  }
+
+  /** Takes the members from the leader, because a server that is behind may not know them all. */
+  static Future<Integer> lowest(RaftNode node, String machine) {
+    return node.state().leaderId().map(node::inspect)
+      .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,
+        "no leader is known at the moment: retry a little later")))
+      .map(report -> Configuration.fromBuffer(report.getJsonObject("state").toBuffer()))
+      .compose(configuration -> {
+        List<Future<Integer>> versions = configuration.everybody().stream()
+          .filter(member -> !member.role().witnesses())
+          .map(member -> node.inspect(member.id()).map(report -> version(report, machine))).toList();
+        return Future.all(versions).map(all -> versions.stream().mapToInt(Future::result).min().orElse(0));
+      });
+  }
+
+  private static int version(JsonObject report, String machine) {
+    return report.getJsonObject("machineVersions", new JsonObject()).getInteger(machine, 0);
+  }
+}
