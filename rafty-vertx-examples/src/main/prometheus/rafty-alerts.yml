@@ -54,6 +54,15 @@ groups:
             Find StateMachineFailed in its log, fix the cause, and restart it. If all servers have failed, see "A
             command that fails everywhere" in the manual.
 
+      - alert: RaftyReplicasDiffer
+        expr: rafty_state_diverged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The state of server {{ $labels.node }} of {{ $labels.job }}/{{ $labels.group }} differs from that of others.
+          description: >-
+            Its answers may be wrong. Run rafty status, and see "Replicas differ" in the manual.
+
       # A single server never has a margin.
       - alert: RaftyNoMargin
         expr: max by (job, group) (rafty_quorum_margin) == 0 and max by (job, group) (rafty_members) > 1

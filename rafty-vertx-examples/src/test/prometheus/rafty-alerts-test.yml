@@ -92,6 +92,24 @@ tests:
                 Find StateMachineFailed in its log, fix the cause, and restart it. If all servers have failed, see "A
                 command that fails everywhere" in the manual.
 
+  - name: a state that differs is reported at once
+    interval: 1m
+    input_series:
+      - series: 'rafty_state_diverged{job="rafty", group="default", node="a"}'
+        values: 0 1x30
+      - series: 'rafty_state_diverged{job="rafty", group="default", node="b"}'
+        values: 0x30
+    alert_rule_test:
+      - {alertname: RaftyReplicasDiffer, eval_time: 0m, exp_alerts: []}
+      - alertname: RaftyReplicasDiffer
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: rafty, group: default, node: a}
+            exp_annotations:
+              summary: "The state of server a of rafty/default differs from that of others."
+              description: >-
+                Its answers may be wrong. Run rafty status, and see "Replicas differ" in the manual.
+
   - name: a used-up margin is reported, but not for a short restart or a single server
     interval: 1m
     input_series:

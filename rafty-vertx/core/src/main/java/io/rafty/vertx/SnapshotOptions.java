@@ -49,8 +49,9 @@ public final class SnapshotOptions {
   }
 
   /**
-   * A snapshot is taken whenever this many bytes of commands were applied since the last one; 0 for never. The log
-   * keeps about twice as much, so that a follower that was away for a while does not need a snapshot.
+   * A snapshot is taken whenever this many bytes of commands were applied since the last one; 0 for never. If the
+   * log is on disk and the last snapshot had more bytes, and at least 1 MiB, its size counts instead. The log keeps
+   * about twice as much, so that a follower that was away for a while does not need a snapshot.
    */
   public long getLogBytes() {
     return logBytes;

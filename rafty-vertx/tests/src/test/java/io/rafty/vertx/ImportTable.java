@@ -39,10 +39,12 @@ final class ImportTable {
     "io.rafty.vertx.protocol", new Row(API + "|io\\.rafty\\.vertx\\.protocol\\..*|java\\.util\\..*"
       + "|io\\.vertx\\.core\\.buffer\\.Buffer", PARTS_OF_API + "|java\\.util\\.(concurrent|logging|jar|zip)\\..*"
       + "|java\\.util\\.Timer(Task)?"),
-    "io.rafty.vertx.node", new Row(API + "|io\\.rafty\\.vertx\\.(node|protocol|session)\\..*|java\\.util\\..*|" + CORE,
+    "io.rafty.vertx.node", new Row(API + "|io\\.rafty\\.vertx\\.(node|protocol|session|divergence)\\..*"
+      + "|java\\.util\\..*|" + CORE,
       NOT_PUBLIC + "|java\\.util\\.concurrent\\.(locks\\..*|Concurrent\\w+|\\w*Queue|\\w*Deque"
         + "|CountDownLatch|Semaphore)"),
-    "io.rafty.vertx.session", new Row(API + "|io\\.rafty\\.vertx\\.session\\..*|" + JDK + "|" + CORE, NOT_PUBLIC),
+    "io.rafty.vertx.session", new Row(API + "|io\\.rafty\\.vertx\\.(session|divergence)\\..*|" + JDK + "|" + CORE,
+      NOT_PUBLIC),
     "io.rafty.vertx.log", new Row(API + "|io\\.rafty\\.vertx\\.log\\..*|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.http", new Row(API + "|io\\.rafty\\.vertx\\.http\\..*|" + JDK + "|" + CORE
       + "|io\\.vertx\\.ext\\.web\\..*|io\\.netty\\.handler\\.codec\\.http\\..*", NOT_PUBLIC),
@@ -62,7 +64,8 @@ final class ImportTable {
     "io.rafty.vertx.tool.migration", new Row(API + "|io\\.rafty\\.vertx\\.((tool\\.migration|log)\\..*"
       + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
-    "io.rafty.vertx.status", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),
+    "io.rafty.vertx.status", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|java\\.util\\..*|" + CORE, NOT_PUBLIC),
+    "io.rafty.vertx.divergence", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.message", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.server", new Row(API + "|" + PARTS + "|" + JDK + "|" + CORE + "|" + HEADERS, NOT_PUBLIC),
     "io.rafty.vertx.warmup", new Row(API + "|io\\.rafty\\.vertx\\.(warmup\\..*|node\\.(Env|LocalNode)(\\.\\w+)?"

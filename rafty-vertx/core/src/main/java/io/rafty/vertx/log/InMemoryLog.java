@@ -117,6 +117,11 @@ public final class InMemoryLog implements Log {
   }
 
   @Override
+  public boolean inMemory() {
+    return true;
+  }
+
+  @Override
   public Future<Void> close() {
     open = false;
     return Future.succeededFuture();

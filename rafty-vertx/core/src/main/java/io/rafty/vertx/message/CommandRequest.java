@@ -32,7 +32,10 @@ public record CommandRequest(String clusterId, Kind kind, Buffer body, int hops)
      * {@code body} is the word {@code skip} and an index.
      */
     CHANGE,
-    /** Return the state of this server, in the JSON of {@link RaftNode#inspect}; never forwarded. */
+    /**
+     * Return the state of this server, in the JSON of {@link RaftNode#inspect}; with a {@code body}, only what the
+     * leader needs to compare the replicas. Never forwarded.
+     */
     INSPECT
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Batch;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
@@ -12,7 +13,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Applies committed entries to the state machine, in order and one at a time (Raft paper, section 5.3). Entries come
+ * Applies committed entries to the state machine, in order and one call at a time (Raft paper, section 5.3). Entries come
  * from memory if they are still there, otherwise from the log. Between two batches, other tasks on the event loop get
  * their turn.
  */
@@ -36,6 +37,8 @@ final class Applier {
   private final LongFunction<Future<?>> batchEnded;
   private final Runnable advanced;
   private final FailedMachine failedMachine;
+  private final Digests digests;
+  private final BlockedApply blocked;
   private final Supplier<Future<Buffer>> apply;
   private Optional<Runnable> interruption = Optional.empty();
   private List<LogEntry> batch = List.of();
@@ -58,7 +61,7 @@ final class Applier {
    * @param advanced   called after each command that completed asynchronously, before its result is returned
    */
   Applier(NodeContext context, RaftCore core, Proposals proposals, Reads reads, FailedMachine failedMachine,
-          LongFunction<Future<?>> batchEnded, Runnable advanced) {
+          Digests digests, LongFunction<Future<?>> batchEnded, Runnable advanced) {
     this.context = context;
     this.thread = context.thread();
     this.core = core;
@@ -67,6 +70,8 @@ final class Applier {
     this.batchEnded = batchEnded;
     this.advanced = advanced;
     this.failedMachine = failedMachine;
+    this.digests = digests;
+    this.blocked = new BlockedApply(context, context.lines()::advise);
     this.appliedTo = core.lastApplied();
     this.apply = () -> context.machine().apply(applying.index(), applying.data());
   }
@@ -90,6 +95,10 @@ final class Applier {
     if (ahead > 0 && ahead <= core.applicable()) {
       resumeAfter(ahead);
     } else if (!busy && appliedTo < core.applicable()) {
+      if (context.machine().syncs() && pausesFor(batchEnded.apply(appliedBytes), this::load)) {
+        // a state on disk is synced before a batch: see SnapshotTaker.due
+        return;
+      }
       busy = true;
       load();
     }
@@ -103,11 +112,19 @@ final class Applier {
   }
 
   private void endBatch() {
-    Future<?> work = batchEnded.apply(appliedBytes);
-    if (!work.isComplete()) {
-      busy = true;
-      thread.back(work, done -> applyBatch(), failed -> applyBatch());
+    if (!pausesFor(batchEnded.apply(appliedBytes), this::applyBatch)) {
+      pausesFor(digests.takeIfIdle(appliedTo), this::applyBatch);
     }
+  }
+
+  /** Returns true if the next command must wait for {@code work}; {@code then} follows it. */
+  private boolean pausesFor(Future<?> work, Runnable then) {
+    if (work.isComplete()) {
+      return false;
+    }
+    busy = true;
+    thread.back(work, done -> then.run(), failed -> then.run());
+    return true;
   }
 
   /** Applies nothing more until {@link #resumeAfter}, and runs {@code work} as soon as no command is being applied. */
@@ -175,39 +192,97 @@ final class Applier {
     applyBatch();
   }
 
-  /** A loop, not a chain of Futures: a million entries that complete at once would overflow the stack. */
   private void applyBatch() {
     // operators decide only between two calls of this method
     context.machine().passOver(core.appliedState().passedOver());
+    blocked.runBegins(appliedTo + 1, batch.size() - next);
+    Runnable rest = applyAtOnce();
+    blocked.runEnded(appliedTo);
+    // An operator may decide to skip an entry meanwhile: the protocol must know which ones are applied already.
+    tellApplied();
+    rest.run();
+  }
+
+  /**
+   * Applies entries until one takes time, and returns what must follow. A loop, not a chain of Futures: a million
+   * entries that complete at once would overflow the stack.
+   */
+  private Runnable applyAtOnce() {
     while (next < batch.size()) {
-      LogEntry entry = batch.get(next++);
+      LogEntry entry = batch.get(next);
+      if (digests.dueBefore(entry)) {
+        Future<Void> taken = digests.takeBefore(entry);
+        if (!taken.isComplete()) {
+          return () -> thread.back(taken, done -> continueBatch(), never -> continueBatch());
+        }
+      }
+      Optional<Batch> together = !context.machine().batches() ? Optional.empty()
+        : context.machine().collect(batch.subList(next, batch.size()), digests::dueBefore);
+      if (together.isPresent()) {
+        return applyTogether(together.get());
+      }
+      next++;
       if (entry.type() == EntryType.COMMAND) {
         reads.applying();
         applying = entry;
+        blocked.callBegins();
         Future<Buffer> result = thread.ask(apply);
+        blocked.callEnded(entry.index(), entry.index());
         if (!result.succeeded()) {
-          // An operator may decide to skip an entry meanwhile: the protocol must know which ones are applied already.
-          tellApplied();
-          await(entry, result);
-          return;
+          return () -> await(entry, result);
         }
+        context.machine().settle();
         reached(entry);
         answer(entry, result.result());
         resultBytes += result.result().length();
         if (resultBytes > RESULT_BYTES) {
           resultBytes = 0;
-          tellApplied();
-          context.env().execute(() -> thread.run(this::continueBatch));
-          return;
+          return this::yieldTurn;
         }
       } else {
+        if (entry.type() == EntryType.NO_OP) {
+          context.machine().opened(entry.term(), entry.data());
+        }
         reached(entry);
         answer(entry, Buffer.buffer());
       }
     }
+    return this::finishBatch;
+  }
+
+  private void yieldTurn() {
+    context.env().execute(() -> thread.run(this::continueBatch));
+  }
+
+  /** Passes consecutive commands to a state machine that takes them in one call. */
+  private Runnable applyTogether(Batch together) {
+    List<LogEntry> entries = batch.subList(next, next + together.size());
+    next += entries.size();
+    List<Long> skipped = core.appliedState().passedOver();
+    long last = entries.get(entries.size() - 1).index();
+    reads.applying();
+    blocked.callBegins();
+    Future<Void> applied = thread.ask(together::apply);
+    blocked.callEnded(entries.get(0).index(), last);
+    // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
+    Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
+    return () -> thread.back(applied, done -> {
+      core.appliedState().passedOver().stream().filter(index -> index > appliedTo && index <= last
+        && !skipped.contains(index)).forEach(failedMachine::applied);
+      List<Buffer> answers = together.finish();
+      core.appliedState().appliedTo(last);
+      advanced.run();
+      for (int i = 0; i < entries.size(); i++) {
+        reached(entries.get(i));
+        answer(entries.get(i), answers.get(i));
+      }
+      then.run();
+    }, cause -> failed(together.failedAt(), cause));
+  }
+
+  private void finishBatch() {
     batch = List.of();
     next = 0;
-    tellApplied();
     if (interruption.isPresent()) {
       Runnable work = interruption.get();
       interruption = Optional.empty();
@@ -230,17 +305,20 @@ final class Applier {
   private void await(LogEntry entry, Future<Buffer> result) {
     thread.back(result, buffer -> {
       failedMachine.applied(entry.index());
+      context.machine().settle();
       reached(entry);
       core.appliedState().appliedTo(appliedTo);
       advanced.run();
       answer(entry, buffer);
       continueBatch();
-    }, cause -> {
-      failedMachine.begin(cause);
-      if (interruption.isPresent()) {
-        failedMachine.refuseSnapshot();
-      }
-    });
+    }, cause -> failed(entry.index(), cause));
+  }
+
+  private void failed(long index, Throwable cause) {
+    failedMachine.begin(index, cause);
+    if (interruption.isPresent()) {
+      failedMachine.refuseSnapshot();
+    }
   }
 
   /** Continues after a pause. An operator may have asked to skip an entry meanwhile: the batch ends before it. */

@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftEvent.ConfigurationChanged;
 import io.rafty.vertx.RaftEvent.ConnectionFailing;
 import io.rafty.vertx.RaftEvent.DiskStalled;
+import io.rafty.vertx.RaftEvent.Diverged;
 import io.rafty.vertx.RaftEvent.FollowerBack;
 import io.rafty.vertx.RaftEvent.FollowerBehind;
 import io.rafty.vertx.RaftEvent.FollowerLost;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ final class EventDetector {
   private final Map<String, Mark> marks = new HashMap<>();
   private final Set<String> lost = new HashSet<>();
   private final Set<String> behind = new HashSet<>();
+  private Set<String> diverged = Set.of();
   private NodeState before;
   private boolean stalled;
   private boolean removed;
@@ -123,6 +126,15 @@ final class EventDetector {
       trouble = nowTrouble;
       report(new SnapshotsFailing(before.id(), trouble));
     }
+  }
+
+  /** Reports the members that begin or cease to differ. */
+  void diverged(SortedMap<String, Long> members) {
+    Set<String> known = diverged;
+    diverged = members.keySet();
+    known.stream().filter(id -> !members.containsKey(id)).forEach(id -> report(new Diverged(before.id(), id, 0)));
+    members.keySet().stream().filter(id -> !known.contains(id))
+      .forEach(id -> report(new Diverged(before.id(), id, members.get(id))));
   }
 
   /** The state machine has failed at an entry. */

@@ -31,16 +31,27 @@ final class FailedMachine {
   }
 
   /**
-   * The state machine has failed at the entry after the last applied one. After an error such as a lack of memory, the
-   * command may not be to blame: the node stops, so that a new process can try again, but only once for each command.
+   * The state machine has failed at an entry. After an error such as a lack of memory, the command may not be to blame:
+   * the node stops, so that a new process can try again, but only once for each command.
    */
-  void begin(Throwable failure) {
-    state.fail(context.env().now(), failure.toString());
+  void begin(long index, Throwable failure) {
+    state.fail(context.env().now(), index, failure.toString());
     if (failure instanceof VirtualMachineError && state.failedAt() > recovered) {
       throw new NodeFailedException("the state machine has failed at entry " + state.failedAt() + " (" + failure
         + "), perhaps because memory ran out: restart the server to try once more", failure);
     }
     stopped.accept(failure);
+  }
+
+  /** This server has refused a command as unreadable, but another server has decoded it. */
+  void outdated(long index) {
+    if (state.failedAt() == 0) {
+      String why = "this server needs a newer version: it could not decode entry " + index + ", which other servers"
+        + " have applied. Upgrade it; if 'rafty status' then says that its state differs, replace its disk. With"
+        + " StateMachine.commandCodec, a server stops before such a command, and an upgrade is all that it needs";
+      state.failAt(index, why);
+      stopped.accept(new NodeFailedException(why));
+    }
   }
 
   /** A leader's snapshot cannot be restored into a state machine that has failed in the middle of a command. */
@@ -94,6 +105,6 @@ final class FailedMachine {
   private static NodeFailedException appliedThoughSkipped(long index) {
     return new NodeFailedException("an operator has skipped entry " + index + ", but this server had applied it, so its"
       + " state differs from that of the others: restart the server to apply its log without that entry. If its"
-      + " state machine stores its state itself, move that state aside first");
+      + " state machine stores its state itself, replace its disk instead");
   }
 }

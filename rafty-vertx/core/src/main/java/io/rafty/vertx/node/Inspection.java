@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.spi.DiskUsage;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Describes the state of this node for operators, and requests the same description from other members. */
 final class Inspection {
@@ -43,6 +45,7 @@ final class Inspection {
   /** By member. A process that exits on a full disk can no longer say why. */
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
   private final Traffic traffic;
+  private Supplier<Optional<Fingerprint>> fingerprint = Optional::empty;
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -75,8 +78,12 @@ final class Inspection {
     JsonArray past = new JsonArray();
     events.forEach(each -> past.add(each.event().toJson().put("number", each.number())
       .put("ago", env.now() - each.at())));
-    return new JsonObject().put("state", vitals.state().toJson())
+    JsonObject report = new JsonObject();
+    fingerprint.get().filter(any -> vitals.state().running())
+      .ifPresent(own -> report.put(Fingerprint.FIELD, own.toJson()));
+    return report.put("state", vitals.state().toJson())
       .put("version", RaftyVersion.current())
+      .put("machineVersions", machineVersions())
       .put("traffic", traffic.toJson(env.now()))
       .put("disk", new JsonObject())
       .put("failedAt", vitals.failedAt())
@@ -90,6 +97,17 @@ final class Inspection {
       .put("transfers", transfers)
       .put("events", past)
       .put("tail", new JsonArray());
+  }
+
+  private JsonObject machineVersions() {
+    JsonObject versions = new JsonObject();
+    context.machine().names().forEach(name -> versions.put(name, context.machine().named(name).machineVersion()));
+    return versions;
+  }
+
+  /** The node runs, and has this source of fingerprints. */
+  void show(Supplier<Optional<Fingerprint>> own) {
+    fingerprint = own;
   }
 
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */
@@ -182,11 +200,16 @@ final class Inspection {
 
   /** The report of another member, requested over the connections between servers. */
   Future<JsonObject> of(Member member, String clusterId) {
+    return ask(member, clusterId, Buffer.buffer());
+  }
+
+  /** The same with a question of the {@link ReplicaCheck}, which is answered instead of the report. */
+  Future<JsonObject> ask(Member member, String clusterId, Buffer question) {
     Promise<JsonObject> promise = env.promise();
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
       () -> promise.tryFail(silent(member, "no answer in time")));
     context.thread().ask(() -> peerCache.at(member.address(), env.now())
-        .command(new CommandRequest(clusterId, CommandRequest.Kind.INSPECT, Buffer.buffer(), 0)))
+        .command(new CommandRequest(clusterId, CommandRequest.Kind.INSPECT, question, 0)))
       .compose(CommandResponse::toFuture)
       .map(JsonObject::new)
       .onComplete(answer -> env.execute(() -> {

@@ -10,6 +10,7 @@ import io.rafty.vertx.session.Envelope;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Routes a request: to the protocol if this server is the leader, otherwise to the leader. */
@@ -78,7 +79,14 @@ final class LeaderRouting implements RequestTable.Performer {
         return;
       }
       switch (kind) {
-        case COMMAND -> proposed(now, propose(now, body), handler);
+        case COMMAND -> {
+          Optional<Buffer> refusal = context.machine().refusal(body);
+          if (refusal.isPresent()) {
+            refuse(refusal.get(), handler);
+          } else {
+            proposed(now, propose(now, body), handler);
+          }
+        }
         case READ_INDEX -> taken(ownReadIndex()).map(index -> Buffer.buffer().appendLong(index)).onComplete(handler);
         case TRANSFER, CHANGE ->
           taken(replies.operation(call -> core.receive(now, call, kind, body))).onComplete(handler);
@@ -117,6 +125,17 @@ final class LeaderRouting implements RequestTable.Performer {
   private <T> Future<T> taken(Future<T> reply) {
     input.run();
     return reply;
+  }
+
+  /** An earlier leader with a newer version may have accepted the same command, unless all its entries are applied. */
+  private void refuse(Buffer answer, Completable<Buffer> handler) {
+    if (core.appliedState().failedAt() > 0) {
+      throw core.appliedState().refusal();
+    }
+    if (!context.machine().hasOpened(core.term())) {
+      throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
+    }
+    handler.succeed(answer);
   }
 
   private long propose(long now, Buffer envelope) {

@@ -52,6 +52,7 @@ public final class LocalNode implements RaftNode {
   private final Instrumentation instrumentation;
   private final Observation observation;
   private final LogLines lines;
+  private final MachineLife life;
   private final RaftEndpoint endpoint;
   private final ReplicatedMachine requests;
   private final Env.Timer home;
@@ -87,9 +88,11 @@ public final class LocalNode implements RaftNode {
     this.provider = peers;
     this.started = env.promise();
     this.thread = new NodeThread(env, () -> lifecycle.alive(), this::fail);
-    this.context = new NodeContext(env, thread, options, log, snapshots, options.isWitness()
-      ? SessionMachine.ofWitness(machines, new WitnessMachine()) : SessionMachine.of(machines));
     this.lines = new LogLines(env, options.getNodeId(), group());
+    this.life = new MachineLife(machines, env, thread, lines);
+    this.context = new NodeContext(env, thread, options, log, snapshots, options.isWitness()
+      ? SessionMachine.ofWitness(machines, new WitnessMachine())
+      : SessionMachine.of(life.machines()).compared(options.isCompareReplicas()), lines);
     this.announcer = new Announcer(options.getNodeId(), lines::trouble);
     this.peerCache = new PeerCache(peers, (address, why) -> within(watch -> watch.connection(address, why)));
     this.instrumentation = new Instrumentation(env, lines);
@@ -126,7 +129,11 @@ public final class LocalNode implements RaftNode {
       }
       lifecycle = Lifecycle.STARTING;
       new Start(context, provider, peerCache).run(warm, begin -> {
-        loop = Optional.of(new NodeLoop(context, provider, peerCache, announcer, instrumentation, begin, busyLeaders));
+        if (!options.isWitness()) {
+          life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
+        }
+        loop = Optional.of(new NodeLoop(context, provider, peerCache, announcer, instrumentation, inspection, begin,
+          busyLeaders));
         lifecycle = Lifecycle.RUNNING;
         loop.get().begin();
         started.tryComplete();
@@ -203,8 +210,8 @@ public final class LocalNode implements RaftNode {
 
   private Future<Void> release() {
     home.cancel();
-    released = Future.join(thread.ask(context.log()::close), thread.ask(context.store()::close), peerCache.close())
-      .<Void>mapEmpty().otherwiseEmpty();
+    released = Future.join(thread.ask(context.log()::close), thread.ask(context.store()::close), peerCache.close(),
+      life.close()).<Void>mapEmpty().otherwiseEmpty();
     return released;
   }
 

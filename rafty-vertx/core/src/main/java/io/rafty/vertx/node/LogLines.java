@@ -8,6 +8,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftEvent.ConfigurationChanged;
 import io.rafty.vertx.RaftEvent.ConnectionFailing;
 import io.rafty.vertx.RaftEvent.DiskStalled;
+import io.rafty.vertx.RaftEvent.Diverged;
 import io.rafty.vertx.RaftEvent.FollowerBehind;
 import io.rafty.vertx.RaftEvent.FollowerLost;
 import io.rafty.vertx.RaftEvent.Isolated;
@@ -32,7 +33,7 @@ import java.util.stream.Collectors;
 public final class LogLines {
 
   private static final String NO_GROUP = "default";
-  private static final List<String> OF_MACHINE = List.of("DiskStalled", "SnapshotsFailing", "KeysFailing");
+  private static final List<String> OF_MACHINE = List.of("DiskStalled", "SnapshotsFailing", "KeysFailing", "Diverged");
   /** With more members than this, learners are only counted. */
   private static final int MOST_NAMED = 12;
 
@@ -90,6 +91,7 @@ public final class LogLines {
       return Level.DEBUG;
     }
     boolean trouble = event instanceof FollowerLost || event instanceof FollowerBehind
+      || event instanceof Diverged diverged && diverged.index() > 0
       || event instanceof Isolated contact && contact.isolated()
       || event instanceof DiskStalled disk && disk.stalled()
       || event instanceof SnapshotsFailing failing && !failing.why().isEmpty()
@@ -109,9 +111,14 @@ public final class LogLines {
     env.log(Level.WARNING, line("Trouble", new JsonObject().put("what", what)), Optional.of(cause));
   }
 
+  /** Names a mistake of the application. */
+  void advise(String what) {
+    write(Level.WARNING, "Advice", new JsonObject().put("what", what));
+  }
+
   /** Logs advice to the operator about a server that has no node yet. */
   public static void advise(Env env, String nodeId, String what) {
-    new LogLines(env, nodeId, "").write(Level.WARNING, "Advice", new JsonObject().put("what", what));
+    new LogLines(env, nodeId, "").advise(what);
   }
 
   private void write(Level level, String event, JsonObject details) {

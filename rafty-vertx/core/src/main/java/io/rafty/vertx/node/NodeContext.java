@@ -13,5 +13,5 @@ import io.rafty.vertx.spi.SnapshotStore;
  * @param machine the application's state machines, behind the table of applied commands
  */
 record NodeContext(Env env, NodeThread thread, RaftOptions options, Log log, SnapshotStore store,
-                   SessionMachine machine) {
+                   SessionMachine machine, LogLines lines) {
 }

@@ -45,14 +45,17 @@ record NodeEndpoint(Entrance node, Observation observation, Inspection inspectio
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
     Future<Buffer> answer = node.running(loop -> request.kind() == CommandRequest.Kind.INSPECT
-      ? inspected(loop, request.clusterId()) : loop.command(request));
+      ? inspected(loop, request) : loop.command(request));
     return answer.map(CommandResponse::result)
       .recover(failure -> Future.succeededFuture(CommandResponse.failure(failure)));
   }
 
   /** A server that was just added has no configuration yet, but must report how much of its snapshot it has. */
-  private Future<Buffer> inspected(NodeLoop loop, String clusterId) {
-    loop.refuseForeign(clusterId);
+  private Future<Buffer> inspected(NodeLoop loop, CommandRequest request) {
+    loop.refuseForeign(request.clusterId());
+    if (request.body().length() > 0) {
+      return Future.succeededFuture(loop.compare(request.body()).toBuffer());
+    }
     return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
   }
 

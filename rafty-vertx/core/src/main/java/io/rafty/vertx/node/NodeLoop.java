@@ -25,6 +25,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,6 +57,8 @@ final class NodeLoop {
   private final LeaderRouting routing;
   private final Reads reads;
   private final FailedMachine failedMachine;
+  private final Digests digests;
+  private final ReplicaCheck check;
   private final Applier applier;
   private final Snapshots snapshots;
   private final Discovery discovery;
@@ -70,7 +73,8 @@ final class NodeLoop {
   private Env.Timer timer = () -> { };
 
   NodeLoop(NodeContext context, PeersProvider provider, PeerCache peerCache, Announcer announcer,
-           Instrumentation instrumentation, Start.Beginning beginning, AtomicInteger busyLeaders) {
+           Instrumentation instrumentation, Inspection inspection, Start.Beginning beginning,
+           AtomicInteger busyLeaders) {
     this.env = context.env();
     this.thread = context.thread();
     this.options = context.options();
@@ -83,6 +87,7 @@ final class NodeLoop {
     this.catchUp = new CatchUpTracker(env.now(), options.getMaxElectionTimeout());
     this.core = new RaftCore(options, beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
+    core.appliedState().openWith(machine.opening());
     this.replies = new PendingReplies(env);
     this.outbound = new Outbound(context, core, peerCache, instrumentation, this::input);
     this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm,
@@ -93,7 +98,10 @@ final class NodeLoop {
     this.snapshots = new Snapshots(context, core, outbound, beginning.snapshot(), announcer.events(), this::input);
     this.failedMachine = new FailedMachine(context, core.appliedState(), beginning.recovered().lastIndex(),
       this::machineFailed);
-    this.applier = new Applier(context, core, proposals, reads, failedMachine,
+    this.digests = new Digests(context);
+    this.check = new ReplicaCheck(context, core, digests, inspection, announcer.events(), failedMachine, snapshots,
+      this::input);
+    this.applier = new Applier(context, core, proposals, reads, failedMachine, digests,
       bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
       this::publish);
     this.discovery = new Discovery(thread, options, provider, env.now(), addresses -> {
@@ -162,6 +170,11 @@ final class NodeLoop {
     routing.perform(env.now(), request.kind(), command ? request.body().copy() : request.body(), request.hops(),
       outcome);
     return limits.hold(request.body(), outcome.future());
+  }
+
+  /** The leader compares the replicas. */
+  JsonObject compare(Buffer question) {
+    return check.answer(question);
   }
 
   /** Rejects a request that is meant for another cluster. */
@@ -285,7 +298,7 @@ final class NodeLoop {
     failedMachine.settle();
     reads.settle();
     applier.advance();
-    if (snapshots.wishes().any()) {
+    if (snapshots.wishes().any() || digests.wanted()) {
       applier.pause();
     }
     if (core.term() > termOfLeader && !core.leaderAddress().isEmpty()) {
@@ -331,7 +344,7 @@ final class NodeLoop {
   private void rearm() {
     long deadline = Math.min(Math.min(core.deadline(), discovery.deadline()),
       Math.min(Math.min(outbound.deadline(), reads.deadline()), proposals.deadline()));
-    deadline = Math.min(deadline, announcer.events().deadline());
+    deadline = Math.min(deadline, Math.min(announcer.events().deadline(), check.deadline()));
     if (deadline < alarm) {
       timer.cancel();
       alarm = deadline;
@@ -352,7 +365,9 @@ final class NodeLoop {
     snapshots.tick(now);
     peerCache.closeStrangers(now, announcer.latest().configuration(), options);
     announcer.events().disks(core.diskStalled(), snapshots.trouble());
-    announcer.events().followers(core.followers(), core.state().lastIndex(), now, options.getMaxElectionTimeout());
+    List<NodeVitals.Follower> followers = core.followers();
+    announcer.events().followers(followers, core.state().lastIndex(), now, options.getMaxElectionTimeout());
+    check.tick(now, followers);
     catchUp.see(now, core.state());
     instrumentation.traffic().tick(now);
     if (now >= core.deadline()) {

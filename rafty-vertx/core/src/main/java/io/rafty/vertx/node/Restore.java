@@ -25,6 +25,7 @@ final class Restore {
       StoredChunks chunks = new StoredChunks(reader, context.options().getSnapshots().getChunkBytes());
       long index = reader.meta().lastIncludedIndex();
       thread.ask(() -> context.machine().restore(index, chunks), restored -> {
+        context.machine().restored(reader.size());
         chunks.close();
         success.accept(index);
       }, failed);

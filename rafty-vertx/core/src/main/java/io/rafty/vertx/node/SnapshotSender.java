@@ -8,11 +8,13 @@ import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.Ready;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -31,11 +33,21 @@ final class SnapshotSender {
   private final RaftCore core;
   private final SnapshotStore store;
   private final Outbound outbound;
+  private final SnapshotRequests wishes;
+  private final LongPredicate whole;
   private final Runnable input;
   private final List<Delivery> deliveries = new ArrayList<>();
   private final Map<ServerId, Long> copiedAt = new HashMap<>();
 
-  SnapshotSender(NodeContext context, RaftCore core, Outbound outbound, Runnable input) {
+  /**
+   * Creates a sender.
+   *
+   * @param whole tells whether the snapshot up to an entry contains all states
+   */
+  SnapshotSender(NodeContext context, RaftCore core, Outbound outbound, SnapshotRequests wishes, LongPredicate whole,
+                 Runnable input) {
+    this.wishes = wishes;
+    this.whole = whole;
     this.env = context.env();
     this.thread = context.thread();
     this.options = context.options();
@@ -73,8 +85,30 @@ final class SnapshotSender {
         throw new IllegalStateException("the log begins after entry " + core.snapshots().baseIndex()
           + ", but there is no snapshot");
       }
-      deliver(new Delivery(install, found.get(), false, () -> { }));
+      if (whole.test(found.get().meta().lastIncludedIndex())) {
+        deliver(new Delivery(install, found.get(), false, () -> { }));
+      } else {
+        found.get().close();
+        takeWholeFor(install);
+      }
     }, UNREADABLE);
+  }
+
+  /** To copy a database is expensive, so it waits until the follower answers: one that is down may stay down. */
+  private void takeWholeFor(Ready.Install install) {
+    if (!core.snapshots().wanted(install)) {
+      return;
+    }
+    if (core.followers().stream().noneMatch(follower -> follower.alive() && follower.id().equals(install.to().name()))) {
+      env.schedule(options.getHeartbeatInterval(), () -> thread.run(() -> takeWholeFor(install)));
+      return;
+    }
+    Future<SnapshotStore.Reader> taken = wishes.add();
+    thread.back(taken, reader -> deliver(new Delivery(install, reader, false, () -> { })), failed ->
+      env.schedule(PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout(), () -> thread.run(() -> {
+        core.snapshots().undelivered(env.now(), install);
+        input.run();
+      })));
   }
 
   private void deliver(Delivery delivery) {

@@ -16,6 +16,9 @@ import java.util.function.Supplier;
  * Takes snapshots of the state machine, one at a time and chunk by chunk, while commands go on (Raft paper, section 7;
  * dissertation, section 5.1). Each server takes its own. A snapshot that fails is given up: nothing is lost,
  * because the log still has all entries, and the next snapshot begins after as many bytes have been applied again.
+ *
+ * <p>A snapshot is <i>whole</i> if it contains all states. A state on disk is left out, and only made durable where it
+ * is, unless a follower, a witness or a backup needs it.
  */
 final class SnapshotTaker {
 
@@ -31,7 +34,12 @@ final class SnapshotTaker {
   /** The state machine's chunks, until they are closed. */
   private Future<Optional<ChunkSource>> source = Future.succeededFuture(Optional.empty());
   private Future<?> reading = Future.succeededFuture();
-  private long bytesAtLast;
+  private final SnapshotSpacing spacing;
+  /** The spacing of whole snapshots for witnesses, where the others leave a state on disk out. */
+  private final SnapshotSpacing copies;
+  private boolean whole;
+  private long size;
+  private boolean warned;
 
   /**
    * Creates a taker.
@@ -46,19 +54,27 @@ final class SnapshotTaker {
     this.trouble = trouble;
     this.wishes = wishes;
     this.taken = taken;
+    this.spacing = new SnapshotSpacing(context);
+    this.copies = new SnapshotSpacing(context);
     this.able = context.store() != SnapshotStore.none();
   }
 
   /** Called between two commands. Takes a snapshot if enough was applied since the last one, or if requested. */
   void consider(long appliedBytes) {
-    if (!able && wishes.any()) {
-      wishes.fail(unable());
-    } else if (able && !busy && (due(appliedBytes) || wishes.any())) {
+    if (!able) {
+      refuse(appliedBytes);
+    } else if (!busy && (due(appliedBytes) || wishes.any())) {
       busy = true;
+      whole = wishes.any() || !context.machine().syncs()
+        || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty();
+      size = 0;
       wishes.begun();
-      bytesAtLast = appliedBytes;
+      spacing.begun(appliedBytes);
+      if (whole) {
+        copies.begun(appliedBytes);
+      }
       SnapshotMeta meta = core.snapshots().next();
-      source = thread.ask(context.machine()::snapshot);
+      source = thread.ask(this::capture);
       thread.back(source, chunks -> {
         if (chunks.isEmpty()) {
           able = false;
@@ -74,14 +90,48 @@ final class SnapshotTaker {
     }
   }
 
+  private Future<Optional<ChunkSource>> capture() {
+    return context.machine().snapshot(core.lastApplied(), whole);
+  }
+
+  private void refuse(long appliedBytes) {
+    if (wishes.any()) {
+      wishes.fail(unable());
+    }
+    if (!warned && spacing.overdue(appliedBytes) && !context.options().isWitness()) {
+      warned = true;
+      trouble.warn("no snapshot was taken after " + appliedBytes + " bytes of commands", "the state machine must"
+        + " implement snapshot and restore, and the node needs a snapshot store. To keep the whole log on purpose, set"
+        + " option snapshots.logBytes to 0");
+    }
+  }
+
+  /** Whether the snapshot that began last is whole. */
+  boolean whole() {
+    return whole;
+  }
+
+  /** A snapshot of that size is durable, or was restored. */
+  void stored(long bytes, boolean isWhole) {
+    if (isWhole) {
+      copies.stored(bytes);
+    }
+    if (!isWhole || !context.machine().syncs()) {
+      spacing.stored(bytes);
+    }
+  }
+
   /** Completes when the state machine has captured its state: a command before that would be in the snapshot. */
   Future<?> captured() {
     return source;
   }
 
+  /**
+   * A store has one snapshot for an entry. So one that is not whole waits until there is a further entry to apply: a
+   * whole one is then possible at any time, even if the cluster becomes idle.
+   */
   private boolean due(long appliedBytes) {
-    long logBytes = context.options().getSnapshots().getLogBytes();
-    return logBytes > 0 && appliedBytes - bytesAtLast >= logBytes;
+    return spacing.due(appliedBytes) && (!context.machine().syncs() || core.applicable() > core.lastApplied());
   }
 
   private UnsupportedOperationException unable() {
@@ -107,6 +157,7 @@ final class SnapshotTaker {
     reading = next;
     thread.back(next, chunk -> {
       if (chunk.isPresent()) {
+        size += chunk.get().length();
         // commands and heartbeats get their turn between two chunks
         thread.ask(() -> writer.write(chunk.get()),
           written -> context.env().execute(() -> thread.run(() -> copy(meta, chunks, writer))),
@@ -118,6 +169,7 @@ final class SnapshotTaker {
         close();
         thread.ask(writer::commit, durable -> {
           trouble.over();
+          stored(size, whole);
           taken.accept(meta);
           end();
           wishes.taken();

@@ -26,25 +26,43 @@ final class Snapshots {
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
   private long appliedBytes;
+  /** The last entry in the newest snapshot that is whole: see {@link SnapshotTaker}. */
+  private long wholeAt;
 
   Snapshots(NodeContext context, RaftCore core, Outbound outbound, Optional<SnapshotMeta> newest, EventDetector watch,
             Runnable input) {
     this.context = context;
     this.core = core;
     this.input = input;
-    this.sender = new SnapshotSender(context, core, outbound, input);
+    this.wishes = new SnapshotRequests(context, input);
+    this.sender = new SnapshotSender(context, core, outbound, wishes, this::isWhole, input);
     this.compaction = new Compaction(context, core, newest, sender::oldest);
     this.trouble = new SnapshotTrouble(input);
-    this.wishes = new SnapshotRequests(context, input);
     this.taker = new SnapshotTaker(context, core, trouble, wishes, meta -> {
       compaction.after(meta);
-      sender.copy(core.snapshots().witnesses(meta), appliedBytes);
+      taken(meta);
       watch.snapshot(meta.lastIncludedIndex(), false);
     });
     this.receiver = new SnapshotReceiver(context, core, taker, trouble, meta -> {
       compaction.received(meta);
+      wholeAt = meta.lastIncludedIndex();
       watch.snapshot(meta.lastIncludedIndex(), true);
     }, input);
+    if (newest.isPresent()) {
+      wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
+      taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
+    }
+  }
+
+  private void taken(SnapshotMeta meta) {
+    if (taker.whole()) {
+      wholeAt = meta.lastIncludedIndex();
+      sender.copy(core.snapshots().witnesses(meta), appliedBytes);
+    }
+  }
+
+  private boolean isWhole(long index) {
+    return index == wholeAt || !context.machine().syncs() && context.machine().restoredWhole();
   }
 
   /**
@@ -56,7 +74,7 @@ final class Snapshots {
     appliedBytes = bytes;
     if (core.snapshots().possible() && core.lastApplied() > compaction.newest()) {
       taker.consider(appliedBytes);
-    } else if (core.lastApplied() <= compaction.newest()) {
+    } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
       wishes.giveNewest();
     }
     return taker.captured();
@@ -108,6 +126,7 @@ final class Snapshots {
   void restore(SnapshotMeta meta, Applier applier) {
     compaction.replaced(meta);
     applier.interrupt(() -> Restore.run(context, index -> {
+      taker.stored(context.machine().restoredBytes(), true);
       applier.resumeAfter(index);
       input.run();
     }, cause -> {

@@ -4,6 +4,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public final class AppliedState {
   private long lastApplied;
   private long failedAt;
   private String trouble = "";
+  private Buffer opening = Buffer.buffer();
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
     this.replica = replica;
@@ -46,6 +48,15 @@ public final class AppliedState {
 
   private boolean restoresSlowly() {
     return lastApplied < restoredTo && replica.now() - restoreBegan > replica.options().getMinElectionTimeout();
+  }
+
+  /** Sets the data of the entry with which this server begins a term: what the state machines tell their peers. */
+  public void openWith(Buffer data) {
+    opening = data;
+  }
+
+  Buffer opening() {
+    return opening;
   }
 
   long lastApplied() {
@@ -106,9 +117,8 @@ public final class AppliedState {
     return index <= restoredTo;
   }
 
-  /** The state machine has failed at the entry after the last applied one. */
-  public void fail(long now, String why) {
-    long index = lastApplied + 1;
+  /** The state machine has failed at an entry: the one after the last applied one, or a later one in its batch. */
+  public void fail(long now, long index, String why) {
     replica.now(now);
     failAt(index, "the state machine has failed at entry " + index + " (" + why + "): start this server with a"
       + " version that can apply the entry or, if all servers fail at it, skip it with rafty skip");

@@ -36,7 +36,7 @@ final class Leadership {
     this.followers = new Followers(replica);
     this.quiescence = new Quiescence(replica, followers);
     followConfiguration();
-    append(EntryType.NO_OP, Buffer.buffer());
+    append(EntryType.NO_OP, replica.applied().opening());
   }
 
   boolean hasLedFor(long millis) {

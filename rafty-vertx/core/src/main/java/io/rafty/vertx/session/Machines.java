@@ -1,9 +1,15 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,36 +21,48 @@ import java.util.function.Function;
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
 final class Machines {
 
-  private final Map<String, StateMachine> byName = new HashMap<>();
-  /** The last entry that each had applied before the node started; 0 unless it stores its state itself. */
-  private final Map<String, Long> appliedTo = new HashMap<>();
+  private static final String CHECKED = "checked";
+
+  private final SortedMap<String, Slot> byName = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
-  private final StateMachine unnamed;
+  private final Slot unnamed;
   private final boolean stateless;
-  /** The largest of them. Most commands come after it, which is quicker to see than to look each up by name. */
+  private final boolean checks;
+  private final boolean batches;
+  private final boolean syncs;
+  /** The last entry that any had applied before the node started. Most commands come after it. */
   private long furthest;
 
   /** Creates the state machines of a node. */
   Machines(StateMachines machines) {
-    byName.putAll(machines.byName());
-    unnamed = byName.get(StateMachines.UNNAMED);
-    stateless = false;
+    this(machines, Function.identity(), false);
   }
 
   /** Those of a witness: it knows all names, to forward commands, and applies all to one machine without a state. */
   Machines(StateMachines machines, StateMachine witness) {
-    machines.byName().keySet().forEach(name -> byName.put(name, witness));
-    unnamed = witness;
-    stateless = true;
+    this(machines, any -> witness, true);
   }
 
-  StateMachine get(String name) {
-    StateMachine found = stateless || name.isEmpty() ? unnamed : byName.get(name);
+  private Machines(StateMachines machines, Function<StateMachine, StateMachine> used, boolean stateless) {
+    machines.byName().forEach((name, machine) -> byName.put(name, new Slot(name, used.apply(machine))));
+    this.unnamed = byName.get(StateMachines.UNNAMED);
+    this.stateless = stateless;
+    this.checks = byName.values().stream().anyMatch(Slot::checks);
+    this.batches = byName.values().stream().anyMatch(slot -> slot.machine() instanceof BatchStateMachine);
+    this.syncs = byName.values().stream().anyMatch(slot -> slot.machine() instanceof DiskStateMachine);
+  }
+
+  Slot get(String name) {
+    Slot found = stateless || name.isEmpty() ? unnamed : byName.get(name);
     if (found == null) {
       throw new IllegalStateException("this server has no state machine '" + name + "', but others have used it: start"
         + " this server with a version that has it");
     }
     return found;
+  }
+
+  List<String> names() {
+    return List.copyOf(byName.keySet());
   }
 
   boolean has(String name) {
@@ -56,18 +74,54 @@ final class Machines {
     return stateless || has(name);
   }
 
-  /** True if the state machine stores its state itself, and that state already contains the entry. */
-  boolean hasApplied(String name, long index) {
-    return index <= furthest && index <= appliedTo.getOrDefault(name, 0L);
+  /** Whether any state machine has a codec for its commands. */
+  boolean checks() {
+    return checks;
+  }
+
+  /** Whether any state machine takes batches. */
+  boolean batches() {
+    return batches;
+  }
+
+  /** Whether any state machine can make its state durable itself. */
+  boolean syncs() {
+    return syncs;
+  }
+
+  /** Whether a state is known to outlive a restart. */
+  boolean outliveRestarts() {
+    return syncs || furthest > 0;
+  }
+
+  /** The data of the first entry in a term of this server: whose commands it decodes before the log. */
+  Buffer opening() {
+    return !checks ? Buffer.buffer() : new JsonObject().put(CHECKED, new JsonArray(byName.keySet().stream()
+      .filter(name -> byName.get(name).checks()).toList())).toBuffer();
+  }
+
+  /** A term has begun, with the {@link #opening} of its leader. */
+  void opened(Buffer opening) {
+    JsonArray checked = checkedIn(opening);
+    byName.forEach((name, slot) -> slot.checked(checked.contains(name)));
+  }
+
+  private static JsonArray checkedIn(Buffer opening) {
+    try {
+      return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json
+        && json.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
+    } catch (DecodeException e) {
+      return new JsonArray();
+    }
   }
 
   /** The last entry in the state of any state machine that stores its state itself. */
   Future<Long> lastApplied() {
     Map<String, Future<Long>> all = new HashMap<>();
-    byName.forEach((name, machine) -> all.put(name, machine.lastApplied()));
+    byName.forEach((name, slot) -> all.put(name, slot.machine().lastApplied()));
     return Future.all(List.copyOf(all.values())).map(done -> {
-      all.forEach((name, index) -> appliedTo.put(name, index.result()));
-      furthest = appliedTo.values().stream().mapToLong(Long::longValue).max().orElseThrow();
+      all.forEach((name, index) -> byName.get(name).startedWith(index.result()));
+      furthest = byName.values().stream().mapToLong(Slot::startedWith).max().orElseThrow();
       return furthest;
     });
   }
@@ -77,10 +131,30 @@ final class Machines {
     return furthest > index;
   }
 
-  /** Snapshots of all state machines at this moment; empty if one of them does not support snapshots. */
-  Future<Optional<ChunkSource>> snapshot() {
+  void note(Notes notes) {
+    byName.values().forEach(slot -> slot.note(notes));
+  }
+
+  void restored(Notes notes) {
+    byName.values().forEach(slot -> slot.restored(notes));
+  }
+
+  /**
+   * Snapshots of all state machines at this moment; empty if one of them does not support snapshots.
+   *
+   * @param whole false to let each state on disk become durable where it is; {@code notes} then gets its index
+   */
+  Future<Optional<ChunkSource>> snapshot(boolean whole, Notes notes) {
     SortedMap<String, Future<Optional<ChunkSource>>> begun = new TreeMap<>();
-    byName.forEach((name, machine) -> begun.put(name, Future.succeededFuture().compose(now -> machine.snapshot())));
+    Map<String, Future<Long>> synced = new TreeMap<>();
+    byName.forEach((name, slot) -> {
+      if (!whole && slot.machine() instanceof DiskStateMachine disk) {
+        synced.put(name, Future.succeededFuture().compose(now -> slot.sync(disk)));
+        begun.put(name, synced.get(name).map(Optional.of(ChunkSource.of(Buffer.buffer()))));
+      } else {
+        begun.put(name, Future.succeededFuture().compose(now -> slot.machine().snapshot()));
+      }
+    });
     return Future.join(List.copyOf(begun.values())).transform(end -> {
       SortedMap<String, ChunkSource> taken = new TreeMap<>();
       begun.forEach((name, state) -> Optional.ofNullable(state.result()).flatMap(Function.identity())
@@ -89,16 +163,16 @@ final class Machines {
         taken.values().forEach(ChunkSource::close);
         return end.succeeded() ? Future.succeededFuture(Optional.empty()) : Future.failedFuture(end.cause());
       }
+      synced.forEach((name, index) -> notes.put(Notes.SYNCED + name, index.result()));
       ChunkSource last = taken.remove(StateMachines.UNNAMED);
       return Future.succeededFuture(Optional.of(StateSnapshot.of(taken, last)));
     });
   }
 
-  Future<Void> restore(long index, ChunkSource chunks) {
+  Future<Void> restore(Notes notes, ChunkSource chunks) {
     if (stateless) {
-      return get(StateMachines.UNNAMED).restore(index, chunks);
+      return unnamed.machine().restore(notes.index(), chunks);
     }
-    return StateSnapshot.read(chunks, StateMachines.UNNAMED, (name, state) ->
-      hasApplied(name, index) ? Future.succeededFuture() : get(name).restore(index, state));
+    return StateSnapshot.read(chunks, StateMachines.UNNAMED, (name, state) -> get(name).restore(notes, state));
   }
 }

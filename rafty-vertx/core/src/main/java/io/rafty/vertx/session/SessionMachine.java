@@ -1,15 +1,20 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.divergence.RunningChecksum;
 import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Passes each command of a session or key to the application's state machine only once, and repeats the answer when the
@@ -18,12 +23,22 @@ import java.util.Optional;
  */
 public final class SessionMachine implements StateMachine {
 
+  private static final int MAX_BATCH = 1024;
+  private static final int MAX_BATCH_BYTES = 4 << 20;
+
   private final Machines machines;
+  private final Outcomes outcomes = new Outcomes();
   /** The application; empty for a witness. */
   private final Optional<String> application;
   private final EnvelopeHead head = new EnvelopeHead();
   private SessionTable table = new SessionTable(SessionTable.Limits.STANDARD);
   private Optional<Runnable> unsettled = Optional.empty();
+  private Optional<Runnable> unrecorded = Optional.empty();
+  /** The batch that takes the commands at the moment, instead of the state machine. */
+  private Optional<Batch> collecting = Optional.empty();
+  private long openedTerm;
+  private long restoredBytes;
+  private boolean restoredWhole = true;
   private List<Long> skipped = List.of();
   /** The time of a restored snapshot, which a leader may need before the next command puts its sessions in force. */
   private volatile long restoredTime;
@@ -74,6 +89,81 @@ public final class SessionMachine implements StateMachine {
   /** True while the state contains more than was applied from the log here: a snapshot would then contain it twice. */
   public boolean isAheadOf(long index) {
     return machines.isAheadOf(index);
+  }
+
+  /** Sets whether a checksum of all outcomes is computed. Called before the node starts. */
+  public SessionMachine compared(boolean on) {
+    outcomes.compare(on);
+    return this;
+  }
+
+  /** The checksum of all outcomes; empty if none is computed. */
+  public Optional<RunningChecksum> checksum() {
+    return outcomes.checksum();
+  }
+
+  /** The data for the first entry of each term that this server leads. */
+  public Buffer opening() {
+    return machines.opening();
+  }
+
+  /** The first entry of a term is being applied. */
+  public void opened(long term, Buffer opening) {
+    settle();
+    openedTerm = term;
+    machines.opened(opening);
+  }
+
+  /** Whether all entries before that term are applied. */
+  public boolean hasOpened(long term) {
+    return openedTerm == term;
+  }
+
+  /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
+  public Optional<Buffer> refusal(Buffer data) {
+    return !machines.checks() ? Optional.empty()
+      : machines.get(head.of(data).machine(data)).check(head.command(data)).map(Answer::failed);
+  }
+
+  /** The cluster's time in an envelope. */
+  public long timeOf(Buffer data) {
+    return head.of(data).valid() ? head.time() : 0;
+  }
+
+  /** Whether any state machine takes batches. */
+  public boolean batches() {
+    return machines.batches();
+  }
+
+  /**
+   * Begins a batch with the first entries, if the first is for a state machine that takes batches.
+   *
+   * @param ends true for an entry before which the batch must end
+   */
+  public Optional<Batch> collect(List<LogEntry> entries, Predicate<LogEntry> ends) {
+    Optional<String> name = machineOf(entries.get(0));
+    Optional<Slot> slot = name.filter(machines::has).map(machines::get);
+    if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
+      return Optional.empty();
+    }
+    Batch batch = new Batch(slot.get(), machine, outcomes);
+    collecting = Optional.of(batch);
+    long bytes = 0;
+    for (LogEntry entry : entries) {
+      if (batch.size() > 0 && (batch.size() == MAX_BATCH || bytes > MAX_BATCH_BYTES || ends.test(entry)
+        || !machineOf(entry).equals(name))) {
+        break;
+      }
+      bytes += entry.data().length();
+      batch.entry(apply(entry.index(), entry.data()).result());
+    }
+    collecting = Optional.empty();
+    return Optional.of(batch);
+  }
+
+  private Optional<String> machineOf(LogEntry entry) {
+    return entry.type() == EntryType.COMMAND && head.of(entry.data()).valid() ? Optional.of(head.machine(entry.data()))
+      : Optional.empty();
   }
 
   @Override
@@ -129,6 +219,9 @@ public final class SessionMachine implements StateMachine {
   private Future<Buffer> remember(Session session, long number, long index, Future<Buffer> answer) {
     if (answer.succeeded()) {
       table.keep(session, number, index, answer.result());
+      if (collecting.isPresent()) {
+        collecting.get().whenAnswered(answer.result(), given -> table.replace(session, number, answer.result(), given));
+      }
     } else {
       unsettled = Optional.of(() -> table.keep(session, number, index, answer.result()));
     }
@@ -169,6 +262,11 @@ public final class SessionMachine implements StateMachine {
     }
   }
 
+  /** The names of all state machines. */
+  public List<String> names() {
+    return machines.names();
+  }
+
   /** Whether there is a state machine of that name; the name is empty for the one without a name. */
   public boolean has(String name) {
     return machines.has(name);
@@ -181,7 +279,7 @@ public final class SessionMachine implements StateMachine {
 
   /** The state machine of that name. It may be queried, but must not be changed. */
   public StateMachine named(String name) {
-    return machines.get(name);
+    return machines.get(name).machine();
   }
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
@@ -194,32 +292,56 @@ public final class SessionMachine implements StateMachine {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
     }
-    if (machines.hasApplied(name, index)) {
+    Slot slot = machines.get(name);
+    if (index <= slot.startedWith()) {
+      outcomes.unknown(slot, index);
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
-    Future<Buffer> result;
-    try {
-      result = machines.get(name).apply(index, table.time(), command);
-    } catch (CommandFailedException e) {
-      return Future.succeededFuture(Answer.failed(e));
+    if (collecting.isPresent()) {
+      return Future.succeededFuture(collecting.get().add(index, table.time(), command));
     }
-    return result.succeeded() ? Answer.given(result.result()) : result.transform(SessionMachine::answer);
+    Future<Buffer> result = call(slot, index, command);
+    if (result.succeeded()) {
+      Future<Buffer> answer = Answer.given(result.result());
+      outcomes.record(slot, index, answer.result(), false);
+      return answer;
+    }
+    Future<Buffer> answer = result.transform(end -> answer(slot, command, end));
+    unrecorded = Optional.of(() -> outcomes.record(slot, index, answer.result(),
+      result.cause() instanceof CommandFailedException refusal && refusal.isUnreadable()));
+    if (answer.succeeded()) {
+      settle();
+    }
+    return answer;
+  }
+
+  private Future<Buffer> call(Slot slot, long index, Buffer command) {
+    try {
+      return slot.machine().apply(index, table.time(), command);
+    } catch (CommandFailedException e) {
+      return Future.failedFuture(e);
+    }
   }
 
   /** Answers with a result or a rejection. Any other failure may be this server's alone, and is passed on. */
-  private static Future<Buffer> answer(AsyncResult<Buffer> end) {
+  private static Future<Buffer> answer(Slot slot, Buffer command, AsyncResult<Buffer> end) {
     if (end.succeeded()) {
       return Answer.given(end.result());
     }
-    return end.cause() instanceof CommandFailedException failure
-      ? Future.succeededFuture(Answer.failed(failure)) : Future.failedFuture(end.cause());
+    if (end.cause() instanceof CommandFailedException refusal) {
+      slot.confirmRefusal(command, refusal);
+      return Future.succeededFuture(Answer.failed(refusal));
+    }
+    return Future.failedFuture(end.cause());
   }
 
-  private void settle() {
-    if (unsettled.isPresent()) {
-      Runnable due = unsettled.get();
+  /** Stores what the last command or restore has left, which may have completed on another thread. */
+  public void settle() {
+    if (unsettled.isPresent() || unrecorded.isPresent()) {
+      unsettled.ifPresent(Runnable::run);
       unsettled = Optional.empty();
-      due.run();
+      unrecorded.ifPresent(Runnable::run);
+      unrecorded = Optional.empty();
     }
   }
 
@@ -232,20 +354,70 @@ public final class SessionMachine implements StateMachine {
     return machines.lastApplied();
   }
 
+  /** Whether any state machine can make its state durable itself, so that a snapshot need not contain it. */
+  public boolean syncs() {
+    return machines.syncs();
+  }
+
+  /** Whether a state is known to outlive a restart without being applied again. */
+  public boolean outlivesRestarts() {
+    return machines.outliveRestarts();
+  }
+
+  /** A snapshot of that size has been restored. Called on the node's thread. */
+  public void restored(long bytes) {
+    settle();
+    restoredBytes = bytes;
+  }
+
+  /** The size of the snapshot that was restored last. */
+  public long restoredBytes() {
+    return restoredBytes;
+  }
+
+  /** Whether the snapshot that was restored last has all states. */
+  public boolean restoredWhole() {
+    return restoredWhole;
+  }
+
+  /** A whole snapshot without notes. */
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     settle();
-    ChunkSource sessions = TableSnapshot.of(table);
-    return machines.snapshot().map(state -> state.map(chunks -> new JoinedChunks(List.of(sessions, chunks))));
+    return snapshot(new Notes(0), true);
+  }
+
+  /**
+   * A snapshot of the state after entry {@code index}.
+   *
+   * @param whole false if states on disk are only made durable: such a snapshot is of no use to another server
+   */
+  public Future<Optional<ChunkSource>> snapshot(long index, boolean whole) {
+    settle();
+    Notes notes = new Notes(index);
+    machines.note(notes);
+    outcomes.note(notes);
+    return snapshot(notes, whole);
+  }
+
+  private Future<Optional<ChunkSource>> snapshot(Notes notes, boolean whole) {
+    ChunkSource sessions = TableSnapshot.of(table, notes, whole);
+    return machines.snapshot(whole, notes)
+      .map(state -> state.map(chunks -> new JoinedChunks(List.of(sessions, chunks))));
   }
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     settle();
-    return TableSnapshot.read(chunks).compose(found -> {
+    return TableSnapshot.read(index, chunks).compose(found -> {
       SessionTable restored = found.sessions();
-      return machines.restore(index, found.state()).map(done -> {
+      return machines.restore(found.notes(), found.state()).map(done -> {
         unsettled = Optional.of(() -> table = restored);
+        unrecorded = Optional.of(() -> {
+          machines.restored(found.notes());
+          outcomes.restored(found.notes());
+          restoredWhole = found.whole();
+        });
         restoredTime = restored.time();
         return done;
       });

@@ -174,6 +174,17 @@ final class SessionTable {
     makeRoom(session);
   }
 
+  /** Replaces the stand-in that was kept for a command in a {@link Batch}, unless it is forgotten already. */
+  void replace(Session session, long number, Buffer standIn, Buffer answer) {
+    if (withAnswers.contains(session) && session.answer(number).orElse(answer) == standIn) {
+      session.keep(number, 0, answer);
+      bytes += answer.length();
+      if (bytes > limits.answerBytes()) {
+        forgetAnswers();
+      }
+    }
+  }
+
   /** Drops the eldest sessions. A key has one number, so it is dropped only if there are too many sessions. */
   private void makeRoom(Session inUse) {
     if (sessions.size() > limits.sessions() || numbers > limits.numbers()) {

@@ -11,17 +11,26 @@ import java.util.Optional;
  * The sessions at the beginning of a snapshot: a byte for the format, the time, the last forgotten entry, the number of
  * sessions, then each session with its answers, least recently used first. There may be many, so they are written and
  * read in chunks, and commands need not wait for all of them.
+ *
+ * <p>The {@link Notes} come first, each in the shape of a session without answers and with the timeout -1. They have
+ * the id of the first real session, if there is one. So a release that knows no notes reads them as sessions that are
+ * replaced or expire at once, and can still restore the snapshot.
+ *
+ * <p>Format 2 has the same layout. It marks a snapshot that lacks the states on disk, which no earlier release may
+ * restore and no server may accept from another.
  */
 final class TableSnapshot {
 
-  private static final byte FORMAT = 1;
+  private static final byte WHOLE = 1;
+  private static final byte FORMAT = 2;
+  private static final long NOTE = -1;
   private static final int HEAD = 1 + 2 * Long.BYTES + Integer.BYTES;
   private static final int SESSION_HEAD = 8 * Long.BYTES + Integer.BYTES;
   private static final int NO_ANSWER = -1;
   private static final int PIECE = 1 << 16;
 
   /** A snapshot, divided into its sessions and the state of the application. */
-  record Parts(SessionTable sessions, ChunkSource state) {
+  record Parts(SessionTable sessions, Notes notes, boolean whole, ChunkSource state) {
   }
 
   private TableSnapshot() {
@@ -29,26 +38,32 @@ final class TableSnapshot {
 
   /** Writes the current sessions. */
   static ChunkSource of(SessionTable table) {
-    return new Writer(table);
+    return of(table, new Notes(0), true);
   }
 
-  /** Reads the sessions, however the data is divided into chunks. */
-  static Future<Parts> read(ChunkSource chunks) {
-    Reader reader = new Reader();
+  /** The same with notes, which may be added until the first chunk is read. */
+  static ChunkSource of(SessionTable table, Notes notes, boolean whole) {
+    return new Writer(table, notes, whole);
+  }
+
+  /** Reads the sessions of a snapshot up to entry {@code index}, however the data is divided into chunks. */
+  static Future<Parts> read(long index, ChunkSource chunks) {
+    Reader reader = new Reader(index);
     return chunks.forEachWhile(reader::take).map(read -> {
       if (!reader.over) {
         throw new IllegalStateException("the snapshot ends within its sessions");
       }
       Buffer begun = reader.rest();
-      return new Parts(reader.table, new JoinedChunks(List.of(ChunkSource.of(begun), chunks)));
+      return new Parts(reader.table, reader.notes, reader.whole,
+        new JoinedChunks(List.of(ChunkSource.of(begun), chunks)));
     });
   }
 
   /** False if no snapshot can begin with this data or, if {@code all} is true, consist of it. */
   static boolean isPossible(Buffer begun, boolean all) {
-    Reader reader = new Reader();
+    Reader reader = new Reader(0);
     try {
-      return reader.take(begun) ? !all : reader.over;
+      return (reader.take(begun) ? !all : reader.over) && reader.whole;
     } catch (IllegalStateException e) {
       return false;
     }
@@ -57,19 +72,33 @@ final class TableSnapshot {
   private static final class Writer implements ChunkSource {
 
     private final Iterator<Session> sessions;
+    private final int count;
+    private final SessionId first;
+    private Optional<Notes> notes;
     private Buffer piece;
     private Optional<Session> current = Optional.empty();
     private long next;
 
-    private Writer(SessionTable table) {
+    private Writer(SessionTable table, Notes notes, boolean whole) {
       List<Session> frozen = table.frozen();
       sessions = frozen.iterator();
-      piece = Buffer.buffer().appendByte(FORMAT).appendLong(table.time()).appendLong(table.forgotten())
-        .appendInt(frozen.size());
+      count = frozen.size();
+      first = frozen.isEmpty() ? new SessionId(0, 0) : frozen.get(0).id();
+      this.notes = Optional.of(notes);
+      piece = Buffer.buffer().appendByte(whole ? WHOLE : FORMAT).appendLong(table.time()).appendLong(table.forgotten());
+    }
+
+    /** Each note has the index of its snapshot, since an earlier release may copy one into its next snapshot. */
+    private void write(Notes all) {
+      piece.appendInt(all.byKey().size() + count);
+      all.byKey().forEach((key, value) -> piece.appendLong(first.high()).appendLong(first.low()).appendLong(NOTE)
+        .appendLong(key).appendLong(value).appendLong(0).appendLong(0).appendLong(all.index()).appendInt(0));
     }
 
     @Override
     public Future<Optional<Buffer>> next() {
+      notes.ifPresent(this::write);
+      notes = Optional.empty();
       while (piece.length() < PIECE && (current.isPresent() || sessions.hasNext())) {
         if (current.isEmpty()) {
           begin(sessions.next());
@@ -101,6 +130,8 @@ final class TableSnapshot {
   private static final class Reader {
 
     private final SessionTable table = new SessionTable(SessionTable.Limits.STANDARD);
+    private final Notes notes;
+    private boolean whole = true;
     private Buffer held = Buffer.buffer();
     private int position;
     private boolean begun;
@@ -109,6 +140,10 @@ final class TableSnapshot {
     private Optional<Session> current = Optional.empty();
     private long next;
     private long end;
+
+    private Reader(long index) {
+      notes = new Notes(index);
+    }
 
     /** Adds a chunk. True if more data is needed. */
     private boolean take(Buffer piece) {
@@ -149,10 +184,11 @@ final class TableSnapshot {
     }
 
     private boolean head() {
-      if (has(1) && held.getByte(position) != FORMAT) {
+      if (has(1) && held.getByte(position) != WHOLE && held.getByte(position) != FORMAT) {
         throw new IllegalStateException("the sessions of the snapshot have format " + held.getByte(position)
-          + ", but this version knows only " + FORMAT + ": start the server with the version that wrote them");
+          + ", but this version knows only 1 and " + FORMAT + ": start the server with the version that wrote them");
       }
+      whole = !has(1) || held.getByte(position) == WHOLE;
       if (!has(HEAD)) {
         return false;
       }
@@ -174,7 +210,11 @@ final class TableSnapshot {
       next = number();
       session.restore(lastUsed, lastApplied, next);
       end = next + count();
-      current = Optional.of(session);
+      if (session.timeout() != NOTE || end != next) {
+        current = Optional.of(session);
+      } else if (next == notes.index()) {
+        notes.byKey().put(session.digest(), session.floor());
+      }
       return true;
     }
 

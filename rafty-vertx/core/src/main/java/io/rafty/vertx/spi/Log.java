@@ -72,6 +72,11 @@ public interface Log {
    */
   Future<Void> close();
 
+  /** Whether the entries take up heap. Snapshots then come at a fixed interval, however large the state is. */
+  default boolean inMemory() {
+    return false;
+  }
+
   /** Measures the space on disk for operators, without blocking. Empty if it is unknown; a failure is harmless. */
   default Future<Optional<DiskUsage>> usage() {
     return Future.succeededFuture(Optional.empty());

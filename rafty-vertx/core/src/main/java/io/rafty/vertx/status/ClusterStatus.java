@@ -29,7 +29,7 @@ public record ClusterStatus(String server, Health health, String headline, Strin
   public enum Health {
     /** The cluster works, can lose a server, and needs nothing. */
     WELL,
-    /** The cluster works, but the next loss stops it, or a server needs attention. */
+    /** The cluster works, but the next loss stops it, or a server needs attention, or replicas differ. */
     AT_RISK,
     /** The cluster does not apply commands. */
     STOPPED,

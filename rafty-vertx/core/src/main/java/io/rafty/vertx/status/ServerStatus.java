@@ -55,7 +55,9 @@ public record ServerStatus(Member member, boolean leads, Condition condition, St
     /** The state machine has failed at a command. The server still votes. */
     MACHINE_FAILED,
     /** A server of another cluster answers at the address, as after a recovery or a restore. */
-    FOREIGN
+    FOREIGN,
+    /** The state of the server differs from that of others, so its answers may be wrong. It goes on serving. */
+    DIVERGED
   }
 
   /** The status as JSON. {@code role} is the role as a member; {@code report} is left out if there is none. */

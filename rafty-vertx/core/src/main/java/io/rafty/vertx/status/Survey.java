@@ -4,6 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.divergence.Comparison;
+import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.json.JsonObject;
@@ -11,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** What the answers of the members prove about each server. */
@@ -23,6 +26,8 @@ final class Survey {
   private final Map<String, String> errors = new TreeMap<>();
   private final Optional<Report> leader;
   private final Configuration configuration;
+  private final Comparison comparison;
+  private final SortedMap<String, Long> diverged;
 
   Survey(NodeState own, Map<String, ? extends AsyncResult<JsonObject>> answers) {
     this.own = own;
@@ -37,6 +42,15 @@ final class Survey {
     this.leader = reports.values().stream().filter(report -> report.leads() && !deposed(report))
       .max(Comparator.comparingLong(Report::term));
     this.configuration = leader.map(Report::configuration).orElse(own.configuration());
+    Map<String, Fingerprint> fingerprints = new TreeMap<>();
+    reports.forEach((id, report) -> Fingerprint.in(report.json()).ifPresent(found -> fingerprints.put(id, found)));
+    this.comparison = Comparison.of(fingerprints, configuration);
+    this.diverged = comparison.diverged();
+  }
+
+  /** The servers whose state differs, each with the first entry after which that is known. */
+  SortedMap<String, Long> diverged() {
+    return diverged;
   }
 
   private boolean deposed(Report claimant) {
@@ -145,6 +159,8 @@ final class Survey {
       return Condition.DISK_STALLED;
     } else if (report.failedAt() > 0) {
       return Condition.MACHINE_FAILED;
+    } else if (diverged.containsKey(id)) {
+      return Condition.DIVERGED;
     } else if (report.diskLow()) {
       return Condition.DISK_LOW;
     } else if (!report.snapshotTrouble().isEmpty()) {
@@ -181,6 +197,7 @@ final class Survey {
       case DISK_LOW -> id + " is running out of disk space";
       case DISK_STALLED -> id + " has a disk that does not answer";
       case SNAPSHOTS_FAILING -> id + " cannot store snapshots";
+      case DIVERGED -> id + " has a state that differs from others, at the latest since entry " + diverged.get(id);
       case MACHINE_FAILED -> id + " has a state machine that failed at entry " + reports.get(id).failedAt();
     };
   }
@@ -206,7 +223,11 @@ final class Survey {
       case DISK_FULL -> "Make room on the disk of %s, then restart the server. Delete nothing in its data folder.";
       case DISK_STALLED -> "Check the disk of %s. "
         + (canChangeMembers() ? "If it is broken, replace the server." : "Keep its data.");
-      case SNAPSHOTS_FAILING -> "Check the space and the permissions of the snapshot folder of %s.";
+      case SNAPSHOTS_FAILING -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
+      case DIVERGED -> "Make the state machine deterministic, and run one version everywhere. " + (
+        comparison.hasMajority() ? "Then replace the disk of %s, so that it gets the state of the others."
+          : "No majority agrees: choose the state to keep, move the leadership there with rafty lead, and replace the"
+            + " disks of the other servers, one at a time.");
       case MACHINE_FAILED -> "Restart %s with a version that can apply the command.";
       case FOREIGN -> "If the cluster at the address of %s was recovered or restored from this one, stop the servers"
         + " of this one: both could accept writes. Otherwise, check the data folder and the peers of that server.";

@@ -58,6 +58,12 @@ final class Verdict {
       return stopped(leader.id() + " leads, but cannot apply commands",
         "Wait for another server to take over. " + stepFor(leader.id()::equals));
     }
+    List<String> diverged = servers.stream().filter(server -> server.condition() == ServerStatus.Condition.DIVERGED)
+      .map(server -> server.member().id()).toList();
+    if (!diverged.isEmpty()) {
+      return status(Health.AT_RISK, "Replicas differ: " + list(diverged, "and") + ", at the latest since entry "
+        + diverged.stream().mapToLong(survey.diverged()::get).min().orElseThrow(), stepFor(diverged::contains));
+    }
     if (!leader.caughtUp()) {
       return unknown(leader.id() + " leads, but commands are slow or stuck",
         "If this lasts, check the load, the disks, and whether the state machine of " + leader.id() + " hangs.");

@@ -13,6 +13,7 @@ import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -31,6 +32,7 @@ final class NodeMeters {
   private final DistributionSummary writeEntries;
   private final DistributionSummary writeBytes;
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
+  private final Set<String> diverged = ConcurrentHashMap.newKeySet();
   private volatile NodeVitals vitals;
   private volatile long snapshotIndex;
 
@@ -66,6 +68,8 @@ final class NodeMeters {
     ofState("rafty.log.durable.index", "Index of the last log entry that is durable on disk", NodeState::durableIndex);
     ofState("rafty.members", "Members of the cluster, including learners and witnesses",
       state -> state.configuration().members().size());
+    meters.gauge("rafty.state.diverged", "", "1 while the state of this server is known to differ from that of others",
+      () -> bit(diverged.contains(node.state().id())));
     meters.gauge("rafty.snapshot.index", "", "Index of the last entry in the newest snapshot since the node started",
       () -> snapshotIndex);
   }
@@ -116,6 +120,14 @@ final class NodeMeters {
     }
     if (won) {
       electionsWon.increment();
+    }
+  }
+
+  void diverged(RaftEvent.Diverged event) {
+    if (event.index() > 0) {
+      diverged.add(event.memberId());
+    } else {
+      diverged.remove(event.memberId());
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What {@code rafty status} prints. The verdict and its words are those of the server's {@link ClusterStatus}.
@@ -98,8 +99,22 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     table.add(server.getString("id"), server.getString("address"), runs ? role(server, state) : Table.UNKNOWN,
       state.getValue("term", Table.UNKNOWN), lag, used,
       disk.containsKey("freeBytes") ? Table.size(disk.getLong("freeBytes")) : Table.UNKNOWN,
-      report.getString("version", Table.UNKNOWN), is(server, ServerStatus.Condition.WELL) ? note
+      version(report), is(server, ServerStatus.Condition.WELL) ? note
         : server.getString("summary") + (note.isEmpty() ? "" : ": " + note));
+  }
+
+  /** The version of the library, and those of the state machines that name one. */
+  private static String version(JsonObject report) {
+    return report.getString("version", Table.UNKNOWN) + part(report, "machineVersions").stream()
+      .filter(machine -> machine.getValue() instanceof Number version && version.intValue() != 0)
+      .map(machine -> ", " + (machine.getKey().isEmpty() ? "machine" : machine.getKey()) + " " + machine.getValue())
+      .collect(Collectors.joining());
+  }
+
+  /** Whether the answers of some server may be wrong. */
+  boolean replicasDiffer() {
+    return json.containsKey("servers")
+      && servers(json).stream().anyMatch(server -> is(server, ServerStatus.Condition.DIVERGED));
   }
 
   private static String role(JsonObject server, JsonObject state) {

@@ -34,7 +34,7 @@ class ClusterCheckTest {
   private final InProcessPeers peers = InProcessPeers.create();
   private final List<Throwable> broken = new ArrayList<>();
   private final NodeContext context = new NodeContext(clock, new NodeThread(clock, () -> true, broken::add),
-    new RaftOptions().setNodeId("a").setAddress("here"), null, null, null);
+    new RaftOptions().setNodeId("a").setAddress("here"), null, null, null, null);
 
   private Future<Void> started() {
     return ClusterCheck.run(context, new PeerCache(peers, (address, why) -> { }),

@@ -45,7 +45,7 @@ class SkippingTest {
 
   private CoreBench leadsAndFails() {
     server.elected().followedBy("b", "c").core().appliedState().appliedTo(2);
-    server.core().appliedState().fail(server.now(), "why");
+    server.core().appliedState().fail(server.now(), server.core().lastApplied() + 1, "why");
     return server.turn();
   }
 
@@ -88,7 +88,7 @@ class SkippingTest {
   void onlyTheEntryAtWhichTheLeaderHasFailedIsSkipped() {
     server.elected().followedBy("b", "c").core().appliedState().appliedTo(2);
     assertTrue(refusal(skip(3)).getMessage().contains("has failed at no entry"));
-    server.core().appliedState().fail(server.now(), "why");
+    server.core().appliedState().fail(server.now(), server.core().lastApplied() + 1, "why");
     assertTrue(refusal(skip(4)).getMessage().contains("has failed at entry 3"));
   }
 
@@ -103,7 +103,7 @@ class SkippingTest {
     CoreBench follower = CoreBench.with(UnaryOperator.identity(), List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1, 1);
     if (failed) {
-      follower.core().appliedState().fail(follower.now(), "why");
+      follower.core().appliedState().fail(follower.now(), follower.core().lastApplied() + 1, "why");
     }
     follower.core().receive(follower.now(), 7, new AppendEntries(CoreBench.CLUSTER, CoreBench.ME, 1,
       CoreBench.server(by), 2, 1, List.of(), 0, true, 1));
@@ -241,7 +241,7 @@ class SkippingTest {
     CoreBench leader = CoreBench.with(UnaryOperator.identity(), List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1, 1, 1);
     leader.elected().followedBy("w").core().appliedState().appliedTo(2);
-    leader.core().appliedState().fail(leader.now(), "why");
+    leader.core().appliedState().fail(leader.now(), leader.core().lastApplied() + 1, "why");
     leader.request(Kind.CHANGE, Skipping.wish(3));
     assertEquals(List.of(), leader.leads(TIMEOUT, "w").core().state().configuration().skipped());
     assertEquals(List.of(3L), leader.leads(1, "w").core().state().configuration().skipped());

@@ -50,9 +50,9 @@ class SessionFormatTest {
       assertFalse(SessionMachine.canRestore(Buffer.buffer("anything else"), false));
       assertTrue(SessionMachine.canRestore(Buffer.buffer(), false), "the rest may follow");
       assertFalse(SessionMachine.canRestore(Buffer.buffer(), true));
-      assertEquals(table, written(TableSnapshot.read(ChunkSource.of(table)).result().sessions()));
-      Future<TableSnapshot.Parts> newer = TableSnapshot.read(ChunkSource.of(table.copy().setByte(0, (byte) 2)));
-      assertTrue(newer.cause().getMessage().contains("format 2, but this version knows only 1"),
+      assertEquals(table, written(TableSnapshot.read(1, ChunkSource.of(table)).result().sessions()));
+      Future<TableSnapshot.Parts> newer = TableSnapshot.read(1, ChunkSource.of(table.copy().setByte(0, (byte) 3)));
+      assertTrue(newer.cause().getMessage().contains("format 3, but this version knows only 1 and 2"),
         () -> newer.cause().getMessage());
     }
   }

@@ -26,9 +26,9 @@ final class SnapshotMutations {
         "thread.ask(() -> io.vertx.core.Future.<Void>succeededFuture(), restored -> {",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("A snapshot is said to contain what came after it", "Section 7", "node/SnapshotTaker",
-        "SnapshotMeta meta = core.snapshots().next();\n      source = thread.ask(context.machine()::snapshot);\n"
+        "SnapshotMeta meta = core.snapshots().next();\n      source = thread.ask(this::capture);\n"
           + "      thread.back(source, chunks -> {",
-        "source = thread.ask(context.machine()::snapshot);\n      thread.back(source, chunks -> {\n"
+        "source = thread.ask(this::capture);\n      thread.back(source, chunks -> {\n"
           + "      SnapshotMeta before = core.snapshots().next();\n"
           + "      SnapshotMeta meta ="
           + " new SnapshotMeta(before.lastIncludedIndex() + (core.applicable() > before.lastIncludedIndex() ? 1 : 0),"

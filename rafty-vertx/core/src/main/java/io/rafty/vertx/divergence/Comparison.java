@@ -1,0 +1,76 @@
+package io.rafty.vertx.divergence;
+
+import io.rafty.vertx.Configuration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Names the servers whose state differs. The leader is no judge, since it may be the one that is wrong: a server is
+ * named if at least half of all replicas differ from it. While too few have answered for that, each server is named
+ * that differs from any other.
+ */
+public final class Comparison {
+
+  private final SortedMap<String, Fingerprint> fingerprints;
+  private final long replicas;
+  /** For each server that differs from any: those others, each with the first entry known to differ. */
+  private final SortedMap<String, Map<String, Long>> differences = new TreeMap<>();
+
+  private Comparison(Map<String, Fingerprint> fingerprints, Configuration configuration) {
+    this.fingerprints = new TreeMap<>(fingerprints);
+    this.fingerprints.keySet().removeIf(id -> configuration.member(id).isEmpty());
+    this.replicas = configuration.everybody().stream().filter(member -> !member.role().witnesses()).count();
+    this.fingerprints.forEach((id, mine) -> this.fingerprints.headMap(id).forEach((other, theirs) ->
+      mine.differsAt(theirs).ifPresent(index -> {
+        differences.computeIfAbsent(id, first -> new TreeMap<>()).put(other, index);
+        differences.computeIfAbsent(other, first -> new TreeMap<>()).put(id, index);
+      })));
+  }
+
+  /** Compares the fingerprints of members, by their ids. */
+  public static Comparison of(Map<String, Fingerprint> fingerprints, Configuration configuration) {
+    return new Comparison(fingerprints, configuration);
+  }
+
+  /** The servers that differ, each with the first entry after which this is known. */
+  public SortedMap<String, Long> diverged() {
+    boolean decided = differences.keySet().stream().anyMatch(this::outvoted);
+    SortedMap<String, Long> named = new TreeMap<>();
+    differences.forEach((id, others) -> {
+      if (!decided || outvoted(id)) {
+        named.put(id, Collections.min(others.values()));
+      }
+    });
+    return named;
+  }
+
+  /** True if the servers that are not named are a majority, so that their state is the one to keep. */
+  public boolean hasMajority() {
+    return differences.keySet().stream().anyMatch(this::outvoted) && 2L * diverged().size() < replicas;
+  }
+
+  private boolean outvoted(String id) {
+    return 2L * differences.getOrDefault(id, Map.of()).size() >= replicas;
+  }
+
+  /** The entry for a new {@link Branch}, if the server differs and its label does not tell so yet. */
+  public OptionalLong needsBranch(String id) {
+    Fingerprint mine = fingerprints.get(id);
+    if (mine == null || !outvoted(id)) {
+      return OptionalLong.empty();
+    }
+    Map<String, Long> others = differences.getOrDefault(id, Map.of());
+    return fingerprints.entrySet().stream().filter(other -> other.getValue().branch().equals(mine.branch()))
+      .mapToLong(other -> others.getOrDefault(other.getKey(), 0L)).filter(index -> index > 0).min();
+  }
+
+  /** An entry that the server has refused as unreadable, although another server could decode it. */
+  public OptionalLong needsNewerVersion(String id) {
+    Fingerprint mine = fingerprints.get(id);
+    return mine != null && fingerprints.values().stream().anyMatch(mine::outdatedBy)
+      ? OptionalLong.of(mine.lastUnreadable()) : OptionalLong.empty();
+  }
+}

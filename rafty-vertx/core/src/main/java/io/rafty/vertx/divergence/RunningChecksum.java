@@ -1,0 +1,151 @@
+package io.rafty.vertx.divergence;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * The sum of hashes of all outcomes that this server's state machines have given. Because it is a sum, two servers can
+ * compare its growth between two entries even if they began to add at different ones: after an upgrade, or after a
+ * restart with a state on disk, whose commands are not applied again.
+ *
+ * <p>Servers are never at the same entry under load. So each remembers the sum at the last 32 entries, at the last 32
+ * multiples of 16, of 256, and so on: two servers have such a mark in common, however far one is behind.
+ */
+public final class RunningChecksum {
+
+  private static final int LEVELS = 6;
+  private static final int MARKS = 32;
+  private static final int SHIFT = 4;
+  private static final long REFUSED = -1;
+
+  /**
+   * What a snapshot preserves.
+   *
+   * @param origin the entry after which the sum was 0
+   */
+  public record Saved(long origin, long sum, Branch branch) {
+  }
+
+  private final long[] marks = new long[LEVELS * MARKS];
+  private final byte[] piece = new byte[512];
+  private final CRC32C crc = new CRC32C();
+  private long origin;
+  /** The entry after which this server has seen all outcomes itself. */
+  private long seenAfter;
+  private long index;
+  private long sum;
+  private long lastUnreadable;
+  private Branch branch = Branch.NONE;
+
+  /** The command at {@code entry} had this result. */
+  public void result(long entry, Buffer result) {
+    crc.reset();
+    int length = result.length();
+    for (int from = 0; from < length; from += piece.length) {
+      int count = Math.min(piece.length, length - from);
+      result.getBytes(from, from + count, piece, 0);
+      crc.update(piece, 0, count);
+    }
+    add(entry, crc.getValue());
+  }
+
+  /** The command was refused. The reason does not count: messages of parsers and of the JVM vary between versions. */
+  public void refusal(long entry) {
+    add(entry, REFUSED);
+  }
+
+  /** The command was refused because it could not be decoded. */
+  public void unreadable(long entry) {
+    lastUnreadable = entry;
+    refusal(entry);
+  }
+
+  private void add(long entry, long outcome) {
+    advanceTo(entry - 1);
+    sum += mix(entry * 0x9E3779B97F4A7C15L + outcome);
+    advanceTo(entry);
+  }
+
+  /** The finalizer of SplitMix64. Without it, two differences could cancel each other in the sum. */
+  static long mix(long value) {
+    long mixed = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
+    mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
+    return mixed ^ (mixed >>> 31);
+  }
+
+  private void advanceTo(long entry) {
+    if (entry - index > MARKS) {
+      // a long run without outcomes must not take a step for each entry
+      for (int level = 0; level < LEVELS; level++) {
+        long last = entry >> (SHIFT * level);
+        for (long step = last; step > Math.max(index >> (SHIFT * level), last - MARKS); step--) {
+          marks[slot(level, step)] = sum;
+        }
+      }
+      index = entry;
+    }
+    while (index < entry) {
+      index++;
+      int levels = Math.min(LEVELS, 1 + Long.numberOfTrailingZeros(index) / SHIFT);
+      for (int level = 0; level < levels; level++) {
+        marks[slot(level, index >> (SHIFT * level))] = sum;
+      }
+    }
+  }
+
+  private static int slot(int level, long step) {
+    return level * MARKS + (int) (step & (MARKS - 1));
+  }
+
+  /** The outcome of the command at {@code entry} is not known on this server: the sum begins again after it. */
+  public void unknown(long entry) {
+    restore(entry, new Saved(entry, 0, branch));
+  }
+
+  /** The state was restored from a snapshot of {@code entry}. */
+  public void restore(long entry, Saved saved) {
+    origin = saved.origin();
+    sum = saved.sum();
+    branch = saved.branch();
+    seenAfter = entry;
+    index = entry;
+    lastUnreadable = 0;
+  }
+
+  /** What a snapshot of the current state must preserve. */
+  public Saved save() {
+    return new Saved(origin, sum, branch);
+  }
+
+  /** Whether there is anything to compare. */
+  public boolean isEmpty() {
+    return index == 0;
+  }
+
+  /** This server's state is known to differ from that of others since {@code entry}. */
+  public void branchAt(long entry, String serverId) {
+    branch = new Branch(entry, mix(sum + serverId.hashCode()) | 1);
+  }
+
+  /**
+   * Describes the state after entry {@code lastApplied}, or after a later one whose outcome is known already.
+   *
+   * @param digests recent digests of the state
+   */
+  public Fingerprint fingerprint(long lastApplied, Map<Fingerprint.DigestKey, Long> digests) {
+    advanceTo(lastApplied);
+    NavigableMap<Long, Long> sums = new TreeMap<>();
+    sums.put(origin, 0L);
+    for (int level = 0; level < LEVELS; level++) {
+      long last = index >> (SHIFT * level);
+      for (long step = last; step > last - MARKS && step << (SHIFT * level) > seenAfter; step--) {
+        sums.put(step << (SHIFT * level), marks[slot(level, step)]);
+      }
+    }
+    sums.put(index, sum);
+    return new Fingerprint(sums, seenAfter, lastUnreadable, branch, digests);
+  }
+}

@@ -1,0 +1,146 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.BatchStateMachine;
+import io.rafty.vertx.CommandBatch;
+import io.rafty.vertx.CommandFailedException;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Consecutive entries for one {@link BatchStateMachine}. The sessions decide on each entry in turn, as they do for
+ * single commands, so that nothing depends on where a batch ends. An empty buffer stands in for each answer until the
+ * state machine has given it.
+ */
+public final class Batch {
+
+  private final Slot slot;
+  private final BatchStateMachine machine;
+  private final Outcomes outcomes;
+  private final List<Item> items = new ArrayList<>();
+  /** One for each entry. Entries that repeat a command or are skipped have one, too, but no item. */
+  private final List<Buffer> answers = new ArrayList<>();
+
+  Batch(Slot slot, BatchStateMachine machine, Outcomes outcomes) {
+    this.slot = slot;
+    this.machine = machine;
+    this.outcomes = outcomes;
+  }
+
+  /** Adds a command for the state machine, and returns the stand-in for its answer. */
+  Buffer add(long index, long clusterMillis, Buffer command) {
+    Item item = new Item(index, clusterMillis, command);
+    items.add(item);
+    return item.standIn;
+  }
+
+  /** Passes the answer to {@code keeper} later, if {@code answer} is the stand-in of the last command. */
+  void whenAnswered(Buffer answer, Consumer<Buffer> keeper) {
+    if (answer.length() == 0) {
+      items.get(items.size() - 1).keeper = keeper;
+    }
+  }
+
+  void entry(Buffer answer) {
+    answers.add(answer);
+  }
+
+  /** The number of entries. */
+  public int size() {
+    return answers.size();
+  }
+
+  /** Calls the state machine. */
+  public Future<Void> apply() {
+    if (items.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return machine.apply(CommandBatch.of(items)).map(done -> {
+      for (Item item : items) {
+        item.answer();
+      }
+      return done;
+    });
+  }
+
+  /** After a failure: the entry that has caused it, as far as the outcomes tell. */
+  public long failedAt() {
+    return items.stream().filter(item -> item.answer == null).findFirst().orElse(items.get(0)).index;
+  }
+
+  /** After the success, on the node's thread: stores the answers, and returns one for each entry. */
+  public List<Buffer> finish() {
+    Map<Buffer, Buffer> given = new IdentityHashMap<>(items.size());
+    for (Item item : items) {
+      outcomes.record(slot, item.index, item.answer(), item.unreadable);
+      item.keeper.accept(item.answer());
+      given.put(item.standIn, item.answer());
+    }
+    answers.replaceAll(answer -> given.getOrDefault(answer, answer));
+    return answers;
+  }
+
+  private final class Item implements CommandBatch.Command {
+
+    private final long index;
+    private final long clusterMillis;
+    private final Buffer bytes;
+    private final Buffer standIn = Buffer.buffer(0);
+    private Consumer<Buffer> keeper = nobody -> { };
+    private @Nullable Buffer answer;
+    private boolean unreadable;
+    private @Nullable IllegalStateException outdated;
+
+    private Item(long index, long clusterMillis, Buffer bytes) {
+      this.index = index;
+      this.clusterMillis = clusterMillis;
+      this.bytes = bytes;
+    }
+
+    @Override
+    public long index() {
+      return index;
+    }
+
+    @Override
+    public long clusterMillis() {
+      return clusterMillis;
+    }
+
+    @Override
+    public Buffer bytes() {
+      return bytes;
+    }
+
+    @Override
+    public void succeed(@Nullable Buffer result) {
+      answer = Answer.given(result == null ? Buffer.buffer() : result).result();
+    }
+
+    @Override
+    public void refuse(CommandFailedException why) {
+      try {
+        slot.confirmRefusal(bytes, why);
+      } catch (IllegalStateException e) {
+        // the batch must fail even if the state machine catches this
+        outdated = e;
+        throw e;
+      }
+      unreadable = why.isUnreadable();
+      answer = Answer.failed(why);
+    }
+
+    private Buffer answer() {
+      if (answer == null) {
+        throw outdated != null ? outdated : new IllegalStateException("the batch has completed, but entry " + index
+          + " has no outcome: use CommandBatch.applyEach, or call succeed or refuse for each command");
+      }
+      return answer;
+    }
+  }
+}

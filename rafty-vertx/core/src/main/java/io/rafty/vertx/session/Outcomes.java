@@ -1,0 +1,54 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.divergence.Branch;
+import io.rafty.vertx.divergence.RunningChecksum;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/**
+ * Keeps track of the outcomes that the state machines give. Repeated answers do not count, because servers forget them
+ * at different times.
+ */
+final class Outcomes {
+
+  private final RunningChecksum checksum = new RunningChecksum();
+  private boolean compared;
+
+  void compare(boolean on) {
+    compared = on;
+  }
+
+  Optional<RunningChecksum> checksum() {
+    return compared ? Optional.of(checksum) : Optional.empty();
+  }
+
+  void record(Slot slot, long index, Buffer answer, boolean unreadable) {
+    if (Answer.kind(answer) == Answer.Kind.RESULT) {
+      slot.gaveResult(index);
+      if (compared) {
+        checksum.result(index, answer);
+      }
+    } else if (unreadable) {
+      checksum.unreadable(index);
+    } else {
+      checksum.refusal(index);
+    }
+  }
+
+  /** The state machine had applied a command before the node started. */
+  void unknown(Slot slot, long index) {
+    slot.hadApplied(index);
+    checksum.unknown(index);
+  }
+
+  void note(Notes notes) {
+    if (compared) {
+      notes.putChecksum(checksum.save());
+    }
+  }
+
+  void restored(Notes notes) {
+    Optional<RunningChecksum.Saved> saved = notes.checksum();
+    checksum.restore(notes.index(), saved.orElseGet(() -> new RunningChecksum.Saved(notes.index(), 0, Branch.NONE)));
+  }
+}

@@ -1,0 +1,128 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** One state machine of a node, and how far it has come. */
+final class Slot {
+
+  private final String name;
+  private final StateMachine machine;
+  private final Optional<Codec<?>> codec;
+  /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
+  private long startedWith;
+  /** The last command that may have changed its state. */
+  private long lastChange;
+  /** The last command to which it has given a result since the node started. */
+  private long lastResult;
+  /** Whether the leader of the current entries has decoded each of its commands before the log. */
+  private boolean checked;
+
+  Slot(String name, StateMachine machine) {
+    this.name = name;
+    this.machine = machine;
+    this.codec = machine.commandCodec();
+  }
+
+  StateMachine machine() {
+    return machine;
+  }
+
+  long startedWith() {
+    return startedWith;
+  }
+
+  void startedWith(long index) {
+    startedWith = index;
+  }
+
+  /** A command was applied before the node started. */
+  void hadApplied(long index) {
+    lastChange = index;
+  }
+
+  void gaveResult(long index) {
+    lastChange = index;
+    lastResult = index;
+  }
+
+  boolean checks() {
+    return codec.isPresent();
+  }
+
+  void checked(boolean byLeader) {
+    checked = byLeader;
+  }
+
+  /** Why the codec cannot decode a command; empty if it can, or if there is none. */
+  Optional<CommandFailedException> check(Buffer command) {
+    try {
+      codec.ifPresent(present -> present.command(command));
+      return Optional.empty();
+    } catch (CommandFailedException e) {
+      return Optional.of(e);
+    } catch (RuntimeException | StackOverflowError e) {
+      return Optional.of(new CommandFailedException("the command cannot be read: " + e));
+    }
+  }
+
+  /**
+   * Throws if a refusal would make this server differ from the others: the leader has decoded the command, but this
+   * server cannot. A command that the codec decodes may still have a part that is unreadable on all servers.
+   */
+  void confirmRefusal(Buffer command, CommandFailedException why) {
+    if (checked && why.isUnreadable() && (codec.isEmpty() || check(command).isPresent())) {
+      throw new IllegalStateException("this server needs a newer version: the leader has accepted the command, but "
+        + describe() + " in version " + machine.machineVersion() + " says that " + why.getMessage(), why);
+    }
+  }
+
+  private String describe() {
+    return name.isEmpty() ? "the state machine" : "state machine '" + name + "'";
+  }
+
+  void note(Notes notes) {
+    notes.put(Notes.LAST_CHANGE + name, lastChange);
+    if (checked) {
+      notes.put(Notes.CHECKED + name, 1);
+    }
+  }
+
+  /** Adopts what a restored snapshot tells. */
+  void restored(Notes notes) {
+    lastChange = notes.get(Notes.LAST_CHANGE + name).orElse(notes.index());
+    checked = notes.get(Notes.CHECKED + name).isPresent();
+  }
+
+  /** Makes the state durable, and returns its index. Without that index, a restart would apply commands twice. */
+  Future<Long> sync(DiskStateMachine disk) {
+    long needed = lastResult;
+    return disk.sync().map(stored -> {
+      if (stored < needed) {
+        throw new IllegalStateException("sync() of " + describe() + " returned " + stored + ", but entry " + needed
+          + " was applied: store CommandBatch.lastIndex() with each batch, and return it");
+      }
+      return stored;
+    });
+  }
+
+  /** Restores the state, unless the state machine stores it itself and has every change that the snapshot has. */
+  Future<Void> restore(Notes notes, ChunkSource state) {
+    OptionalLong synced = notes.get(Notes.SYNCED + name);
+    if (synced.isPresent() && startedWith < synced.getAsLong()) {
+      throw new IllegalStateException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
+        + " had stored entry " + synced.getAsLong() + ", and the log before that is deleted: put back the database that"
+        + " belongs to this data folder. Or, only if 'rafty status' shows that the other servers have a leader, move"
+        + " both aside, and start this server with them as its peers");
+    }
+    boolean current = startedWith > 0 && startedWith >= notes.get(Notes.LAST_CHANGE + name).orElse(notes.index());
+    return synced.isPresent() || current ? Future.succeededFuture() : machine.restore(notes.index(), state);
+  }
+}
