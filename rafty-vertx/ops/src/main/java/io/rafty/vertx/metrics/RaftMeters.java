@@ -102,6 +102,8 @@ public final class RaftMeters implements AutoCloseable {
       own.leaderChanged();
     } else if (event instanceof RaftEvent.SnapshotStored stored) {
       own.snapshotStored(stored);
+    } else if (event instanceof RaftEvent.Diverged diverged) {
+      own.diverged(diverged);
     }
   }
 

@@ -112,7 +112,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   }
 
   /** Whether the answers of some server may be wrong. */
-  boolean replicasDiffer() {
+  private boolean replicasDiffer() {
     return json.containsKey("servers")
       && servers(json).stream().anyMatch(server -> is(server, ServerStatus.Condition.DIVERGED));
   }
@@ -150,8 +150,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       new JsonObject().put("groups", json));
   }
 
-  void print(PrintWriter out) {
-    out.println(headline);
+  void print(PrintWriter out, boolean terminal) {
+    out.println(terminal && replicasDiffer() ? "\033[1;31m" + headline + "\033[0m" : headline);
     if (!next.isEmpty()) {
       out.println(next);
     }

@@ -41,7 +41,7 @@ final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     List<Server> servers = options.servers();
     Overview overview = wait ? onceWell(servers) : ask(servers, options.timeout());
-    format.print(context.out(), overview.json(), overview::print);
+    format.print(context.out(), overview.json(), out -> overview.print(out, context.terminal()));
     return overview.code().number();
   }
 

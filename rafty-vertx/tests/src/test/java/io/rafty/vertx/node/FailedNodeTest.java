@@ -3,10 +3,8 @@ package io.rafty.vertx.node;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.log.InMemoryLog;
@@ -37,26 +35,15 @@ class FailedNodeTest {
     }
   }
 
-  private static final class WithoutSnapshots implements StateMachine {
-
-    @Override
-    public Future<Buffer> apply(long index, Buffer command) {
-      return Future.succeededFuture(command);
-    }
-
-    @Override
-    public Future<Optional<ChunkSource>> snapshot() {
-      return Future.failedFuture("a bug of the application");
-    }
-  }
-
   private static LocalNode failed(PassingTime time, Log log) {
     LocalNode node = LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a"), log,
-      InMemorySnapshots.create(), StateMachines.of(new WithoutSnapshots()), InProcessPeers.create());
+      InMemorySnapshots.create(), StateMachines.of((index, command) -> {
+        throw new OutOfMemoryError("no memory for the command");
+      }), InProcessPeers.create());
     node.start();
     time.pass(10_000);
     assertTrue(node.state().isLeader(), () -> "" + node.state());
-    node.snapshot();
+    node.request(Buffer.buffer("large"));
     time.pass(1_000);
     assertFalse(node.state().running());
     return node;

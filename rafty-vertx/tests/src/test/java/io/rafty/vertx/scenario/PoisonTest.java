@@ -337,6 +337,8 @@ class PoisonTest {
     cluster.request(failing.id(), POISON);
     cluster.request(failing.id(), "long");
     cluster.runUntil("it fails", 5_000, () -> failedAt(failing) > 0);
+    cluster.runUntil("the healthy server has applied it", 5_000,
+      () -> healthy.state().lastApplied() == failedAt(failing));
     cluster.isolate(healthy.id());
     cluster.run(5_000);
     skip();

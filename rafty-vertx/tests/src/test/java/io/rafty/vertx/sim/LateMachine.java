@@ -1,11 +1,13 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -78,6 +80,21 @@ final class LateMachine implements StateMachine {
   public Future<Buffer> query(Buffer query) {
     requireIdle();
     return machine.query(query);
+  }
+
+  @Override
+  public Optional<Codec<?>> commandCodec() {
+    return machine.commandCodec();
+  }
+
+  @Override
+  public int machineVersion() {
+    return machine.machineVersion();
+  }
+
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return machine.stateDigest();
   }
 
   @Override

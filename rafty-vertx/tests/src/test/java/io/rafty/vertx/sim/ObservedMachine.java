@@ -1,11 +1,13 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /** Reports all applied commands and restored snapshots to the judges. */
@@ -56,6 +58,21 @@ final class ObservedMachine implements StateMachine {
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     return machine.restore(index, chunks).onSuccess(done -> cluster.judges().restored(server, index));
+  }
+
+  @Override
+  public Optional<Codec<?>> commandCodec() {
+    return machine.commandCodec();
+  }
+
+  @Override
+  public int machineVersion() {
+    return machine.machineVersion();
+  }
+
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return machine.stateDigest();
   }
 
   @Override

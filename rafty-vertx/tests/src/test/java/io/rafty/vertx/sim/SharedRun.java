@@ -5,6 +5,7 @@ import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.shared.SharedReference;
 import io.rafty.vertx.sim.fault.Selection;
+import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.sim.invariant.Observer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -24,6 +25,7 @@ public final class SharedRun {
   private final SharedReference reference = new SharedReference();
   private final SharedClients clients;
   private final Chaos chaos;
+  private final NoAlarm noAlarm = new NoAlarm();
   private final SharedPeace checks;
   private boolean faultsOver;
   private boolean compared = true;
@@ -55,6 +57,7 @@ public final class SharedRun {
     for (String id : FIVE) {
       cluster.add(id, List.of(FIVE), Operators.clockRate(random, mix)).start();
     }
+    cluster.watch(noAlarm);
     chaos = new Chaos(cluster, mix, Rarities.NONE, Selection.ALL);
   }
 
@@ -96,6 +99,7 @@ public final class SharedRun {
     cluster.runUntil("all servers are up to date", 20_000, this::upToDate);
     if (compared) {
       compareReplicas();
+      noAlarm.check();
     }
     return this;
   }

@@ -38,6 +38,7 @@ public final class SimCluster {
   private LongSupplier diskLatency = () -> 150;
   private Plant plant = Plant.NONE;
   private double late;
+  private boolean databases;
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean greets = true;
 
@@ -81,6 +82,12 @@ public final class SimCluster {
   /** Sets the state machines of all processes started from now on. */
   public SimCluster machines(Supplier<StateMachine> supplier) {
     machines = supplier;
+    return this;
+  }
+
+  /** Keeps the state of all processes started from now on in a {@link SimDatabase}. */
+  public SimCluster onDatabases() {
+    databases = true;
     return this;
   }
 
@@ -187,8 +194,14 @@ public final class SimCluster {
     late = share;
   }
 
-  /** The state machine that a server's node uses: slow at times, if so configured. */
-  StateMachine withDelays(SimServer server, StateMachine machine) {
+  /** The state machine that a server's node uses: observed, with its planted bug, and slow or on disk if so set. */
+  StateMachine dressed(SimServer server, StateMachine machine) {
+    StateMachine observed = plant.machine(server.id(),
+      new ObservedMachine(databases ? machine : withDelays(server, machine), server, this));
+    return databases ? new DatabaseMachine(machine, observed, server, this, late) : observed;
+  }
+
+  private StateMachine withDelays(SimServer server, StateMachine machine) {
     return late == 0 ? machine
       : new LateMachine(machine, server.env(), world.split("machine " + server.id() + " " + server.lives()), late);
   }

@@ -15,6 +15,7 @@ public final class SimDisks {
   private final SimCluster cluster;
   private final SimServer server;
   private final LongSupplier latency;
+  private final SimDatabase database = new SimDatabase();
   private SimDisk log;
   private SimDisk snapshots;
   private Optional<String> damagedLog = Optional.empty();
@@ -45,13 +46,22 @@ public final class SimDisks {
     return snapshots;
   }
 
+  /** The application's database, which is on the disk of the log. */
+  public SimDatabase database() {
+    return database;
+  }
+
   /** Copies the files of another machine, which may be running. */
   void copy(SimDisks other) {
     log.copy(other.log);
+    database.copy(other.database);
     snapshots.copy(other.snapshots);
   }
 
   void crash() {
+    if (database.hasUnsynced()) {
+      database.losePower(cluster.world().split("power of database " + server.id() + " " + server.lives()));
+    }
     log = log.crash();
     snapshots = snapshots.crash();
   }
@@ -63,6 +73,7 @@ public final class SimDisks {
 
   /** Replaces both disks by empty ones. */
   void replace() {
+    database.lose();
     log = newDisk("disk");
     snapshots = newDisk("disk of snapshots");
     damagedLog = Optional.empty();
@@ -74,6 +85,7 @@ public final class SimDisks {
 
   /** Loses the log, but not its snapshots. */
   void loseLog() {
+    database.lose();
     if (hasSnapshots()) {
       stray = Optional.of("its snapshots are those of a log that is lost");
     }
@@ -89,7 +101,8 @@ public final class SimDisks {
     damagedSnapshot = Optional.empty();
   }
 
-  boolean hasSnapshots() {
+  /** Whether there is a snapshot. */
+  public boolean hasSnapshots() {
     return snapshots.list().stream().anyMatch(name -> name.endsWith(".snapshot"));
   }
 

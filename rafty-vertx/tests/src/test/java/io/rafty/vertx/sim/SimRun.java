@@ -9,6 +9,7 @@ import io.rafty.vertx.kv.KvResult;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
+import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.sim.invariant.TermsBegin;
 import io.rafty.vertx.sim.linearizability.Linearizability;
@@ -34,6 +35,7 @@ public final class SimRun {
   private final Rarities rarities;
   private final Clients clients;
   private final Chaos chaos;
+  private final NoAlarm noAlarm = new NoAlarm();
   private boolean faultsOver;
 
   /** A run of a seed with a planted bug. */
@@ -57,6 +59,9 @@ public final class SimRun {
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
       .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId())));
     cluster.slowCommands(rarities.late());
+    if (Math.floorMod(seed, 5) == 3) {
+      cluster.onDatabases();
+    }
     LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver
       ? random.nextLong(3_000_000) : 50 + random.nextLong(2_000);
     cluster.diskLatency(latency);
@@ -72,7 +77,7 @@ public final class SimRun {
         }
       }
     });
-    cluster.watch(new TermsBegin());
+    cluster.watch(new TermsBegin()).watch(noAlarm);
     chaos = new Chaos(cluster, mix, rarities, selection);
   }
 
@@ -100,6 +105,7 @@ public final class SimRun {
     Linearizability.check(clients.history()).ifPresent(why -> {
       throw new Violation("linearizability", why);
     });
+    noAlarm.check();
     return this;
   }
 

@@ -217,7 +217,7 @@ public final class SimServer {
     Plant plant = cluster.plant();
     Log log = plant.log(id, plant.nodes().log(plant.disk(id, disks.log()), options.getSegmentBytes()));
     Log observed = plant.believed(id, new ObservedLog(log, record, this, cluster));
-    StateMachine applier = plant.machine(id, new ObservedMachine(cluster.withDelays(this, machine), this, cluster));
+    StateMachine applier = cluster.dressed(this, machine);
     node = plant.node(this, plant.nodes().node(env, options, observed, plant.nodes().snapshots(disks.snapshots()),
       applier, peers()));
     node.onEvent(event -> cluster.judges().told(this, event));

@@ -1,0 +1,130 @@
+package io.rafty.vertx.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.log.ForwardingLog;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.sim.Journal;
+import io.rafty.vertx.spi.Log;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a node says and does about a state machine that is slow, large, incomplete or used twice. */
+class MistakesTest {
+
+  private final List<String> warnings = new ArrayList<>();
+  private long blockedMillis;
+  private final PassingTime time = new PassingTime() {
+    @Override
+    public long now() {
+      return super.now() + blockedMillis;
+    }
+
+    @Override
+    public void log(Level level, String line, Optional<Throwable> cause) {
+      if (level == Level.WARNING) {
+        warnings.add(line);
+      }
+    }
+  };
+
+  private LocalNode started(StateMachine machine, Log log) {
+    LocalNode node = LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a")
+      .setSnapshots(new SnapshotOptions().setLogBytes(100_000)), log, InMemorySnapshots.create(),
+      StateMachines.of(machine), InProcessPeers.create());
+    node.start();
+    time.pass(10_000);
+    return node;
+  }
+
+  private LocalNode started(StateMachine machine) {
+    return started(machine, InMemoryLog.create());
+  }
+
+  private void write(LocalNode node, int commands) {
+    for (int i = 0; i < commands; i++) {
+      node.request(Buffer.buffer(new byte[50_000]));
+      time.pass(10);
+    }
+  }
+
+  private void assertWarned(String text) {
+    assertEquals(1, warnings.stream().filter(line -> line.contains(text)).count(), warnings::toString);
+  }
+
+  @Test
+  void anApplyThatBlocksIsNamedWithItsEntryAndTime() {
+    LocalNode node = started((index, command) -> {
+      blockedMillis += index == 4 ? 1_500 : 0;
+      return Future.succeededFuture();
+    });
+    write(node, 3);
+    assertWarned("apply of entry 4 blocked the event loop for 1500 ms");
+  }
+
+  @Test
+  void aLogThatGrowsForLackOfSnapshotsIsNamed() {
+    LocalNode node = started((index, command) -> Future.succeededFuture());
+    write(node, 3);
+    assertEquals("", node.state().note());
+    write(node, 3);
+    time.pass(2_000);
+    assertTrue(node.state().note().contains("must implement snapshot and restore"), node.state()::note);
+    assertWarned("event=SnapshotsFailing");
+  }
+
+  @Test
+  void anInstanceInTwoNodesIsNamed() {
+    Journal shared = new Journal();
+    started(shared);
+    assertEquals(List.of(), warnings);
+    started(shared);
+    assertWarned("is in use by another node");
+  }
+
+  @Test
+  void soIsOneThatANewNodeReplaysItsLogTo() {
+    Journal reused = new Journal();
+    started(reused).stop();
+    time.pass(1_000);
+    started(reused);
+    assertWarned("was used by an earlier node");
+  }
+
+  private int snapshotsWhileWritingFourMegabytes(Log log) {
+    LocalNode node = started(new StateMachine() {
+      @Override
+      public Future<Buffer> apply(long index, Buffer command) {
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Optional<ChunkSource>> snapshot() {
+        return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer(new byte[1_500_000]))));
+      }
+    }, log);
+    List<RaftEvent> events = new ArrayList<>();
+    node.onEvent(events::add);
+    write(node, 80);
+    return (int) events.stream().filter(RaftEvent.SnapshotStored.class::isInstance).count();
+  }
+
+  @Test
+  void aLargeStateIsCopiedNoFasterThanCommandsAreWrittenUnlessTheLogIsInMemory() {
+    assertEquals(3, snapshotsWhileWritingFourMegabytes(new ForwardingLog(InMemoryLog.create())));
+    assertEquals(40, snapshotsWhileWritingFourMegabytes(InMemoryLog.create()));
+  }
+}

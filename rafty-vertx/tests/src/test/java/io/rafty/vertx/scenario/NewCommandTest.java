@@ -1,0 +1,113 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.sim.SimCluster;
+import io.vertx.core.Future;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A command that only the newer version of an application can decode, in the middle of a rolling upgrade. */
+class NewCommandTest {
+
+  private final Tallies tallies = new Tallies();
+  private final SimCluster cluster = tallies.cluster;
+
+  private void run(String id, Tally version) {
+    cluster.machines(() -> version);
+    tallies.restart(id);
+  }
+
+  private Throwable failure(Future<?> request) {
+    cluster.runUntil("an answer", 20_000, request::isComplete);
+    return request.cause();
+  }
+
+  @Test
+  void garbageIsRefusedBeforeTheLog() {
+    tallies.start();
+    long last = tallies.add(1);
+    assertInstanceOf(CommandFailedException.class, failure(cluster.request("b", "garbage")));
+    assertEquals(last, tallies.leader().state().lastIndex());
+  }
+
+  @Test
+  void anOldLeaderRefusesIt() {
+    tallies.start();
+    run("c", new Tally(1));
+    tallies.lead("c");
+    assertInstanceOf(CommandFailedException.class, failure(cluster.request("a", "10")));
+    assertEquals("0", tallies.read("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldFollowerStopsBeforeItAndHealsWhenUpgraded(boolean onDisk) {
+    if (onDisk) {
+      cluster.onDatabases();
+    }
+    tallies.start();
+    tallies.add(1);
+    tallies.snapshot("c");
+    run("c", new Tally(1).withoutCodec());
+    List.of(1, 10, 1).forEach(tallies::send);
+    cluster.run(1_000);
+
+    assertInstanceOf(RejectedException.class, tallies.ask("c").cause());
+    String note = cluster.server("c").state().note();
+    assertTrue(note.contains("needs a newer version"), note);
+
+    run("c", new Tally(2));
+    assertEquals("13", tallies.read("c"));
+    assertEquals(List.of(), tallies.alarms);
+  }
+
+  @Test
+  void garbageThatAnUncheckingLeaderHasLoggedStaysRefused() {
+    cluster.machines(() -> new Tally(2).withoutCodec());
+    tallies.start();
+    assertInstanceOf(CommandFailedException.class, failure(tallies.send("garbage")));
+    tallies.add(1);
+    List.of("a", "b", "c").forEach(id -> run(id, new Tally(2)));
+    assertEquals("1", tallies.read("a"));
+    assertEquals("Works; can lose 1 more", tallies.status().headline());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "c"})
+  void withoutANamedCodecTheComparisonStopsTheOldServer(String leader) {
+    cluster.machines(() -> new Tally(2).withoutCodec());
+    tallies.start();
+    run("c", new Tally(1).withoutCodec());
+    tallies.lead(leader);
+    tallies.send(10);
+    cluster.run(3_000);
+    String note = cluster.server("c").state().note();
+    assertTrue(note.contains("needs a newer version"), note);
+    assertInstanceOf(RejectedException.class, tallies.ask("c").cause());
+
+    run("c", new Tally(2).withoutCodec());
+    assertEquals("10", tallies.read("c"));
+    assertEquals("Works; can lose 1 more", tallies.status().headline());
+  }
+
+  @Test
+  void theLowestVersionCountsEveryMember() {
+    tallies.start();
+    run("c", new Tally(1));
+    assertEquals(1, cluster.await(cluster.server("b").node().lowestVersion()));
+
+    cluster.server("c").kill();
+    Throwable unknown = failure(cluster.server("b").node().lowestVersion());
+    assertTrue(unknown.getMessage().contains("server 'c'"), unknown::getMessage);
+
+    run("c", new Tally(3));
+    assertEquals(2, cluster.await(cluster.server("b").node().lowestVersion()));
+  }
+}

@@ -1,0 +1,89 @@
+package io.rafty.vertx.scenario;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Adds numbers. Version 1 can decode those up to 9, and later versions all. It fails at 666, and can be made to err. */
+final class Tally implements StateMachine {
+
+  private final int version;
+  private final Codec<Long> codec;
+  private boolean namesCodec = true;
+  private boolean hidesSum;
+  private boolean digests;
+  private long sum;
+
+  Tally(int version) {
+    this.version = version;
+    this.codec = Codec.of(number -> Buffer.buffer(number.toString()), bytes -> {
+      long number = Long.parseLong(bytes.toString());
+      if (number > 9 && version < 2) {
+        throw new IllegalArgumentException("unknown command");
+      }
+      return number;
+    });
+  }
+
+  Tally withoutCodec() {
+    namesCodec = false;
+    return this;
+  }
+
+  /** Its results tell nothing about its state, but its digest does. */
+  Tally withDigestOnly() {
+    hidesSum = true;
+    digests = true;
+    return this;
+  }
+
+  /** Changes the state on this server alone. */
+  void err(long by) {
+    sum += by;
+  }
+
+  @Override
+  public Future<Buffer> apply(long index, Buffer command) {
+    long number = codec.command(command);
+    if (number == 666) {
+      throw new IllegalStateException("a bug");
+    }
+    sum += number;
+    return hidesSum ? Future.succeededFuture() : query(command);
+  }
+
+  @Override
+  public Future<Buffer> query(Buffer query) {
+    return Future.succeededFuture(Buffer.buffer(Long.toString(sum)));
+  }
+
+  @Override
+  public Future<Optional<ChunkSource>> snapshot() {
+    return query(Buffer.buffer()).map(state -> Optional.of(ChunkSource.of(state)));
+  }
+
+  @Override
+  public Future<Void> restore(long index, ChunkSource chunks) {
+    Buffer all = Buffer.buffer();
+    return chunks.forEach(all::appendBuffer).onSuccess(done -> sum = Long.parseLong(all.toString()));
+  }
+
+  @Override
+  public int machineVersion() {
+    return version;
+  }
+
+  @Override
+  public Optional<Codec<?>> commandCodec() {
+    return namesCodec ? Optional.of(codec) : Optional.empty();
+  }
+
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return Future.succeededFuture(digests ? OptionalLong.of(sum) : OptionalLong.empty());
+  }
+}

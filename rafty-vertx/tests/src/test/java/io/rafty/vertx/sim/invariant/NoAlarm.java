@@ -1,0 +1,26 @@
+package io.rafty.vertx.sim.invariant;
+
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.sim.Violation;
+import java.util.Optional;
+
+/** With a deterministic state machine, no server reports that replicas differ: either they do, or the alarm is false. */
+public final class NoAlarm implements Observer {
+
+  private Optional<String> alarm = Optional.empty();
+
+  @Override
+  public void told(SimServer server, RaftEvent event) {
+    if (alarm.isEmpty() && event instanceof RaftEvent.Diverged diverged) {
+      alarm = Optional.of(server.id() + " reports that " + diverged.memberId() + " differs since " + diverged.index());
+    }
+  }
+
+  /** Called at the end of a run, so that an invariant that knows the cause of a real difference comes first. */
+  public void check() {
+    alarm.ifPresent(why -> {
+      throw new Violation("equal replicas", why);
+    });
+  }
+}
