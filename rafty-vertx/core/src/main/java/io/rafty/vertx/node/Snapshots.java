@@ -51,6 +51,11 @@ final class Snapshots {
     if (newest.isPresent()) {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
       taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
+      if (wholeAt == 0) {
+        // A whole snapshot needs a later entry, and all that the databases have. To wait for the next commit could be
+        // for ever, because the follower that needs the snapshot may be needed for that commit.
+        core.appliedState().wasCommitted(Math.max(newest.get().lastIncludedIndex() + 1, context.machine().furthest()));
+      }
     }
   }
 

@@ -55,6 +55,11 @@ public final class AppliedState {
     opening = data;
   }
 
+  /** Before the first input: this server knows from its previous life that the entry is committed. */
+  public void wasCommitted(long index) {
+    replica.commitTo(Math.min(index, replica.log().lastIndex()));
+  }
+
   Buffer opening() {
     return opening;
   }

@@ -89,6 +89,10 @@ final class Machines {
     return syncs;
   }
 
+  long furthest() {
+    return furthest;
+  }
+
   /** Whether a state is known to outlive a restart. */
   boolean outliveRestarts() {
     return syncs || furthest > 0;

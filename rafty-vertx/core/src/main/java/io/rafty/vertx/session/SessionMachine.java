@@ -359,6 +359,11 @@ public final class SessionMachine implements StateMachine {
     return machines.syncs();
   }
 
+  /** The last entry that any state machine had applied before the node started. */
+  public long furthest() {
+    return machines.furthest();
+  }
+
   /** Whether a state is known to outlive a restart without being applied again. */
   public boolean outlivesRestarts() {
     return machines.outliveRestarts();

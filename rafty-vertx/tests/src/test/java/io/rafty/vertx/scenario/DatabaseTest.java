@@ -73,6 +73,18 @@ class DatabaseTest {
   }
 
   @Test
+  void aRestartedServerCopiesItsDatabaseForTheFollowerWithoutWhichNothingCommits() {
+    cluster.server("c").kill();
+    cluster.run(2_000);
+    tallies.load(2_000);
+    cluster.run(100);
+    cluster.server("b").kill();
+    tallies.restart("a");
+    tallies.restart("c");
+    assertEquals("400", tallies.read("c"));
+  }
+
+  @Test
   void aBackupIsWholeWheneverTheClusterBecomesIdle() {
     while (database("b").syncs() == 0) {
       tallies.add(1);

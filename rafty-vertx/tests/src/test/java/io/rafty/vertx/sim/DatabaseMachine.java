@@ -36,6 +36,7 @@ final class DatabaseMachine implements DiskStateMachine {
   private final double slow;
   private String busyWith = "";
   private int readers;
+  private boolean resumed;
 
   DatabaseMachine(StateMachine state, StateMachine observed, SimServer server, SimCluster cluster, double slow) {
     this.state = state;
@@ -83,7 +84,6 @@ final class DatabaseMachine implements DiskStateMachine {
         // a refusal has changed nothing, now as before
         Future.succeededFuture().compose(now -> state.apply(command.index(), command.clusterMillis(), command.bytes()));
       }
-      cluster.judges().restored(server, database.index());
       return Future.succeededFuture(database.index());
     });
   }
@@ -91,6 +91,11 @@ final class DatabaseMachine implements DiskStateMachine {
   @Override
   public Future<Void> apply(CommandBatch batch) {
     return alone("apply", () -> {
+      if (!resumed) {
+        // only now has the node accepted its snapshot, and the database as it is
+        resumed = true;
+        cluster.judges().restored(server, database.index());
+      }
       List<SimDatabase.Written> written = new ArrayList<>();
       for (CommandBatch.Command command : batch) {
         Future<Buffer> outcome = Future.succeededFuture()

@@ -85,6 +85,7 @@ final class FailStop implements Observer {
       || cluster.servers().stream().filter(SimServer::running)
         .flatMap(each -> each.state().configuration().skipped().stream()).anyMatch(index ->
           index == state.lastApplied() + 1
+            || index > state.lastApplied() && why.startsWith("entry " + index + ", at which the state machine had")
             || index <= state.lastApplied() && why.startsWith("an operator has skipped entry " + index + ","));
   }
 }
