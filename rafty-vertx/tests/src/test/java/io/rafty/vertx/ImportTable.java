@@ -65,7 +65,8 @@ final class ImportTable {
       + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.status", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|java\\.util\\..*|" + CORE, NOT_PUBLIC),
-    "io.rafty.vertx.divergence", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|" + JDK + "|" + CORE, NOT_PUBLIC),
+    "io.rafty.vertx.divergence", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|" + JDK + "|" + CORE,
+      NOT_PUBLIC),
     "io.rafty.vertx.message", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.server", new Row(API + "|" + PARTS + "|" + JDK + "|" + CORE + "|" + HEADERS, NOT_PUBLIC),
     "io.rafty.vertx.warmup", new Row(API + "|io\\.rafty\\.vertx\\.(warmup\\..*|node\\.(Env|LocalNode)(\\.\\w+)?"

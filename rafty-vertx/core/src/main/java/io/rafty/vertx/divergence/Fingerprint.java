@@ -47,8 +47,8 @@ public record Fingerprint(NavigableMap<Long, Long> sums, long seenAfter, long la
         new DigestKey(digest.getLong("index"), digest.getString("machine"), digest.getInteger("version")),
         Long.parseUnsignedLong(digest.getString("digest"), 16)));
       Branch branch = new Branch(json.getLong("branchIndex"), Long.parseUnsignedLong(json.getString("branch"), 16));
-      return sums.isEmpty() ? Optional.empty()
-        : Optional.of(new Fingerprint(sums, json.getLong("seenAfter"), json.getLong("lastUnreadable"), branch, digests));
+      return sums.isEmpty() ? Optional.empty() : Optional.of(
+        new Fingerprint(sums, json.getLong("seenAfter"), json.getLong("lastUnreadable"), branch, digests));
     } catch (RuntimeException e) {
       return Optional.empty();
     }

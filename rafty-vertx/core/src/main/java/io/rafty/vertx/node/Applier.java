@@ -13,9 +13,9 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Applies committed entries to the state machine, in order and one call at a time (Raft paper, section 5.3). Entries come
- * from memory if they are still there, otherwise from the log. Between two batches, other tasks on the event loop get
- * their turn.
+ * Applies committed entries to the state machine, in order and one call at a time (Raft paper, section 5.3). Entries
+ * come from memory if they are still there, otherwise from the log. Between two batches, other tasks on the event loop
+ * get their turn.
  */
 final class Applier {
 

@@ -99,7 +99,7 @@ final class SnapshotSender {
     if (!core.snapshots().wanted(install)) {
       return;
     }
-    if (core.followers().stream().noneMatch(follower -> follower.alive() && follower.id().equals(install.to().name()))) {
+    if (core.followers().stream().noneMatch(each -> each.alive() && each.id().equals(install.to().name()))) {
       env.schedule(options.getHeartbeatInterval(), () -> thread.run(() -> takeWholeFor(install)));
       return;
     }

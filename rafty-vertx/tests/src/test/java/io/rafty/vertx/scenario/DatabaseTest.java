@@ -22,8 +22,8 @@ class DatabaseTest {
 
   @BeforeEach
   void start() {
-    cluster.onDatabases().limits(options -> options.setSessionTimeout(60_000).setWitness(options.getNodeId().equals("w"))
-      .setSnapshots(options.getSnapshots().setLogBytes(2_000)));
+    cluster.onDatabases().limits(options -> options.setSessionTimeout(60_000)
+      .setWitness(options.getNodeId().equals("w")).setSnapshots(options.getSnapshots().setLogBytes(2_000)));
     tallies.start();
   }
 

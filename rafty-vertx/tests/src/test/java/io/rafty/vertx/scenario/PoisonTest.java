@@ -64,7 +64,7 @@ class PoisonTest {
   static final Supplier<StateMachine> FAILS = () -> new Frail(new Journal(), () -> {
     throw new IllegalStateException("who would write that?");
   });
-  private static final Supplier<StateMachine> TOLERATES = () -> new Frail(new Journal(), () -> { });
+  static final Supplier<StateMachine> TOLERATES = () -> new Frail(new Journal(), () -> { });
 
   private final SimCluster cluster = SimCluster.of(11).machines(FAILS)
     .limits(options -> options.setSessionTimeout(600_000));

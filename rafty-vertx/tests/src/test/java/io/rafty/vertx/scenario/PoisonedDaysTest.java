@@ -37,6 +37,7 @@ class PoisonedDaysTest {
       boolean witness = dice.nextInt(4) == 0;
       cluster = SimCluster.of(seed).machines(PoisonTest.FAILS).limits(options -> options.setSessionTimeout(3_600_000)
         .setWitness(witness && options.getNodeId().equals("3")).setPriority(dice.nextInt(3))
+        .setMaxEntriesPerAppend(1 + (int) (seed % 3))
         .setSnapshots(new SnapshotOptions().setLogBytes(dice.nextInt(3) * 400L))).start("1", "2", "3");
     }
 
@@ -87,20 +88,25 @@ class PoisonedDaysTest {
     private boolean agree() {
       List<List<String>> journals = journals();
       return cluster.servers().stream().allMatch(SimServer::running) && journals.stream().distinct().count() == 1
-        && journals.get(0).contains("the end");
+        && journals.get(0).contains("the end")
+        && cluster.servers().stream().allMatch(server -> server.state().lastApplied() == server.state().lastIndex());
     }
 
     private void end() {
       cluster.heal();
       cluster.servers().forEach(SimServer::resume);
       cluster.add("4", List.of("1", "2", "3")).start();
-      for (int hour = 0; hour < HOURS && !agree(); hour++) {
+      // the first hours outlast the retries of poisonous commands
+      for (int hour = 0; hour < HOURS && (hour < 3 || !agree()); hour++) {
         cluster.servers().stream().filter(server -> !server.running()).forEach(SimServer::start);
         skip();
         cluster.request(randomServer().id(), "the end");
         cluster.run(3_000);
       }
       assertTrue(agree(), cluster::describe);
+      cluster.machines(PoisonTest.TOLERATES).add("5", List.of("1", "2", "3")).start();
+      cluster.run(20_000);
+      assertTrue(agree(), () -> "a server that could apply the skipped commands differs\n" + cluster.describe());
       List<String> journal = journals().get(0);
       List<String> lost = new ArrayList<>(acknowledged);
       lost.removeAll(journal);

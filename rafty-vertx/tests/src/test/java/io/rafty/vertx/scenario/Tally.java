@@ -8,7 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Adds numbers. Version 1 can decode those up to 9, and later versions all. It fails at 666, and can be made to err. */
+/** Adds numbers. Version 1 decodes those up to 9, later versions all. It fails at 666, and can be made to err. */
 final class Tally implements StateMachine {
 
   private final int version;

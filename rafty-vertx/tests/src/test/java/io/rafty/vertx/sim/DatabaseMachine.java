@@ -9,7 +9,6 @@ import io.rafty.vertx.StateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -52,7 +51,8 @@ final class DatabaseMachine implements DiskStateMachine {
   private <T> Future<T> alone(String call, Supplier<Future<T>> work) {
     boolean replaces = call.equals("restore") || call.equals("close");
     if (!busyWith.isEmpty() || replaces && readers > 0) {
-      throw new Violation("fail stop", server.id() + " calls " + call + " during " + (readers > 0 ? "reads" : busyWith));
+      throw new Violation("fail stop", server.id() + " calls " + call + " during "
+        + (readers > 0 ? "reads" : busyWith));
     }
     busyWith = call;
     Promise<T> done = Promise.promise();
@@ -80,10 +80,6 @@ final class DatabaseMachine implements DiskStateMachine {
   public Future<Long> open() {
     return alone("open", () -> {
       database.image().ifPresent(image -> state.restore(0, ChunkSource.of(image)));
-      for (SimDatabase.Written command : database.written()) {
-        // a refusal has changed nothing, now as before
-        Future.succeededFuture().compose(now -> state.apply(command.index(), command.clusterMillis(), command.bytes()));
-      }
       return Future.succeededFuture(database.index());
     });
   }
@@ -96,7 +92,6 @@ final class DatabaseMachine implements DiskStateMachine {
         resumed = true;
         cluster.judges().restored(server, database.index());
       }
-      List<SimDatabase.Written> written = new ArrayList<>();
       for (CommandBatch.Command command : batch) {
         Future<Buffer> outcome = Future.succeededFuture()
           .compose(now -> observed.apply(command.index(), command.clusterMillis(), command.bytes()));
@@ -107,12 +102,12 @@ final class DatabaseMachine implements DiskStateMachine {
         } else {
           return Future.failedFuture(outcome.cause());
         }
-        written.add(new SimDatabase.Written(command.index(), command.clusterMillis(), command.bytes()));
+        cluster.commandAt(command.index());
       }
       if (batch.size() > 1) {
         cluster.coverage().count("batches of several commands");
       }
-      database.write(written);
+      database.write(batch.lastIndex(), image());
       return Future.succeededFuture();
     });
   }
@@ -121,7 +116,7 @@ final class DatabaseMachine implements DiskStateMachine {
   public Future<Long> sync() {
     return alone("sync", () -> {
       cluster.coverage().count("syncs of a database");
-      database.synced(image());
+      database.sync();
       return Future.succeededFuture(database.index());
     });
   }
@@ -149,8 +144,12 @@ final class DatabaseMachine implements DiskStateMachine {
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
+    if (!resumed && database.index() > 0 && !cluster.hasCommandBetween(database.index(), index)) {
+      throw new Violation("fail stop", server.id() + " replaces a database that is up to date");
+    }
+    resumed = true;
     return alone("restore", () -> all(chunks).compose(image ->
-      observed.restore(index, ChunkSource.of(image)).onSuccess(done -> database.restored(image, index))));
+      observed.restore(index, ChunkSource.of(image)).onSuccess(done -> database.restore(index, image))));
   }
 
   /** Reads at once, and answers later. */

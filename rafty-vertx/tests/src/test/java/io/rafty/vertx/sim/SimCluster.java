@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ public final class SimCluster {
   private Plant plant = Plant.NONE;
   private double late;
   private boolean databases;
+  private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean greets = true;
 
@@ -199,6 +201,16 @@ public final class SimCluster {
     StateMachine observed = plant.machine(server.id(),
       new ObservedMachine(databases ? machine : withDelays(server, machine), server, this));
     return databases ? new DatabaseMachine(machine, observed, server, this, late) : observed;
+  }
+
+  /** A database has applied the command at that index. */
+  void commandAt(long index) {
+    commands.add(index);
+  }
+
+  /** Whether any database has applied a command after the first index, and up to the second. */
+  boolean hasCommandBetween(long after, long upTo) {
+    return after < upTo && !commands.subSet(after, false, upTo, true).isEmpty();
   }
 
   private StateMachine withDelays(SimServer server, StateMachine machine) {

@@ -7,29 +7,25 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The files of an application's database, which outlive a process: a durable image, and the batches written since. A
- * kill keeps all batches; a loss of power keeps any number of the first ones.
+ * The files of an application's database, which outlive a process. A kill keeps all that was written; a loss of power
+ * goes back to any state since the last sync.
  */
 public final class SimDatabase {
 
-  /** A command as it was applied. */
-  record Written(long index, long clusterMillis, Buffer bytes) {
+  private record Version(long index, Optional<Buffer> image) {
   }
 
-  private Optional<Buffer> image = Optional.empty();
-  private long imageIndex;
-  private final List<List<Written>> batches = new ArrayList<>();
+  private static final Version EMPTY = new Version(0, Optional.empty());
+
+  /** The durable state, and then the state after each later batch. */
+  private final List<Version> versions = new ArrayList<>(List.of(EMPTY));
   private int syncs;
   private int copies;
   private int restores;
 
   /** The last entry in the database. */
   public long index() {
-    if (batches.isEmpty()) {
-      return imageIndex;
-    }
-    List<Written> last = batches.get(batches.size() - 1);
-    return last.get(last.size() - 1).index();
+    return latest().index();
   }
 
   /** How often it was synced. */
@@ -49,51 +45,49 @@ public final class SimDatabase {
 
   /** Deletes all files. */
   public void lose() {
-    store(Optional.empty(), 0);
+    keepOnly(EMPTY);
+  }
+
+  private Version latest() {
+    return versions.get(versions.size() - 1);
+  }
+
+  private void keepOnly(Version durable) {
+    versions.clear();
+    versions.add(durable);
   }
 
   Optional<Buffer> image() {
-    return image;
+    return latest().image();
   }
 
-  List<Written> written() {
-    return batches.stream().flatMap(List::stream).toList();
+  void write(long index, Buffer image) {
+    versions.add(new Version(index, Optional.of(image)));
   }
 
-  void write(List<Written> batch) {
-    batches.add(batch);
-  }
-
-  void synced(Buffer state) {
+  void sync() {
     syncs++;
-    store(Optional.of(state), index());
+    keepOnly(latest());
   }
 
   void copied() {
     copies++;
   }
 
-  void restored(Buffer state, long index) {
+  void restore(long index, Buffer image) {
     restores++;
-    store(Optional.of(state), index);
-  }
-
-  private void store(Optional<Buffer> state, long index) {
-    image = state;
-    imageIndex = index;
-    batches.clear();
-  }
-
-  void losePower(RandomGenerator random) {
-    batches.subList(random.nextInt(batches.size() + 1), batches.size()).clear();
-  }
-
-  void copy(SimDatabase other) {
-    store(other.image, other.imageIndex);
-    batches.addAll(other.batches);
+    keepOnly(new Version(index, Optional.of(image)));
   }
 
   boolean hasUnsynced() {
-    return !batches.isEmpty();
+    return versions.size() > 1;
+  }
+
+  void losePower(RandomGenerator random) {
+    keepOnly(versions.get(random.nextInt(versions.size())));
+  }
+
+  void copy(SimDatabase other) {
+    keepOnly(other.latest());
   }
 }

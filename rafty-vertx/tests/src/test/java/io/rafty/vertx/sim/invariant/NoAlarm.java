@@ -5,7 +5,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
 import java.util.Optional;
 
-/** With a deterministic state machine, no server reports that replicas differ: either they do, or the alarm is false. */
+/** With a deterministic state machine, no server reports that replicas differ: whether they do or not, it is a bug. */
 public final class NoAlarm implements Observer {
 
   private Optional<String> alarm = Optional.empty();
