@@ -10,6 +10,7 @@ import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,10 +39,12 @@ class RollingUpgradeTrial {
   private final Map<String, Integer> seen = new TreeMap<>();
   private final List<String> keyed = new ArrayList<>();
   private MixedCluster cluster;
+  private Path folder;
   private RaftClient withKeys;
 
   @BeforeEach
   void prepare(@TempDir Path folder) throws IOException {
+    this.folder = folder;
     cluster = new MixedCluster(folder);
     withKeys = RaftClient.create(cluster.vertx, new RaftClientOptions().setServers(cluster.addresses())
       .setRequestTimeout(Waiting.HANGS));
@@ -77,6 +80,10 @@ class RollingUpgradeTrial {
     ServerProcess first = cluster.servers.get(0);
     List<String> journal = await(cluster.load.access().journal(first));
     assertEquals(List.of(), Journals.faults(repeated, List.of(), Map.of(first.id(), journal)));
+    for (ServerProcess server : cluster.servers) {
+      assertEquals(List.of(), Files.readAllLines(folder.resolve(server.id() + ".log")).stream()
+        .filter(line -> line.contains("event=Diverged")).toList(), "false alarms");
+    }
     for (List<Build> pair : List.of(List.of(release, next), List.of(next, release))) {
       for (String what : List.of("a snapshot sent by %s to %s", "a majority of only %s, as leader, and %s",
         "a folder with reused files left by %s to %s")) {
