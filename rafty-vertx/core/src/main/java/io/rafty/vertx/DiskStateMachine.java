@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
 import io.vertx.core.Future;
+import java.util.Optional;
 
 /**
  * A state machine whose state is in a database of this server, and survives restarts. With each batch it stores {@link
@@ -33,6 +34,13 @@ public interface DiskStateMachine extends BatchStateMachine {
    *     tries again later
    */
   Future<Long> sync();
+
+  /** Must give chunks: once the log is shortened, they are the only way to bring another server up to date. */
+  @Override
+  Future<Optional<ChunkSource>> snapshot();
+
+  @Override
+  Future<Void> restore(long index, ChunkSource chunks);
 
   /**
    * Closes the database. Called once when the node ends, if {@link #open()} had succeeded, and after all other calls

@@ -118,8 +118,8 @@ public interface StateMachine {
   /**
    * For a state machine that stores its state itself, in a database for example: the index of the last command in that
    * state. Called once, when the node starts. A state machine in memory returns 0, and gets the whole log again after a
-   * restart. If the stored state contains a command that was skipped later with {@link RaftNode#skip}, empty it by
-   * hand: the node cannot detect this after a restart.
+   * restart. If the stored state contains a command that was skipped later with {@link RaftNode#skip}, the node says
+   * so, and its disk must be replaced: after a further restart, it cannot always tell.
    */
   default Future<Long> lastApplied() {
     return Future.succeededFuture(0L);

@@ -71,6 +71,6 @@ public final class Comparison {
   public OptionalLong needsNewerVersion(String id) {
     Fingerprint mine = fingerprints.get(id);
     return mine != null && fingerprints.values().stream().anyMatch(mine::outdatedBy)
-      ? OptionalLong.of(mine.lastUnreadable()) : OptionalLong.empty();
+      ? OptionalLong.of(mine.refusals().lastUnreadable()) : OptionalLong.empty();
   }
 }

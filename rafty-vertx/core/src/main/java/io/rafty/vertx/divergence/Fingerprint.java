@@ -4,6 +4,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -14,12 +15,10 @@ import java.util.stream.LongStream;
 /**
  * What one server tells of its state, for a {@link Comparison}.
  *
- * @param sums           the {@link RunningChecksum} after some entries; the first is its origin, the last is the latest
- * @param seenAfter      the entry after which the server has seen all outcomes itself
- * @param lastUnreadable the last of those entries that it could not decode; 0 if there is none
- * @param digests        recent digests of its state machines
+ * @param sums    the {@link RunningChecksum} after some entries; the first is its origin, the last is the latest
+ * @param digests recent digests of its state machines
  */
-public record Fingerprint(NavigableMap<Long, Long> sums, long seenAfter, long lastUnreadable, Branch branch,
+public record Fingerprint(NavigableMap<Long, Long> sums, Refusals refusals, Branch branch,
                           Map<DigestKey, Long> digests) {
 
   /** The field of a report that has the fingerprint. */
@@ -27,6 +26,14 @@ public record Fingerprint(NavigableMap<Long, Long> sums, long seenAfter, long la
 
   /** Two digests must be equal if their keys are. Another version may compute its digest in another way. */
   public record DigestKey(long index, String machine, int version) {
+  }
+
+  /**
+   * All commands that the server has refused after an entry.
+   *
+   * @param lastUnreadable the last command that it could not decode; 0 if none is known
+   */
+  public record Refusals(long after, List<Long> entries, long lastUnreadable) {
   }
 
   /** The fingerprint in a server's report; empty if there is none, as in that of an earlier release or a witness. */
@@ -47,8 +54,9 @@ public record Fingerprint(NavigableMap<Long, Long> sums, long seenAfter, long la
         new DigestKey(digest.getLong("index"), digest.getString("machine"), digest.getInteger("version")),
         Long.parseUnsignedLong(digest.getString("digest"), 16)));
       Branch branch = new Branch(json.getLong("branchIndex"), Long.parseUnsignedLong(json.getString("branch"), 16));
-      return sums.isEmpty() ? Optional.empty() : Optional.of(
-        new Fingerprint(sums, json.getLong("seenAfter"), json.getLong("lastUnreadable"), branch, digests));
+      Refusals refusals = new Refusals(json.getLong("refusedAfter"), json.getJsonArray("refused").stream()
+        .map(entry -> ((Number) entry).longValue()).toList(), json.getLong("lastUnreadable"));
+      return sums.isEmpty() ? Optional.empty() : Optional.of(new Fingerprint(sums, refusals, branch, digests));
     } catch (RuntimeException e) {
       return Optional.empty();
     }
@@ -61,7 +69,8 @@ public record Fingerprint(NavigableMap<Long, Long> sums, long seenAfter, long la
     JsonArray recent = new JsonArray();
     digests.forEach((key, digest) -> recent.add(new JsonObject().put("index", key.index())
       .put("machine", key.machine()).put("version", key.version()).put("digest", Long.toHexString(digest))));
-    return new JsonObject().put("sums", pairs).put("seenAfter", seenAfter).put("lastUnreadable", lastUnreadable)
+    return new JsonObject().put("sums", pairs).put("refusedAfter", refusals.after())
+      .put("refused", new JsonArray(refusals.entries())).put("lastUnreadable", refusals.lastUnreadable())
       .put("branchIndex", branch.index()).put("branch", Long.toHexString(branch.id())).put("digests", recent);
   }
 
@@ -104,9 +113,13 @@ public record Fingerprint(NavigableMap<Long, Long> sums, long seenAfter, long la
       .mapToLong(mine -> mine.getKey().index());
   }
 
-  /** True if the other server has decoded a command that this one has refused as unreadable. */
+  /**
+   * True if the other server has given a result to a command that this one could not decode, although their states
+   * were not known to differ before it.
+   */
   boolean outdatedBy(Fingerprint other) {
-    return other.seenAfter < lastUnreadable && lastUnreadable <= other.index() && other.lastUnreadable < lastUnreadable
-      && sumsDifferAt(other).isPresent();
+    long entry = refusals.lastUnreadable();
+    return other.refusals.after() < entry && entry <= other.index() && !other.refusals.entries().contains(entry)
+      && branch.equals(other.branch) && sumsDifferAt(other).orElse(0) >= entry;
   }
 }

@@ -1,6 +1,9 @@
 package io.rafty.vertx.divergence;
 
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -33,10 +36,13 @@ public final class RunningChecksum {
   private final byte[] piece = new byte[512];
   private final CRC32C crc = new CRC32C();
   private long origin;
-  /** The entry after which this server has seen all outcomes itself. */
+  /** The entry after which the marks are known. */
   private long seenAfter;
   private long index;
   private long sum;
+  private final Deque<Long> refusals = new ArrayDeque<>();
+  /** The entry after which {@link #refusals} is complete. */
+  private long listedAfter;
   private long lastUnreadable;
   private Branch branch = Branch.NONE;
 
@@ -54,6 +60,10 @@ public final class RunningChecksum {
 
   /** The command was refused. The reason does not count: messages of parsers and of the JVM vary between versions. */
   public void refusal(long entry) {
+    refusals.add(entry);
+    if (refusals.size() > MARKS) {
+      listedAfter = refusals.remove();
+    }
     add(entry, REFUSED);
   }
 
@@ -112,6 +122,8 @@ public final class RunningChecksum {
     branch = saved.branch();
     seenAfter = entry;
     index = entry;
+    refusals.clear();
+    listedAfter = entry;
     lastUnreadable = 0;
   }
 
@@ -146,6 +158,7 @@ public final class RunningChecksum {
       }
     }
     sums.put(index, sum);
-    return new Fingerprint(sums, seenAfter, lastUnreadable, branch, digests);
+    return new Fingerprint(sums, new Fingerprint.Refusals(listedAfter, List.copyOf(refusals), lastUnreadable), branch,
+      digests);
   }
 }

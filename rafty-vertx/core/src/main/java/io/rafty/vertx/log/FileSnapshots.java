@@ -103,6 +103,15 @@ public final class FileSnapshots implements SnapshotStore {
 
   @Override
   public Future<Writer> create(SnapshotMeta meta) {
+    return begin(meta, false);
+  }
+
+  @Override
+  public Future<Writer> replace(SnapshotMeta meta) {
+    return begin(meta, true);
+  }
+
+  private Future<Writer> begin(SnapshotMeta meta, boolean replaces) {
     Objects.requireNonNull(meta, "meta");
     return submit(() -> {
       checkReady();
@@ -117,7 +126,7 @@ public final class FileSnapshots implements SnapshotStore {
       long covered = newest.map(StoredSnapshot::meta)
         .filter(stored -> stored.configuration().clusterId().equals(meta.configuration().clusterId()))
         .map(SnapshotMeta::lastIncludedIndex).orElse(0L);
-      if (meta.lastIncludedIndex() <= covered) {
+      if (meta.lastIncludedIndex() < covered || meta.lastIncludedIndex() == covered && !replaces) {
         throw new IllegalArgumentException("a snapshot of entry " + meta.lastIncludedIndex() + " is not needed: there"
           + " is one of entry " + covered);
       }
@@ -128,8 +137,8 @@ public final class FileSnapshots implements SnapshotStore {
   }
 
   /**
-   * A snapshot was committed, or given up. A recovery may have written it under the name of the previous one, for a new
-   * cluster: then its file has replaced that one. Called within submitted work.
+   * A snapshot was committed, or given up. It may have the name of the previous one, after a recovery or {@link
+   * #replace}: then its file has replaced that one. Called within submitted work.
    */
   void written(Optional<StoredSnapshot> committed) {
     writing = false;
@@ -137,6 +146,11 @@ public final class FileSnapshots implements SnapshotStore {
       newest.filter(before -> !before.name().equals(committed.get().name())).ifPresent(StoredSnapshot::retire);
       newest = committed;
     }
+  }
+
+  /** Whether the newest snapshot has that name. */
+  boolean isNewest(String name) {
+    return newest.filter(stored -> stored.name().equals(name)).isPresent();
   }
 
   /** Syncs the folder. After a failure, not even a later sync proves that new names are durable. */

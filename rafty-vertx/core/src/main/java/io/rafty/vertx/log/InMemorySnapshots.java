@@ -45,11 +45,20 @@ public final class InMemorySnapshots implements SnapshotStore {
 
   @Override
   public Future<Writer> create(SnapshotMeta meta) {
+    return begin(meta, false);
+  }
+
+  @Override
+  public Future<Writer> replace(SnapshotMeta meta) {
+    return begin(meta, true);
+  }
+
+  private Future<Writer> begin(SnapshotMeta meta, boolean replaces) {
     long covered = newest.map(snapshot -> snapshot.meta.lastIncludedIndex()).orElse(0L);
     if (!open || writing.isPresent()) {
       return refused(open ? "another snapshot is being written: commit or abort it first" : "the store is not open");
     }
-    if (meta.lastIncludedIndex() <= covered) {
+    if (meta.lastIncludedIndex() < covered || meta.lastIncludedIndex() == covered && !replaces) {
       return Future.failedFuture(new IllegalArgumentException("a snapshot of entry " + meta.lastIncludedIndex()
         + " is not needed: there is one of entry " + covered));
     }

@@ -103,6 +103,11 @@ final class SnapshotWriter implements SnapshotStore.Writer {
 
   private void giveUp() {
     ended = true;
+    if (renamed && store.isNewest(layout.name())) {
+      // the file is complete, and the only one: it has replaced a snapshot of the same name
+      store.written(Optional.of(new StoredSnapshot(disk, layout, length)));
+      return;
+    }
     discard();
     store.written(Optional.empty());
   }

@@ -95,10 +95,6 @@ final class Applier {
     if (ahead > 0 && ahead <= core.applicable()) {
       resumeAfter(ahead);
     } else if (!busy && appliedTo < core.applicable()) {
-      if (context.machine().syncs() && pausesFor(batchEnded.apply(appliedBytes), this::load)) {
-        // a state on disk is synced before a batch: see SnapshotTaker.due
-        return;
-      }
       busy = true;
       load();
     }
@@ -241,7 +237,7 @@ final class Applier {
         }
       } else {
         if (entry.type() == EntryType.NO_OP) {
-          context.machine().opened(entry.term(), entry.data());
+          context.machine().opened(entry);
         }
         reached(entry);
         answer(entry, Buffer.buffer());

@@ -2,6 +2,8 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.protocol.AppliedState;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -15,15 +17,19 @@ final class FailedMachine {
   private final AppliedState state;
   private final long recovered;
   private final Consumer<Throwable> stopped;
+  private final List<Long> skippedAtStart;
   private boolean ending;
 
   /**
    * Creates the handler while nothing has failed.
    *
    * @param recovered the last entry in the log when the node started
+   * @param skipped   the skipped entries that the log listed then
    * @param stopped   called with the failure when the state machine cannot answer any more
    */
-  FailedMachine(NodeContext context, AppliedState state, long recovered, Consumer<Throwable> stopped) {
+  FailedMachine(NodeContext context, AppliedState state, long recovered, List<Long> skipped,
+                Consumer<Throwable> stopped) {
+    this.skippedAtStart = skipped;
     this.context = context;
     this.state = state;
     this.recovered = recovered;
@@ -71,7 +77,15 @@ final class FailedMachine {
 
   /** Called once a turn. An operator's decision to skip an entry may require this node to stop. */
   void settle() {
-    state.appliedThoughPassedOver().ifPresent(this::leaveOut);
+    for (long skipped : state.passedOver()) {
+      if (state.failedAt() == 0 && isStored(skipped)) {
+        ending = true;
+        differs(skipped, "Its state machine has stored it, so a restart does not help");
+      }
+    }
+    if (!ending) {
+      state.appliedThoughPassedOver().ifPresent(this::leaveOut);
+    }
     long index = state.failedAt();
     if (!ending && index > 0 && state.passedOver().contains(index) && !state.restored(index)) {
       ending = true;
@@ -84,6 +98,16 @@ final class FailedMachine {
   }
 
   /**
+   * True if a state on disk is certain to contain a skipped entry: it has come that far before the skip was known here.
+   * A restart would not help, and would hide it.
+   */
+  private boolean isStored(long skipped) {
+    long furthest = context.machine().furthest();
+    return skipped == furthest || (skipped < furthest && !skippedAtStart.contains(skipped))
+      || (context.machine().outlivesRestarts() && state.appliedThoughPassedOver().equals(Optional.of(skipped)));
+  }
+
+  /**
    * After a restart, the node applies its log without the entry, unless its snapshot contains it. In that case the
    * server needs an empty data folder. Until it gets one it goes on voting: there may be no majority without the
    * servers that have to be replaced.
@@ -93,13 +117,17 @@ final class FailedMachine {
       throw appliedThoughSkipped(index);
     }
     if (state.failedAt() == 0) {
-      String why = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
-        + " from that of the others. The entry is in its snapshot, too: only if 'rafty status' shows that the others"
-        + " have a leader, move the data folder aside and restart the server with them as its peers. If several servers"
-        + " report this, do so one after the other";
-      state.failAt(index, why);
-      stopped.accept(new NodeFailedException(why));
+      differs(index, "The entry is in its snapshot, too");
     }
+  }
+
+  private void differs(long index, String where) {
+    String why = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
+      + " from that of the others. " + where + ": only if 'rafty status' shows that the others"
+      + " have a leader, move the data folder and any database aside and restart the server with them as its"
+      + " peers. If several servers report this, do so one after the other";
+    state.failAt(index, why);
+    stopped.accept(new NodeFailedException(why));
   }
 
   private static NodeFailedException appliedThoughSkipped(long index) {

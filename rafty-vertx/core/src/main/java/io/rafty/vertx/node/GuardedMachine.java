@@ -110,11 +110,12 @@ final class GuardedMachine implements DiskStateMachine {
     });
   }
 
-  /** Snapshot stores may answer on any thread, so this may be called on any. */
+  /** Snapshot stores may answer on any thread, so this may be called on any. The next restore follows it. */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     Promise<Void> done = Promise.promise();
-    onContext(() -> tracked(() -> afterAllCalls(() -> machine.restore(index, chunks))).onComplete(done));
+    onContext(() -> tracked(() -> afterAllCalls(() -> machine.restore(index, chunks)))
+      .onComplete(result -> onContext(() -> done.handle(result))));
     return done.future();
   }
 

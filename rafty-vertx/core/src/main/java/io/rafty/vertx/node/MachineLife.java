@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** The state machines of a node from its start to its end: notices an instance that is used twice, and closes them. */
 final class MachineLife {
@@ -21,7 +22,8 @@ final class MachineLife {
   MachineLife(StateMachines machines, Env env, NodeThread thread, LogLines lines) {
     this.given = machines;
     this.lines = lines;
-    StateMachines all = StateMachines.of(guard(machines.byName().get(StateMachines.UNNAMED), env, thread));
+    StateMachines all = StateMachines.of(
+      guard(Objects.requireNonNull(machines.byName().get(StateMachines.UNNAMED)), env, thread));
     for (Map.Entry<String, StateMachine> named : machines.byName().tailMap("\0").entrySet()) {
       all = all.with(named.getKey(), guard(named.getValue(), env, thread));
     }
@@ -51,7 +53,7 @@ final class MachineLife {
     for (StateMachine machine : given.byName().values()) {
       UsedInstances.Use before = UsedInstances.begin(machine);
       inUse.add(machine);
-      if (before == UsedInstances.Use.NOW || before == UsedInstances.Use.EARLIER && replays) {
+      if (before == UsedInstances.Use.NOW || (before == UsedInstances.Use.EARLIER && replays)) {
         lines.advise("this instance of " + machine.getClass().getName() + (before == UsedInstances.Use.NOW
           ? " is in use by another node, or under another name" : " was used by an earlier node")
           + ", so it gets commands twice: create a new instance for each node");

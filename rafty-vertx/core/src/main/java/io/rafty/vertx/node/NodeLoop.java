@@ -87,7 +87,7 @@ final class NodeLoop {
     this.catchUp = new CatchUpTracker(env.now(), options.getMaxElectionTimeout());
     this.core = new RaftCore(options, beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
-    core.appliedState().openWith(machine.opening());
+    core.appliedState().openWith(machine.started());
     this.replies = new PendingReplies(env);
     this.outbound = new Outbound(context, core, peerCache, instrumentation, this::input);
     this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm,
@@ -97,7 +97,7 @@ final class NodeLoop {
     this.reads = new Reads(env, thread, options, limits, beginning.lastApplied(), routing::readIndex);
     this.snapshots = new Snapshots(context, core, outbound, beginning.snapshot(), announcer.events(), this::input);
     this.failedMachine = new FailedMachine(context, core.appliedState(), beginning.recovered().lastIndex(),
-      this::machineFailed);
+      core.state().configuration().skipped(), this::machineFailed);
     this.digests = new Digests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, announcer.events(), failedMachine, snapshots,
       this::input);

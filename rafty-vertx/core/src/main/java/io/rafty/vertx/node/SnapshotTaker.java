@@ -38,6 +38,7 @@ final class SnapshotTaker {
   /** The spacing of whole snapshots for witnesses, where the others leave a state on disk out. */
   private final SnapshotSpacing copies;
   private boolean whole;
+  private boolean replaces;
   private long size;
   private boolean warned;
 
@@ -59,14 +60,19 @@ final class SnapshotTaker {
     this.able = context.store() != SnapshotStore.none();
   }
 
-  /** Called between two commands. Takes a snapshot if enough was applied since the last one, or if requested. */
-  void consider(long appliedBytes) {
+  /**
+   * Called between two commands. Takes a snapshot if enough was applied since the last one, or if requested.
+   *
+   * @param again whether the newest snapshot ends with the same entry, but is not whole
+   */
+  void consider(long appliedBytes, boolean again) {
     if (!able) {
       refuse(appliedBytes);
-    } else if (!busy && (due(appliedBytes) || wishes.any())) {
+    } else if (!busy && (spacing.due(appliedBytes) || wishes.any())) {
       busy = true;
       whole = wishes.any() || !context.machine().syncs()
         || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty();
+      replaces = again;
       size = 0;
       wishes.begun();
       spacing.begun(appliedBytes);
@@ -126,21 +132,15 @@ final class SnapshotTaker {
     return source;
   }
 
-  /**
-   * A store has one snapshot for an entry. So one that is not whole waits until there is a further entry to apply: a
-   * whole one is then possible at any time, even if the cluster becomes idle.
-   */
-  private boolean due(long appliedBytes) {
-    return spacing.due(appliedBytes) && (!context.machine().syncs() || core.applicable() > core.lastApplied());
-  }
-
   private UnsupportedOperationException unable() {
     return new UnsupportedOperationException("server '" + context.options().getNodeId() + "' takes no snapshots: its"
       + " state machine must implement snapshot and restore, and the node needs a snapshot store");
   }
 
   private void begin(SnapshotMeta meta, ChunkSource chunks) {
-    thread.ask(() -> context.store().create(meta), writer -> copy(meta, chunks, writer), cause -> {
+    SnapshotStore store = context.store();
+    Future<SnapshotStore.Writer> begun = thread.ask(() -> replaces ? store.replace(meta) : store.create(meta));
+    thread.back(begun, writer -> copy(meta, chunks, writer), cause -> {
       close();
       giveUp(cause);
     });
@@ -187,10 +187,18 @@ final class SnapshotTaker {
     Future<?> last = reading;
     source = Future.succeededFuture(Optional.empty());
     if (closing.succeeded() && last.isComplete()) {
-      closing.result().ifPresent(ChunkSource::close);
+      closing.result().ifPresent(this::close);
     } else {
       // the state machine is still at work with them, perhaps on another thread
-      closing.onSuccess(found -> found.ifPresent(chunks -> last.onComplete(over -> chunks.close())));
+      closing.onSuccess(found -> found.ifPresent(chunks -> last.onComplete(over -> close(chunks))));
+    }
+  }
+
+  private void close(ChunkSource chunks) {
+    try {
+      chunks.close();
+    } catch (RuntimeException e) {
+      context.lines().trouble("the chunks of a snapshot could not be closed", e);
     }
   }
 

@@ -39,7 +39,6 @@ final class Snapshots {
     this.compaction = new Compaction(context, core, newest, sender::oldest);
     this.trouble = new SnapshotTrouble(input);
     this.taker = new SnapshotTaker(context, core, trouble, wishes, meta -> {
-      compaction.after(meta);
       taken(meta);
       watch.snapshot(meta.lastIncludedIndex(), false);
     });
@@ -52,14 +51,17 @@ final class Snapshots {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
       taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
       if (wholeAt == 0) {
-        // A whole snapshot needs a later entry, and all that the databases have. To wait for the next commit could be
-        // for ever, because the follower that needs the snapshot may be needed for that commit.
-        core.appliedState().wasCommitted(Math.max(newest.get().lastIncludedIndex() + 1, context.machine().furthest()));
+        // A whole snapshot needs the log to be applied as far as the databases are. To wait for the next commit could
+        // be for ever, because the follower that needs the snapshot may be needed for that commit.
+        core.appliedState().wasCommitted(context.machine().furthest());
       }
     }
   }
 
   private void taken(SnapshotMeta meta) {
+    if (meta.lastIncludedIndex() != compaction.newest()) {
+      compaction.after(meta);
+    }
     if (taker.whole()) {
       wholeAt = meta.lastIncludedIndex();
       sender.copy(core.snapshots().witnesses(meta), appliedBytes);
@@ -78,7 +80,10 @@ final class Snapshots {
   Future<?> consider(long bytes) {
     appliedBytes = bytes;
     if (core.snapshots().possible() && core.lastApplied() > compaction.newest()) {
-      taker.consider(appliedBytes);
+      taker.consider(appliedBytes, false);
+    } else if (wishes.any() && core.snapshots().possible() && core.lastApplied() == compaction.newest()
+      && !isWhole(compaction.newest())) {
+      taker.consider(appliedBytes, true);
     } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
       wishes.giveNewest();
     }

@@ -8,7 +8,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,12 +59,7 @@ public final class Batch {
     if (items.isEmpty()) {
       return Future.succeededFuture();
     }
-    return machine.apply(CommandBatch.of(items)).map(done -> {
-      for (Item item : items) {
-        item.answer();
-      }
-      return done;
-    });
+    return machine.apply(CommandBatch.of(items)).map(done -> items.stream().map(Item::answer).toList()).mapEmpty();
   }
 
   /** After a failure: the entry that has caused it, as far as the outcomes tell. */
@@ -75,7 +69,7 @@ public final class Batch {
 
   /** After the success, on the node's thread: stores the answers, and returns one for each entry. */
   public List<Buffer> finish() {
-    Map<Buffer, Buffer> given = new IdentityHashMap<>(items.size());
+    IdentityHashMap<Buffer, Buffer> given = new IdentityHashMap<>(items.size());
     for (Item item : items) {
       outcomes.record(slot, item.index, item.answer(), item.unreadable);
       item.keeper.accept(item.answer());

@@ -33,6 +33,17 @@ final class JoinedChunks implements ChunkSource {
 
   @Override
   public void close() {
-    all.forEach(ChunkSource::close);
+    closeAll(all.iterator());
+  }
+
+  /** Closes every source, even if one throws: a database stays open until the chunks of its snapshot are closed. */
+  static void closeAll(Iterator<ChunkSource> sources) {
+    if (sources.hasNext()) {
+      try {
+        sources.next().close();
+      } finally {
+        closeAll(sources);
+      }
+    }
   }
 }

@@ -164,7 +164,7 @@ final class Machines {
       begun.forEach((name, state) -> Optional.ofNullable(state.result()).flatMap(Function.identity())
         .ifPresent(chunks -> taken.put(name, chunks)));
       if (taken.size() < begun.size()) {
-        taken.values().forEach(ChunkSource::close);
+        JoinedChunks.closeAll(taken.values().iterator());
         return end.succeeded() ? Future.succeededFuture(Optional.empty()) : Future.failedFuture(end.cause());
       }
       synced.forEach((name, index) -> notes.put(Notes.SYNCED + name, index.result()));
@@ -173,10 +173,12 @@ final class Machines {
     });
   }
 
-  Future<Void> restore(Notes notes, ChunkSource chunks) {
+  /** Restores all states; {@code atStart} is false for a leader's snapshot that arrives while the node runs. */
+  Future<Void> restore(Notes notes, ChunkSource chunks, boolean atStart) {
     if (stateless) {
       return unnamed.machine().restore(notes.index(), chunks);
     }
-    return StateSnapshot.read(chunks, StateMachines.UNNAMED, (name, state) -> get(name).restore(notes, state));
+    return StateSnapshot.read(chunks, StateMachines.UNNAMED,
+      (name, state) -> get(name).restore(notes, state, atStart));
   }
 }

@@ -36,7 +36,9 @@ public final class SessionMachine implements StateMachine {
   private Optional<Runnable> unrecorded = Optional.empty();
   /** The batch that takes the commands at the moment, instead of the state machine. */
   private Optional<Batch> collecting = Optional.empty();
+  private boolean running;
   private long openedTerm;
+  private long openedIndex;
   private long restoredBytes;
   private boolean restoredWhole = true;
   private List<Long> skipped = List.of();
@@ -102,16 +104,18 @@ public final class SessionMachine implements StateMachine {
     return outcomes.checksum();
   }
 
-  /** The data for the first entry of each term that this server leads. */
-  public Buffer opening() {
+  /** The node has started. Returns the data for the first entry of each term that it leads. */
+  public Buffer started() {
+    running = true;
     return machines.opening();
   }
 
   /** The first entry of a term is being applied. */
-  public void opened(long term, Buffer opening) {
+  public void opened(LogEntry first) {
     settle();
-    openedTerm = term;
-    machines.opened(opening);
+    openedTerm = first.term();
+    openedIndex = first.index();
+    machines.opened(first.data());
   }
 
   /** Whether all entries before that term are applied. */
@@ -122,7 +126,20 @@ public final class SessionMachine implements StateMachine {
   /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
   public Optional<Buffer> refusal(Buffer data) {
     return !machines.checks() ? Optional.empty()
-      : machines.get(head.of(data).machine(data)).check(head.command(data)).map(Answer::failed);
+      : machines.get(head.of(data).machine(data)).check(head.command(data))
+        .map(why -> earlierAnswer(data).orElseGet(() -> Answer.failed(why)));
+  }
+
+  /** The answer to a command that a leader with a newer version may have applied already. Changes no session. */
+  private Optional<Buffer> earlierAnswer(Buffer data) {
+    if (head.kind() == Envelope.PLAIN || head.kind() == Envelope.NUMBERED && head.since() >= openedIndex) {
+      return Optional.empty();
+    }
+    long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
+    Optional<Session> known = table.peek(head.session());
+    boolean forgotten = head.since() < known.map(Session::floor).orElse(table.forgotten());
+    return known.filter(session -> session.digest() == digest).flatMap(session -> session.answer(head.number()))
+      .or(() -> forgotten ? Optional.of(Answer.FORGOTTEN) : Optional.empty());
   }
 
   /** The cluster's time in an envelope. */
@@ -416,7 +433,7 @@ public final class SessionMachine implements StateMachine {
     settle();
     return TableSnapshot.read(index, chunks).compose(found -> {
       SessionTable restored = found.sessions();
-      return machines.restore(found.notes(), found.state()).map(done -> {
+      return machines.restore(found.notes(), found.state(), !running).map(done -> {
         unsettled = Optional.of(() -> table = restored);
         unrecorded = Optional.of(() -> {
           machines.restored(found.notes());

@@ -125,6 +125,12 @@ final class SessionTable {
     return latest;
   }
 
+  /** Finds a session without counting it as used, which a lookup in the map would. Slow, and rarely needed. */
+  Optional<Session> peek(SessionId id) {
+    return !sessions.containsKey(id) ? Optional.empty()
+      : sessions.values().stream().filter(session -> session.id().equals(id)).findAny();
+  }
+
   /** Returns a session that can be changed: a copy if a snapshot may still need the original. */
   private Session own(Session session) {
     Session own = session.generation() == generation ? session : session.copy(generation);

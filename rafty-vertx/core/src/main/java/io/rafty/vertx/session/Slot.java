@@ -68,7 +68,8 @@ final class Slot {
       return Optional.empty();
     } catch (CommandFailedException e) {
       return Optional.of(e);
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | Error e) {
+      // a codec may allocate by a length in the input, and the command would go on to the next leader
       return Optional.of(new CommandFailedException("the command cannot be read: " + e));
     }
   }
@@ -113,8 +114,11 @@ final class Slot {
     });
   }
 
-  /** Restores the state, unless the state machine stores it itself and has every change that the snapshot has. */
-  Future<Void> restore(Notes notes, ChunkSource state) {
+  /**
+   * Restores the state, unless the state machine stores it itself and has every change that the snapshot has. That
+   * holds only at the start: a leader's snapshot brings the leader's checksum, so it must bring its state, too.
+   */
+  Future<Void> restore(Notes notes, ChunkSource state, boolean atStart) {
     OptionalLong synced = notes.get(Notes.SYNCED + name);
     if (synced.isPresent() && startedWith < synced.getAsLong()) {
       throw new IllegalStateException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
@@ -122,7 +126,8 @@ final class Slot {
         + " belongs to this data folder. Or, only if 'rafty status' shows that the other servers have a leader, move"
         + " both aside, and start this server with them as its peers");
     }
-    boolean current = startedWith > 0 && startedWith >= notes.get(Notes.LAST_CHANGE + name).orElse(notes.index());
+    long needed = atStart ? notes.get(Notes.LAST_CHANGE + name).orElse(notes.index()) : notes.index();
+    boolean current = startedWith > 0 && startedWith >= needed;
     return synced.isPresent() || current ? Future.succeededFuture() : machine.restore(notes.index(), state);
   }
 }

@@ -61,7 +61,7 @@ public final class UsedInstances {
     @Override
     public boolean equals(@Nullable Object other) {
       StateMachine machine = get();
-      return this == other || machine != null && other instanceof Key key && key.refersTo(machine);
+      return this == other || (machine != null && other instanceof Key key && key.refersTo(machine));
     }
 
     @Override

@@ -46,6 +46,15 @@ public interface SnapshotStore {
   Future<Writer> create(SnapshotMeta meta);
 
   /**
+   * Begins a snapshot of the same entry as the newest one, which it replaces when it is committed. Needed only for a
+   * {@link io.rafty.vertx.DiskStateMachine}, whose state the newest snapshot may lack. After a crash, the store must
+   * contain one of the two. By default this is {@link #create}.
+   */
+  default Future<Writer> replace(SnapshotMeta meta) {
+    return create(meta);
+  }
+
+  /**
    * Opens the newest snapshot for reading. Its content does not change until the reader is closed, even if newer
    * snapshots are committed meanwhile. There may be any number of readers.
    *

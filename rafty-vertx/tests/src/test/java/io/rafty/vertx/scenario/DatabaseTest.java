@@ -134,6 +134,42 @@ class DatabaseTest {
   }
 
   @Test
+  void aDatabaseThatWasDownDuringASkipNeverAppliesTheCommand() {
+    while (database("c").syncs() == 0) {
+      tallies.add(1);
+      cluster.run(200);
+    }
+    String sum = tallies.read("a");
+    long bad = tallies.leader().state().lastIndex() + 1;
+    tallies.send(666);
+    cluster.run(5_000);
+    cluster.server("c").kill();
+    cluster.run(3_000);
+    cluster.await(tallies.leader().node().skip(bad));
+    cluster.run(2_000);
+    cluster.machines(() -> new Tally(3));
+    List.of("c", "a", "b").forEach(tallies::restart);
+    assertEquals(sum, tallies.read("c"));
+  }
+
+  @Test
+  void aDatabaseThatHasTheSkippedCommandIsNamedAndAnswersNothing() {
+    cluster.machines(() -> new Tally(3));
+    tallies.restart("c");
+    long bad = tallies.leader().state().lastIndex() + 1;
+    tallies.send(666);
+    cluster.runUntil("c has applied it", 5_000, () -> database("c").index() == bad);
+    cluster.server("c").kill();
+    cluster.run(10_000);
+    cluster.await(tallies.leader().node().skip(bad));
+    cluster.run(2_000);
+    List.of("a", "b", "c", "c").forEach(tallies::restart);
+    assertTrue(tallies.ask("c").failed());
+    assertTrue(cluster.server("c").state().note().contains("a restart does not help"));
+    assertEquals("0", tallies.read("a"));
+  }
+
+  @Test
   void stoppingClosesTheDatabaseAfterItsOpenCalls() {
     tallies.load(100);
     cluster.server("b").node().readLocal(Buffer.buffer());

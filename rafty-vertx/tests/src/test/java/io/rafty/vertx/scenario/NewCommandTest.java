@@ -8,6 +8,7 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,37 @@ class NewCommandTest {
     long last = tallies.add(1);
     assertInstanceOf(CommandFailedException.class, failure(cluster.request("b", "garbage")));
     assertEquals(last, tallies.leader().state().lastIndex());
+  }
+
+  @Test
+  void soIsACommandAtWhichTheCodecRunsOutOfMemory() {
+    tallies.start();
+    assertInstanceOf(CommandFailedException.class, failure(cluster.request("b", "-1")));
+    assertEquals("Works; can lose 1 more", tallies.status().headline());
+  }
+
+  @Test
+  void anOldLeaderRepeatsTheAnswerThatANewerOneHasGiven() {
+    tallies.start();
+    cluster.await(cluster.server("a").node().request("key", Buffer.buffer("50")));
+    cluster.run(100);
+    tallies.snapshot("c");
+    run("c", new Tally(1));
+    tallies.lead("c");
+    assertEquals("50", cluster.await(cluster.server("b").node().request("key", Buffer.buffer("50"))).toString());
+  }
+
+  @Test
+  void aServerThatDiffersAlreadyIsNoEvidenceAgainstTheOthers() {
+    cluster.machines(() -> new Tally(2).withoutCodec());
+    tallies.start();
+    tallies.tally("c").err(100);
+    tallies.add(1);
+    cluster.run(3_000);
+    tallies.tally("c").takeGarbage();
+    failure(tallies.send("garbage"));
+    cluster.run(5_000);
+    assertEquals(List.of("1", "1"), List.of(tallies.read("a"), tallies.read("b")));
   }
 
   @Test

@@ -8,7 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Adds numbers. Version 1 decodes those up to 9, later versions all. It fails at 666, and can be made to err. */
+/** Adds numbers. Version 1 decodes those up to 9, later versions all. Before 3, it fails at 666. */
 final class Tally implements StateMachine {
 
   private final int version;
@@ -16,12 +16,16 @@ final class Tally implements StateMachine {
   private boolean namesCodec = true;
   private boolean hidesSum;
   private boolean digests;
+  private boolean takesGarbage;
   private long sum;
 
   Tally(int version) {
     this.version = version;
     this.codec = Codec.of(number -> Buffer.buffer(number.toString()), bytes -> {
       long number = Long.parseLong(bytes.toString());
+      if (number == -1) {
+        throw new OutOfMemoryError("a length in the input was believed");
+      }
       if (number > 9 && version < 2) {
         throw new IllegalArgumentException("unknown command");
       }
@@ -46,10 +50,15 @@ final class Tally implements StateMachine {
     sum += by;
   }
 
+  /** Makes it answer garbage without decoding it. */
+  void takeGarbage() {
+    takesGarbage = true;
+  }
+
   @Override
   public Future<Buffer> apply(long index, Buffer command) {
-    long number = codec.command(command);
-    if (number == 666) {
+    long number = takesGarbage ? 0 : codec.command(command);
+    if (number == 666 && version < 3) {
       throw new IllegalStateException("a bug");
     }
     sum += number;

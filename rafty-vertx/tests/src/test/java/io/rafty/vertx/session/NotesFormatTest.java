@@ -11,6 +11,8 @@ import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.Golden;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -74,7 +76,7 @@ class NotesFormatTest {
   }
 
   private Buffer snapshotAtFive(boolean whole) {
-    machine.opened(1, machine.opening());
+    machine.opened(new LogEntry(2, 1, EntryType.NO_OP, machine.started()));
     machine.apply(3, new Envelope.Writer().keyed(SessionId.ofKey("order-17"), 2, 600_000, Buffer.buffer("command")));
     Buffer all = Buffer.buffer();
     machine.snapshot(5, whole).result().orElseThrow().forEach(all::appendBuffer);
@@ -91,7 +93,7 @@ class NotesFormatTest {
   @Test
   void theyKeepTheirFormat() throws IOException {
     try (Golden golden = Golden.open("sessions-2.txt")) {
-      golden.check("first entry of a term", machine.opening());
+      golden.check("first entry of a term", machine.started());
       Buffer whole = golden.check("whole snapshot with notes", snapshotAtFive(true));
       Buffer synced = golden.check("snapshot without the state on disk", snapshotAtFive(false));
 

@@ -144,7 +144,7 @@ final class DatabaseMachine implements DiskStateMachine {
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
-    if (!resumed && database.index() > 0 && !cluster.hasCommandBetween(database.index(), index)) {
+    if (!server.state().running() && database.index() > 0 && !cluster.hasCommandBetween(database.index(), index)) {
       throw new Violation("fail stop", server.id() + " replaces a database that is up to date");
     }
     resumed = true;
