@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Keeps the state of a machine in memory in a {@link SimDatabase}. Every call takes time, and does its work at the end,
- * as on a worker. A call that overlaps with one that it must not overlap with fails.
+ * as on a worker. A call that overlaps with one that it must not overlap with is a violation.
  */
 final class DatabaseMachine implements DiskStateMachine {
 
@@ -51,8 +51,7 @@ final class DatabaseMachine implements DiskStateMachine {
   private <T> Future<T> alone(String call, Supplier<Future<T>> work) {
     boolean replaces = call.equals("restore") || call.equals("close");
     if (!busyWith.isEmpty() || replaces && readers > 0) {
-      throw new Violation("fail stop", server.id() + " calls " + call + " during "
-        + (readers > 0 ? "reads" : busyWith));
+      misused("calls " + call + " during " + (readers > 0 ? "reads" : busyWith));
     }
     busyWith = call;
     Promise<T> done = Promise.promise();
@@ -62,6 +61,12 @@ final class DatabaseMachine implements DiskStateMachine {
         done.handle(result);
       }));
     return done.future();
+  }
+
+  private void misused(String how) {
+    cluster.judges().observe(server, () -> {
+      throw new Violation("state machine safety", server.id() + " " + how);
+    });
   }
 
   private static Future<Buffer> all(ChunkSource chunks) {
@@ -145,7 +150,7 @@ final class DatabaseMachine implements DiskStateMachine {
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     if (!server.state().running() && database.index() > 0 && !cluster.hasCommandBetween(database.index(), index)) {
-      throw new Violation("fail stop", server.id() + " replaces a database that is up to date");
+      misused("replaces a database that is up to date");
     }
     resumed = true;
     return alone("restore", () -> all(chunks).compose(image ->
@@ -156,7 +161,7 @@ final class DatabaseMachine implements DiskStateMachine {
   @Override
   public Future<Buffer> query(Buffer query) {
     if (List.of("open", "apply", "restore", "close").contains(busyWith)) {
-      throw new Violation("fail stop", server.id() + " begins a query during " + busyWith);
+      misused("begins a query during " + busyWith);
     }
     Future<Buffer> answer = observed.query(query);
     Promise<Buffer> later = Promise.promise();

@@ -75,7 +75,8 @@ final class HalfSnapshots {
     }
     cluster.run(500);
     cluster.heal();
-    cluster.run(1_500);
+    // at 100 bytes per second, past the notes and into the words
+    cluster.run(3_600);
     leader.crash();
     cluster.run(10_000);
     leader.start();

@@ -41,7 +41,7 @@ final class SnapshotMutations {
       edit("The log is shortened before the database is synced", "Dissertation 5.2", "session/Slot",
         "return disk.sync().map(", "return Future.succeededFuture(needed).map(", "fail stop"),
       edit("A database that is up to date is restored", "Dissertation 5.2", "session/Slot",
-        "startedWith >= needed;", "startedWith >= notes.index();", "fail stop"),
+        "startedWith >= needed;", "startedWith >= notes.index();", "state machine safety"),
       edit("The checksum goes on over results that are not known", "Dissertation 5.2", "session/Outcomes",
         "checksum.unknown(index);", "", "equal replicas"),
       edit("A snapshot has the members of the latest entry, applied or not", "Dissertation 5.1", "protocol/Membership",
