@@ -151,7 +151,11 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   }
 
   void print(PrintWriter out, boolean terminal) {
-    out.println(terminal && replicasDiffer() ? "\033[1;31m" + headline + "\033[0m" : headline);
+    // println escapes control characters, because the text comes from servers
+    boolean red = terminal && replicasDiffer();
+    out.print(red ? "\033[1;31m" : "");
+    out.println(headline);
+    out.print(red ? "\033[0m" : "");
     if (!next.isEmpty()) {
       out.println(next);
     }

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.divergence.RunningChecksum;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -194,6 +197,25 @@ class ClusterPageBrowserTest {
   private static JsonObject lost(String node, String member, int number, long ago) {
     return new JsonObject().put("event", "FollowerLost").put("node", node).put("member", member).put("number", number)
       .put("ago", ago);
+  }
+
+  private static JsonObject withResult(String result) {
+    RunningChecksum checksum = new RunningChecksum();
+    checksum.result(9, Buffer.buffer(result));
+    return new JsonObject().put("fingerprint", checksum.fingerprint(9, Map.of()).toJson())
+      .put("machineVersions", new JsonObject().put("", 4));
+  }
+
+  @Test
+  void replicasThatDifferMakeTheHeadlineRed() {
+    serve(new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"), FakeNode.voter("3"))
+      .reports("1", 9, withResult("yes").put("followers", list(new JsonObject().put("id", "2").put("alive", true),
+        new JsonObject().put("id", "3").put("alive", true))))
+      .reports("2", 9, withResult("yes")).reports("3", 9, withResult("no")));
+    assertEquals("Replicas differ: 3, at the latest since entry 9", browser.text("#headline"));
+    assertEquals("bad", browser.evaluate("document.getElementById('verdict').dataset.tone"));
+    assertTrue(browser.text(card("3")).contains("machine 4"), browser.text(card("3")));
+    assertEquals(List.of(), browser.errors());
   }
 
   @Test
