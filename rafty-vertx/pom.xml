@@ -19,6 +19,7 @@
     <module>shared</module>
     <module>cluster</module>
     <module>ops</module>
+    <module>testkit</module>
     <module>bom</module>
     <module>tests</module>
     <module>tck</module>

@@ -45,6 +45,11 @@
       </dependency>
       <dependency>
         <groupId>io.rafty</groupId>
+        <artifactId>rafty-vertx-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.rafty</groupId>
         <artifactId>rafty-vertx-tests</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
@@ -69,6 +74,10 @@
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-ops</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-testkit</artifactId>
     </dependency>
   </dependencies>
 

@@ -34,7 +34,7 @@ class ReleaseTrial {
   private static final Map<String, String> MODULE_NAMES = Map.of("rafty-vertx", "io.rafty.vertx",
     "rafty-vertx-client", "io.rafty.vertx.client", "rafty-vertx-shared", "io.rafty.vertx.shared",
     "rafty-vertx-cluster", "io.rafty.vertx.cluster", "rafty-vertx-ops", "io.rafty.vertx.ops",
-    "rafty-vertx-tests", "io.rafty.vertx.tests");
+    "rafty-vertx-testkit", "io.rafty.vertx.testkit", "rafty-vertx-tests", "io.rafty.vertx.tests");
   private static final List<String> POMS = List.of("rafty-vertx-bom", "rafty-vertx-library", "rafty-vertx-parent");
 
   @TempDir

@@ -81,6 +81,14 @@ final class ImportTable {
     "io.rafty.vertx.page", new Row(API + "|io\\.rafty\\.vertx\\.(page\\..*|http\\.(Bodies|BrowserGate|Statuses)"
       + "|node\\.Env)|" + JDK + "|" + CORE + "|io\\.vertx\\.ext\\.web\\..*|" + HEADERS, NOT_PUBLIC));
 
+  /** The same for the test kit, and the base that it shares with the simulator. */
+  private static final Map<String, Row> TESTING = Map.of(
+    "io.rafty.vertx.sim", new Row(API + "|io\\.rafty\\.vertx\\.(sim\\..*|node\\.Env|log\\.Disk)|" + JDK + "|" + CORE,
+      NOT_PUBLIC),
+    "io.rafty.vertx.sim.story", new Row(JDK, NOT_PUBLIC),
+    "io.rafty.vertx.testkit", new Row(API + "|io\\.rafty\\.vertx\\.((testkit|sim)\\..*|node\\.LocalNode"
+      + "|log\\.File(Log|Snapshots)|http\\.(WireCodec|MessageKind))|" + JDK + "|" + CORE, NOT_PUBLIC));
+
   /** The classes of the API that put the parts together. */
   private static final List<String> COMPOSERS = List.of("RaftNode", "RaftVerticle", "RaftGroups");
 
@@ -104,7 +112,7 @@ final class ImportTable {
   }
 
   static List<String> check(SourceFile file) {
-    Row row = Stream.of(TABLE, SUPPORT, MONITORING).map(table -> table.get(file.packageName()))
+    Row row = Stream.of(TABLE, SUPPORT, MONITORING, TESTING).map(table -> table.get(file.packageName()))
       .filter(Objects::nonNull).findAny().orElse(null);
     if (row == null) {
       return List.of(file.path() + ":1: package '" + file.packageName() + "' has no row in " + ImportTable.class);

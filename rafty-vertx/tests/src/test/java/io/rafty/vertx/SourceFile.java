@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 public record SourceFile(String path, String text, String code) {
 
   private static final Pattern PACKAGE = Pattern.compile("\\bpackage\\s+([\\w.]+)\\s*;");
-  private static final List<String> MODULES = List.of("core", "client", "shared", "cluster", "ops");
+  private static final List<String> MODULES = List.of("core", "client", "shared", "cluster", "ops", "testkit");
   private static final String LIBRARY = "rafty-vertx/%s/src/main/java/";
   private static final Pattern MAIN = Pattern.compile("(^|.*/)src/main/java/.*");
 

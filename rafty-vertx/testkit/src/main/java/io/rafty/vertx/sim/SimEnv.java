@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * The environment of one process: its thread, its clock, which may be fast or slow, and its random numbers. The process
  * can be paused and killed.
  */
-public final class SimEnv implements Env {
+public class SimEnv implements Env {
 
   private final World world;
   private final RandomGenerator random;

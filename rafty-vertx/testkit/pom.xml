@@ -1,0 +1,40 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.rafty</groupId>
+    <artifactId>rafty-vertx-library</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>rafty-vertx-testkit</artifactId>
+  <name>rafty-vertx: test kit</name>
+  <description>Tests an application's state machine in a simulated cluster</description>
+
+  <properties>
+    <module.name>io.rafty.vertx.testkit</module.name>
+    <module.folder>io/rafty/vertx/testkit</module.folder>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <configuration>
+            <excludePackageNames>io.rafty.vertx.sim:io.rafty.vertx.sim.*</excludePackageNames>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
+  </build>
+</project>

@@ -1,0 +1,32 @@
+package io.rafty.vertx.testkit;
+
+/** Why replicas differ, as an experiment of {@link Replays} shows it. */
+enum Cause {
+
+  NOT_DETERMINISTIC("the state machine is not deterministic",
+    "Look for a clock (use the clusterMillis of apply), a random number or UUID (put it into the command), the order of"
+      + " a HashSet or HashMap (use a TreeSet or TreeMap), a static field, or anything that depends on the server."),
+  SNAPSHOT_LOSES("snapshot and restore lose a part of the state",
+    "Look for a field that snapshot() does not write or restore() does not set, and for the order of a HashSet or"
+      + " HashMap, which depends on what it once contained (use a TreeSet or TreeMap)."),
+  RESTORE_KEEPS("restore keeps a part of the old state",
+    "restore() must replace the whole state: clear every collection and reset every field."),
+  SNAPSHOT_LEAKS("the snapshot contains commands that were applied after it began",
+    "The node reads the chunks while it applies commands. Copy the state in snapshot(), and read the chunks from that"
+      + " copy, never from the live state."),
+  FOLDER("after a crash, the state in the folder does not match lastApplied()",
+    "Store the index of the last command in one atomic write with its changes, also in restore(), and return it from"
+      + " lastApplied(). A crash loses what only close() writes.");
+
+  private final String what;
+  private final String advice;
+
+  Cause(String what, String advice) {
+    this.what = what;
+    this.advice = advice;
+  }
+
+  String shownBy(String experiment, String difference) {
+    return "Cause: " + what + ".\n" + experiment + ". " + difference + "\n" + advice;
+  }
+}

@@ -1,0 +1,61 @@
+package io.rafty.vertx.testkit;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The commands that were applied in a run, with the first answer to each. Every later answer must be the same. */
+final class History {
+
+  private record Applied(Command command, Answer answer, String server, String origin) {
+  }
+
+  private final SortedMap<Long, Applied> applied = new TreeMap<>();
+  private final Map<Input, Input> labelled = new HashMap<>();
+  private final List<Long> resumptions = new ArrayList<>();
+
+  /** Remembers how to show a command that will come back from the log as bytes. */
+  void sending(Input command) {
+    labelled.put(Input.of(command.machine(), command.bytes()), command);
+  }
+
+  Command command(String machine, long index, long clusterMillis, Buffer bytes) {
+    Input plain = Input.of(machine, bytes);
+    return new Command(index, clusterMillis, labelled.getOrDefault(plain, plain));
+  }
+
+  /** Takes a server's answer; {@code origin} says how that server came by its state. */
+  void applied(Command command, Answer answer, String server, String origin) {
+    Applied first = applied.putIfAbsent(command.index(), new Applied(command, answer, server, origin));
+    if (first != null && !first.answer.equals(answer)) {
+      String second = server.equals(first.server) ? server + " after its restart" : server;
+      throw Finding.difference(command.input().machine(), "Replicas differ in the result of " + command
+        + first.answer.beside(first.server, answer, second)
+        + "\n  " + first.server + " " + first.origin + "; " + second + " " + origin + ".");
+    }
+  }
+
+  /** A server has got the state after that entry from a snapshot or from its folder. */
+  void resumedAt(long index) {
+    resumptions.add(0, index);
+  }
+
+  /** Those entries, the latest first. */
+  List<Long> resumptions() {
+    return List.copyOf(resumptions);
+  }
+
+  List<Command> commands(String machine) {
+    return applied.values().stream().map(Applied::command)
+      .filter(command -> command.input().machine().equals(machine)).toList();
+  }
+
+  List<Answer> answers(String machine) {
+    return applied.values().stream().filter(each -> each.command.input().machine().equals(machine))
+      .map(Applied::answer).toList();
+  }
+}

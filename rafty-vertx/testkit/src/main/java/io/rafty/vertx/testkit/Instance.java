@@ -1,0 +1,67 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.StateMachines;
+import io.vertx.core.Context;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The application's state machines in one process of a server, with their context and folder. */
+final class Instance implements AutoCloseable {
+
+  private final Host host;
+  private final Path folder;
+  private final Context context;
+  private final Map<String, Machine> machines = new TreeMap<>();
+  private boolean closed;
+
+  Instance(Host host, String id, Path folder, Context context, StateMachines created) {
+    this.host = host;
+    this.folder = folder;
+    this.context = context;
+    created.byName().forEach((name, machine) -> machines.put(name, new Machine(host, context, id, name, machine)));
+  }
+
+  Collection<Machine> machines() {
+    return machines.values();
+  }
+
+  Machine machine(String name) {
+    return Objects.requireNonNull(machines.get(name), name);
+  }
+
+  boolean hasFiles() {
+    try {
+      return !Folders.isEmpty(folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the test kit cannot read " + folder, e);
+    }
+  }
+
+  /** Ends the process as {@code kill -9} does: resources are released, but what that writes to the folder is lost. */
+  void crash() {
+    Path image = folder.resolveSibling(folder.getFileName() + "-at-crash");
+    try {
+      Folders.copy(folder, image);
+      close();
+      Folders.delete(folder);
+      Files.move(image, folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException("the test kit cannot keep " + folder + " as it was at the crash", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (!closed && !host.stuck()) {
+      closed = true;
+      machines.values().forEach(Machine::close);
+      context.owner().undeploy(context.deploymentID()).await();
+    }
+  }
+}

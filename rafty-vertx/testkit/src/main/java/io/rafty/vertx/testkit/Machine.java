@@ -1,0 +1,159 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** One state machine of the application. Each call waits for its end; a failure that is a bug is a {@link Finding}. */
+final class Machine {
+
+  private static final int MOST_REPEATS = 1000;
+
+  private final Host host;
+  private final Context context;
+  private final String server;
+  private final String name;
+  private final StateMachine machine;
+  private Optional<Buffer> lastChunk = Optional.empty();
+  private int repeats;
+
+  Machine(Host host, Context context, String server, String name, StateMachine machine) {
+    this.host = host;
+    this.context = context;
+    this.server = server;
+    this.name = name;
+    this.machine = machine;
+  }
+
+  String server() {
+    return server;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Calls a method that may fail. */
+  <T> AsyncResult<T> attempt(String method, Function<StateMachine, Future<T>> call) {
+    return host.await(context, () -> describe(method), () -> call.apply(machine));
+  }
+
+  /** Calls a method that must not fail. */
+  <T> T call(String method, Function<StateMachine, Future<T>> call) {
+    AsyncResult<T> end = attempt(method, call);
+    if (end.failed()) {
+      throw Finding.of(describe(method) + " has failed: " + end.cause(), end.cause());
+    }
+    return end.result();
+  }
+
+  /** The same for a method that returns no Future. */
+  <T> T get(String method, Function<StateMachine, T> call) {
+    return call(method, own -> Future.succeededFuture(call.apply(own)));
+  }
+
+  private String describe(String method) {
+    return "On " + server + ", " + method + (name.isEmpty() ? "" : " of '" + name + "'");
+  }
+
+  void close() {
+  }
+
+  long lastApplied() {
+    return call("lastApplied()", StateMachine::lastApplied);
+  }
+
+  Answer apply(Command command) {
+    Supplier<String> what = () -> "On " + server + ", apply() of " + command + ",";
+    AsyncResult<Answer> end = host.await(context, what, () ->
+      machine.apply(command.index(), command.clusterMillis(), command.input().bytes().copy()).map(Answer::of));
+    if (end.succeeded()) {
+      return end.result();
+    }
+    if (end.cause() instanceof CommandFailedException refusal) {
+      return Answer.refusal(refusal.getMessage());
+    }
+    throw Finding.of(what.get() + " has failed: " + end.cause() + "\nA server stops applying commands after such a"
+      + " failure. To refuse a command, throw a CommandFailedException before changing anything.", end.cause());
+  }
+
+  Optional<ChunkSource> beginSnapshot() {
+    return call("snapshot()", StateMachine::snapshot);
+  }
+
+  Optional<Buffer> next(ChunkSource chunks) {
+    Optional<Buffer> chunk = call("next() of a snapshot", own -> chunks.next().map(read -> read.map(Buffer::copy)));
+    repeats = chunk.isPresent() && chunk.equals(lastChunk) ? repeats + 1 : 0;
+    lastChunk = chunk;
+    if (repeats == MOST_REPEATS) {
+      throw Finding.of(describe("next() of a snapshot") + " has given the same chunk " + repeats + " times. Return"
+        + " Optional.empty() after the last chunk, or use ChunkSource.of.");
+    }
+    return chunk;
+  }
+
+  void release(ChunkSource chunks) {
+    call("close() of a snapshot", own -> {
+      chunks.close();
+      return Future.succeededFuture();
+    });
+  }
+
+  /** Reads a snapshot to its end, and closes it. */
+  Buffer read(ChunkSource chunks) {
+    Buffer all = Buffer.buffer();
+    for (Optional<Buffer> chunk = next(chunks); chunk.isPresent(); chunk = next(chunks)) {
+      all.appendBuffer(chunk.get());
+    }
+    release(chunks);
+    return all;
+  }
+
+  /** Restores a snapshot from chunks of random sizes, which have nothing to do with those that were written. */
+  void restore(long index, Buffer snapshot, RandomGenerator random) {
+    int size = 1 + random.nextInt(1 + snapshot.length()) / (1 + random.nextInt(8)) + snapshot.length() / 64;
+    int[] read = {0};
+    ChunkSource chunks = () -> {
+      int from = read[0];
+      read[0] = Math.min(snapshot.length(), from + size);
+      return Future.succeededFuture(from == read[0] ? Optional.empty()
+        : Optional.of(snapshot.getBuffer(from, read[0])));
+    };
+    AsyncResult<Void> end = attempt("restore()", own -> own.restore(index, chunks));
+    if (end.failed()) {
+      throw Finding.of(describe("restore()") + " has failed: " + end.cause() + "\nIt got the snapshot at entry " + index
+        + " in chunks of " + size + " bytes, which need not be the chunks that snapshot() gave: "
+        + Shown.bytes(snapshot, 0), end.cause());
+    }
+  }
+
+  /** Looks at the state. No snapshot may be open. */
+  State state(List<Input> queries) {
+    Map<String, Answer> views = new LinkedHashMap<>();
+    queries.stream().filter(query -> query.machine().equals(name))
+      .forEach(query -> views.put("the answer to the query " + query, answer(query)));
+    if (host.options().isCompareSnapshots()) {
+      beginSnapshot().ifPresent(chunks -> views.put(State.SNAPSHOT, Answer.of(read(chunks))));
+    }
+    return new State(views);
+  }
+
+  private Answer answer(Input query) {
+    AsyncResult<Answer> end = attempt("query()", own -> own.query(query.bytes().copy()).map(Answer::of));
+    if (end.cause() instanceof UnsupportedOperationException) {
+      throw Finding.of("The query " + query + " cannot compare states: " + end.cause().getMessage(), end.cause());
+    }
+    return end.succeeded() ? end.result() : Answer.refusal(end.cause().toString());
+  }
+}

@@ -1,0 +1,133 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.spi.SnapshotStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** One seed of a check: sends commands while servers crash, are isolated, and take and restore snapshots. */
+final class RandomRun {
+
+  private static final int COMMANDS_PER_FAULT = 12;
+  private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
+
+  private final Simulation simulation;
+  private final RandomGenerator random;
+  private Optional<Throwable> lastFailure = Optional.empty();
+
+  RandomRun(Simulation simulation) {
+    this.simulation = simulation;
+    this.random = simulation.world().split("faults");
+  }
+
+  void play(List<Input> commands, List<Input> queries) {
+    simulation.compareBy(queries);
+    simulation.start();
+    List<String> names = simulation.servers().get(0).machines().stream().map(each -> each.machine().name()).toList();
+    commands.forEach(command -> exists(command, names));
+    queries.forEach(query -> exists(query, names));
+    for (Input command : commands) {
+      if (random.nextInt(COMMANDS_PER_FAULT) == 0) {
+        fault();
+      }
+      simulation.act(() -> send(command, queries));
+      // bursts, so that commands meet in batches
+      pass(random.nextBoolean() ? 0 : random.nextInt(20));
+    }
+    repair();
+    pass(simulation.host().options().getRaftOptions().getMaxElectionTimeout());
+    simulation.compare();
+    commands.stream().map(Input::machine).distinct().forEach(name -> simulation.act(() -> probe(name, queries)));
+  }
+
+  private static void exists(Input input, List<String> names) {
+    if (!names.contains(input.machine())) {
+      throw new IllegalArgumentException("there is no state machine '" + input.machine() + "'; the factory has named "
+        + names.subList(1, names.size()));
+    }
+  }
+
+  private void send(Input command, List<Input> queries) {
+    SimulatedServer server = any(available());
+    simulation.history().sending(command);
+    server.node().machine(command.machine()).request(command.bytes().copy())
+      .onFailure(cause -> lastFailure = Optional.of(cause));
+    if (!queries.isEmpty() && random.nextInt(4) == 0) {
+      // on one server only: a query that changes the state makes it differ
+      Input query = any(queries);
+      server.node().machine(query.machine()).readLocal(query.bytes().copy());
+    }
+  }
+
+  private void fault() {
+    switch (random.nextInt(8)) {
+      case 0, 1 -> disable(true);
+      case 2 -> disable(false);
+      case 3 -> repair();
+      case 4 -> simulation.act(() -> any(running()).node().snapshot().onSuccess(SnapshotStore.Reader::close));
+      case 5 -> simulation.network().weather(STORM);
+      // time for things to expire, now and then much of it
+      case 6 -> pass(random.nextInt(random.nextInt(8) == 0 ? 60_000 : 2000));
+      default -> {
+        simulation.act(() -> running().forEach(SimulatedServer::crash));
+        repair();
+      }
+    }
+  }
+
+  /** Crashes or isolates a server, often the leader. A majority remains, so that commands leave that server behind. */
+  private void disable(boolean crash) {
+    int all = simulation.servers().size();
+    if (available().size() - 1 <= all / 2) {
+      repair();
+    }
+    SimulatedServer victim = simulation.leader().filter(leader -> random.nextInt(3) == 0)
+      .orElseGet(() -> any(available()));
+    simulation.act(crash ? victim::crash : () -> simulation.isolate(victim));
+    if (available().size() <= all / 2) {
+      repair();
+    }
+    awaitLeader();
+  }
+
+  private void repair() {
+    simulation.network().weather(Network.Weather.CALM);
+    simulation.heal();
+    simulation.act(() -> simulation.servers().stream().filter(server -> !server.running())
+      .forEach(SimulatedServer::start));
+    awaitLeader();
+  }
+
+  private void awaitLeader() {
+    simulation.demand("there is no leader", () -> simulation.leader().isPresent());
+  }
+
+  private void probe(String name, List<Input> queries) {
+    if (simulation.history().answers(name).stream().allMatch(Answer::refused)) {
+      throw Finding.of("No command" + (name.isEmpty() ? "" : " for '" + name + "'") + " was accepted, so nothing was"
+        + " checked. Generate commands that the state machine accepts."
+        + lastFailure.map(cause -> " The last failure: " + cause).orElse(""));
+    }
+    new Replays(simulation.host(), simulation.history().commands(name), queries, random).probe().ifPresent(cause -> {
+      throw Finding.of("Replicas" + (name.isEmpty() ? "" : " of '" + name + "'") + " can differ, as a replay of the"
+        + " cluster's commands shows.\n\n" + cause);
+    });
+  }
+
+  private void pass(long millis) {
+    simulation.runUntil(() -> false, millis);
+  }
+
+  private List<SimulatedServer> running() {
+    return simulation.servers().stream().filter(SimulatedServer::running).toList();
+  }
+
+  private List<SimulatedServer> available() {
+    return running().stream().filter(server -> !simulation.isIsolated(server)).toList();
+  }
+
+  private <T> T any(List<T> all) {
+    return all.get(random.nextInt(all.size()));
+  }
+}

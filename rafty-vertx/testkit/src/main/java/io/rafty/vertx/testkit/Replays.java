@@ -1,0 +1,203 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.ChunkSource;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Experiments outside the cluster, with the commands that one state machine got in a run. A first instance applies them
+ * all. Each further instance departs from that in one respect, so a difference shows its cause. A position is a number
+ * of applied commands.
+ */
+final class Replays {
+
+  private static final String FIRST = "the first";
+  private static final String SECOND = "the second";
+  private static final int MOST_CUTS = 8;
+  private static final int FEW_LOOKS = 4;
+  private static final int MOST_LOOKS = 500;
+  private static final int MOST_REPETITIONS = 30;
+  private static final int MOST_REPEATED_COMMANDS = 1500;
+  private static final int LATER_COMMANDS = 20;
+
+  private final Host host;
+  private final List<Command> commands;
+  private final List<Input> queries;
+  private final RandomGenerator random;
+  private final List<Answer> answers = new ArrayList<>();
+  private final Map<Integer, State> states = new HashMap<>();
+  private final Map<Integer, Buffer> snapshots = new HashMap<>();
+
+  Replays(Host host, List<Command> commands, List<Input> queries, RandomGenerator random) {
+    this.host = host;
+    this.commands = commands;
+    this.queries = queries;
+    this.random = random;
+  }
+
+  /** Looks for a mistake that the cluster has not met, with a snapshot and a crash at a random position. */
+  Optional<String> probe() {
+    if (commands.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Integer> cuts = List.of(1 + random.nextInt(commands.size()));
+    // few looks at the state are enough to see a difference, but not to name the first command that shows it
+    return run(cuts, FEW_LOOKS).map(rough -> thoroughly(cuts).orElse(rough));
+  }
+
+  /** Looks for the cause of a difference, at the entries at which servers have resumed. */
+  Optional<String> explain(List<Long> resumptions) {
+    if (commands.isEmpty()) {
+      return Optional.empty();
+    }
+    return thoroughly(Stream.concat(resumptions.stream().map(this::position), Stream.of(commands.size() / 2))
+      .filter(cut -> cut > 0).distinct().limit(MOST_CUTS).toList());
+  }
+
+  /** Two instances may agree by chance, and a clock may tick late: neither must pass for a fault of the snapshot. */
+  private Optional<String> thoroughly(List<Integer> cuts) {
+    Optional<String> found = run(cuts, MOST_LOOKS);
+    int repetitions = Math.min(MOST_REPETITIONS, 1 + MOST_REPEATED_COMMANDS / commands.size());
+    return Stream.generate(this::repeated).limit(repetitions).flatMap(Optional::stream).findFirst().or(() -> found);
+  }
+
+  private Optional<String> run(List<Integer> cuts, int looks) {
+    record(cuts, 1 + commands.size() / looks);
+    Optional<String> found = repeated();
+    for (int i = 0; found.isEmpty() && i < cuts.size(); i++) {
+      int cut = cuts.get(i);
+      found = withSnapshot(cut).or(() -> crashed(cut, false));
+    }
+    return found;
+  }
+
+  private void record(List<Integer> cuts, int stride) {
+    answers.clear();
+    states.clear();
+    with(machine -> {
+      for (int at = 1; at <= commands.size(); at++) {
+        answers.add(machine.apply(commands.get(at - 1)));
+        if (at % stride == 0 || at == commands.size() || cuts.contains(at)) {
+          states.put(at, machine.state(queries));
+        }
+        if (cuts.contains(at)) {
+          int cut = at;
+          machine.beginSnapshot().ifPresent(chunks -> snapshots.put(cut, machine.read(chunks)));
+        }
+      }
+      return true;
+    });
+  }
+
+  private Optional<String> repeated() {
+    return with(machine -> follow(machine, 0))
+      .map(difference -> Cause.NOT_DETERMINISTIC.shownBy("Two new instances got the same commands", difference));
+  }
+
+  private Optional<String> withSnapshot(int cut) {
+    Buffer snapshot = snapshots.get(cut);
+    if (snapshot == null) {
+      return Optional.empty();
+    }
+    String taken = "The first instance took a snapshot at entry " + index(cut);
+    return restored(snapshot, 0, cut)
+      .map(difference -> Cause.SNAPSHOT_LOSES.shownBy(taken + "; a second, new one restored it", difference))
+      .or(() -> restored(snapshot, cut / 2, cut).map(difference -> Cause.RESTORE_KEEPS.shownBy(
+        taken + "; a second one restored it after " + cut / 2 + " commands of its own", difference)))
+      .or(() -> restored(readLate(cut), 0, cut).map(difference -> Cause.SNAPSHOT_LEAKS.shownBy("A snapshot began at"
+        + " entry " + index(cut) + ", and was read after later commands. The first instance applied every command; a"
+        + " second one restored that snapshot", difference)))
+      .or(() -> crashed(cut, true));
+  }
+
+  private Optional<String> restored(Buffer snapshot, int before, int cut) {
+    return with(machine -> {
+      apply(machine, 0, before);
+      machine.restore(index(cut), snapshot, random);
+      return follow(machine, cut);
+    });
+  }
+
+  private Buffer readLate(int cut) {
+    return with(machine -> {
+      apply(machine, 0, cut);
+      ChunkSource chunks = machine.beginSnapshot().orElseThrow(() -> Finding.of("On " + machine.server()
+        + ", snapshot() is empty at entry " + index(cut) + ", where another instance has given a snapshot."));
+      apply(machine, cut, Math.min(commands.size(), cut + LATER_COMMANDS));
+      return machine.read(chunks);
+    });
+  }
+
+  private Optional<String> crashed(int cut, boolean afterRestore) {
+    String id = host.nextReplay();
+    try (Instance instance = host.create(id)) {
+      Machine machine = open(instance);
+      machine.lastApplied();
+      Buffer snapshot = snapshots.get(cut);
+      if (afterRestore && snapshot != null) {
+        machine.restore(index(cut), snapshot, random);
+      } else {
+        apply(machine, 0, cut);
+      }
+      if (!instance.hasFiles()) {
+        return Optional.empty();
+      }
+      instance.crash();
+    }
+    try (Instance instance = host.create(id)) {
+      Machine machine = open(instance);
+      long last = machine.lastApplied();
+      return follow(machine, position(last)).map(difference -> Cause.FOLDER.shownBy("The first instance applied every"
+        + " command; a second one crashed after " + (afterRestore ? "restoring the snapshot at " : "") + "entry "
+        + index(cut) + ", and its lastApplied() was then " + last, difference));
+    }
+  }
+
+  /** Applies the commands after a position, until the instance differs from the first one. */
+  private Optional<String> follow(Machine machine, int from) {
+    Optional<String> difference = look(machine, from);
+    for (int at = from; difference.isEmpty() && at < commands.size(); at++) {
+      Answer answer = machine.apply(commands.get(at));
+      difference = answer.equals(answers.get(at)) ? look(machine, at + 1) : Optional.of(
+        "They differ in the result of " + commands.get(at) + answers.get(at).beside(FIRST, answer, SECOND));
+    }
+    return difference;
+  }
+
+  private Optional<String> look(Machine machine, int at) {
+    return Optional.ofNullable(states.get(at))
+      .flatMap(first -> first.difference(FIRST, machine.state(queries), SECOND))
+      .map(view -> "After " + commands.get(at - 1) + ", they differ in " + view);
+  }
+
+  private void apply(Machine machine, int from, int to) {
+    commands.subList(from, to).forEach(machine::apply);
+  }
+
+  private <T> T with(Function<Machine, T> experiment) {
+    try (Instance instance = host.create(host.nextReplay())) {
+      Machine machine = open(instance);
+      machine.lastApplied();
+      return experiment.apply(machine);
+    }
+  }
+
+  private Machine open(Instance instance) {
+    return instance.machine(commands.get(0).input().machine());
+  }
+
+  private long index(int position) {
+    return commands.get(position - 1).index();
+  }
+
+  private int position(long index) {
+    return (int) commands.stream().filter(command -> command.index() <= index).count();
+  }
+}

@@ -1,0 +1,48 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.sim.SimClock;
+import io.rafty.vertx.sim.SimEnv;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** The environment of a node that a test calls directly: time passes during the call, until its Future is complete. */
+final class ServerEnv extends SimEnv {
+
+  private final Simulation simulation;
+  private final String id;
+  private boolean crashed;
+
+  ServerEnv(Simulation simulation, String id, RandomGenerator random) {
+    super(simulation.world(), true, random, new SimClock(simulation.world(), 1), () -> { },
+      cause -> simulation.found(Finding.of("The node of " + id + " has failed: " + cause.getMessage(), cause)));
+    this.simulation = simulation;
+    this.id = id;
+  }
+
+  /** Not for a state machine, which runs on another thread while the node's waits for it. */
+  @Override
+  public boolean inContext() {
+    return simulation.isStepping() && super.inContext();
+  }
+
+  @Override
+  public <T> Future<T> call(Promise<T> promise, Supplier<Future<T>> work) {
+    if (simulation.isStepping()) {
+      return super.call(promise, work);
+    }
+    if (crashed) {
+      return Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED,
+        "this node of " + id + " has ended: after restart(\"" + id + "\"), get the new one with node(\"" + id + "\")"));
+    }
+    return simulation.complete(() -> super.call(promise, work));
+  }
+
+  @Override
+  public void die() {
+    crashed = true;
+    super.die();
+  }
+}

@@ -1,0 +1,110 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.sim.SimDisk;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** A server of the simulated cluster. Its disks and its folder outlive its processes. */
+final class SimulatedServer {
+
+  /** A simulated file is copied whenever it grows. */
+  private static final int SEGMENT_BYTES = 16 << 10;
+
+  private record Life(ServerEnv env, RaftNode node, Instance instance, List<SimulatedMachine> machines) {
+  }
+
+  private final Simulation simulation;
+  private final String id;
+  private SimDisk log;
+  private SimDisk snapshots;
+  private Optional<Life> life = Optional.empty();
+  private int lives;
+
+  SimulatedServer(Simulation simulation, String id) {
+    this.simulation = simulation;
+    this.id = id;
+    this.log = new SimDisk(simulation.world().split("log of " + id), simulation.world());
+    this.snapshots = new SimDisk(simulation.world().split("snapshots of " + id), simulation.world());
+  }
+
+  String id() {
+    return id;
+  }
+
+  boolean running() {
+    return life.isPresent();
+  }
+
+  RaftNode node() {
+    return life().node;
+  }
+
+  NodeState state() {
+    return node().state();
+  }
+
+  /** Its state machines, in the order of their names. */
+  List<SimulatedMachine> machines() {
+    return life().machines;
+  }
+
+  private Life life() {
+    return life.orElseThrow(() -> new IllegalStateException(id + " has crashed: call restart(\"" + id + "\") first"));
+  }
+
+  /** Starts a process with new state machines. */
+  Future<Void> start() {
+    simulation.tell(id, lives == 0 ? "starts" : "restarts");
+    RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++lives + " of " + id);
+    ServerEnv env = new ServerEnv(simulation, id, random.split());
+    InProcessPeers peers = InProcessPeers.create();
+    simulation.servers().forEach(to -> peers.register(to.id, new Link(simulation.network(), id, env, to)));
+    RaftOptions options = new RaftOptions(simulation.host().options().getRaftOptions()).setNodeId(id).setAddress(id);
+    Instance instance = simulation.host().create(id);
+    List<SimulatedMachine> machines = instance.machines().stream()
+      .map(machine -> new SimulatedMachine(simulation, env, machine, random.split())).toList();
+    StateMachines all = StateMachines.of(machines.get(0));
+    for (SimulatedMachine named : machines.subList(1, machines.size())) {
+      all = all.with(named.machine().name(), named);
+    }
+    RaftNode node = LocalNode.create(env, options, FileLog.create(log, SEGMENT_BYTES), FileSnapshots.create(snapshots),
+      all, peers);
+    life = Optional.of(new Life(env, node, instance, machines));
+    return node.start().onFailure(cause ->
+      simulation.found(Finding.of(id + " cannot start: " + cause.getMessage(), cause)));
+  }
+
+  /** Ends the process without warning. Log and snapshots lose a random part of what was not synced. */
+  void crash() {
+    Life ended = life();
+    simulation.tell(id, "crashes");
+    life = Optional.empty();
+    ended.env.die();
+    log = log.crash();
+    snapshots = snapshots.crash();
+    ended.machines.forEach(SimulatedMachine::abandon);
+    ended.instance.crash();
+  }
+
+  /** Releases the state machines at the end of a test. */
+  void close() {
+    life.ifPresent(ended -> {
+      life = Optional.empty();
+      ended.env.die();
+      if (!simulation.host().stuck()) {
+        ended.machines.forEach(SimulatedMachine::abandon);
+        ended.instance.close();
+      }
+    });
+  }
+}

@@ -1,0 +1,268 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.sim.World;
+import io.rafty.vertx.sim.story.StoryEvent;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a cluster in virtual time. It ends at the first {@link Finding}. */
+final class Simulation implements AutoCloseable {
+
+  /** How long the cluster may take for what a test waits for, in request timeouts. */
+  private static final int PATIENCE = 12;
+
+  private final Host host;
+  private final World world;
+  private final Network network;
+  private final Verdict verdict;
+  private final History history = new History();
+  private final List<SimulatedServer> servers = new ArrayList<>();
+  private final Set<String> isolated = new TreeSet<>();
+  private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
+  private List<Input> queries = List.of();
+  private Optional<Finding> finding = Optional.empty();
+  private Optional<StateMachineError> error = Optional.empty();
+  private boolean closed;
+
+  /** Takes over the host; {@code replay} tells the reader of a failure how to get the same run again. */
+  Simulation(Host host, String replay) {
+    this.host = host;
+    this.world = new World(host.options().getSeed());
+    this.network = new Network(world, world.split("network"));
+    this.verdict = new Verdict(host, world, history, replay);
+    for (int i = 1; i <= host.options().getServers(); i++) {
+      servers.add(new SimulatedServer(this, "s" + i));
+    }
+  }
+
+  Host host() {
+    return host;
+  }
+
+  World world() {
+    return world;
+  }
+
+  Network network() {
+    return network;
+  }
+
+  History history() {
+    return history;
+  }
+
+  List<SimulatedServer> servers() {
+    return servers;
+  }
+
+  /** Sets the queries by which states are compared. */
+  void compareBy(List<Input> comparing) {
+    queries = comparing;
+  }
+
+  void tell(String server, String text) {
+    world.tell(StoryEvent.Kind.NOTE, StoryEvent.Who.of(server), "", text);
+  }
+
+  /** Starts all servers, and waits until they are a cluster. */
+  void start() {
+    act(() -> servers.forEach(SimulatedServer::start));
+    settle();
+  }
+
+  void isolate(SimulatedServer server) {
+    tell(server.id(), "is isolated");
+    isolated.add(server.id());
+    for (SimulatedServer other : servers) {
+      network.cut(server.id(), other.id());
+      network.cut(other.id(), server.id());
+    }
+  }
+
+  void heal() {
+    if (!isolated.isEmpty()) {
+      tell("", "the network heals");
+    }
+    isolated.clear();
+    network.heal();
+  }
+
+  boolean isIsolated(SimulatedServer server) {
+    return isolated.contains(server.id());
+  }
+
+  /** The leader that all running servers follow which are not isolated, if they are a majority of its voters. */
+  Optional<SimulatedServer> leader() {
+    List<SimulatedServer> reached = servers.stream()
+      .filter(server -> server.running() && server.state().running() && (servers.size() == 1 || !isIsolated(server)))
+      .toList();
+    return reached.stream().filter(leader -> leader.state().isLeader() && reached.stream().filter(server ->
+      server.state().leaderId().equals(Optional.of(leader.id())) && server.state().term() == leader.state().term())
+      .count() > servers.size() / 2).findFirst();
+  }
+
+  /** Waits until every server has applied the whole log, and no state machine is in use. */
+  void settle() {
+    demand("the servers do not catch up", () -> leader().filter(leader -> servers.stream().allMatch(server ->
+      server.state().lastApplied() == leader.state().lastIndex()
+        && server.machines().stream().allMatch(SimulatedMachine::idle))).isPresent());
+  }
+
+  /** Compares all replicas once they have caught up, and returns whether there was anything to compare. */
+  boolean compare() {
+    settle();
+    return result(() -> {
+      boolean seen = false;
+      for (int i = 0; i < servers.get(0).machines().size(); i++) {
+        SimulatedMachine first = servers.get(0).machines().get(i);
+        State state = first.machine().state(queries);
+        seen |= !state.views().isEmpty();
+        for (SimulatedServer other : servers.subList(1, servers.size())) {
+          compare(first, state, other.machines().get(i));
+        }
+      }
+      return seen;
+    });
+  }
+
+  private void compare(SimulatedMachine first, State state, SimulatedMachine second) {
+    String name = first.machine().name();
+    String one = first.machine().server();
+    String other = second.machine().server();
+    state.difference(one, second.machine().state(queries), other).ifPresent(difference -> {
+      throw Finding.difference(name, "After entry " + servers.get(0).state().lastApplied() + ", the replicas"
+        + (name.isEmpty() ? "" : " of '" + name + "'") + " differ in " + difference
+        + "\n  " + one + " " + first.origin() + "; " + other + " " + second.origin() + ".");
+    });
+  }
+
+  /** Lets time pass until a condition holds. If it does not in time, the test has asked for something impossible. */
+  void demand(String otherwise, BooleanSupplier condition) {
+    if (!runUntil(condition, patience())) {
+      throw new IllegalStateException("After " + patience() + " ms of simulated time with seed " + world.seed() + ", "
+        + otherwise + ": " + servers.stream().map(this::describe).collect(Collectors.joining("; ")));
+    }
+  }
+
+  private String describe(SimulatedServer server) {
+    if (!server.running()) {
+      return server.id() + " has crashed";
+    }
+    NodeState state = server.state();
+    return server.id() + (isIsolated(server) ? " is isolated" : " is " + state.role() + " at entry "
+      + state.lastApplied() + (state.note().isEmpty() ? "" : " (" + state.note() + ")"));
+  }
+
+  private long patience() {
+    return PATIENCE * Math.max(host.options().getRaftOptions().getRequestTimeout(),
+      5 * host.options().getRaftOptions().getMaxElectionTimeout());
+  }
+
+  /** Makes a call, and lets time pass until it is complete, but not for ever. */
+  <T> Future<T> complete(Supplier<Future<T>> call) {
+    Future<T> future = result(call);
+    runUntil(future::isComplete, patience());
+    return future;
+  }
+
+  /** Lets time pass until a condition holds, for {@code millis} at most, and returns whether it holds. */
+  boolean runUntil(BooleanSupplier condition, long millis) {
+    long limit = world.micros() + millis * 1000;
+    return result(() -> {
+      while (finding.isEmpty() && !condition.getAsBoolean()) {
+        if (!world.step(limit)) {
+          return false;
+        }
+      }
+      return true;
+    });
+  }
+
+  void act(Runnable work) {
+    result(() -> {
+      work.run();
+      return true;
+    });
+  }
+
+  /** The one way from a test into the simulation. What is found meanwhile leaves it as a {@link StateMachineError}. */
+  private <T> T result(Supplier<T> work) {
+    if (error.isPresent()) {
+      throw error.get();
+    }
+    if (closed) {
+      throw new IllegalStateException("the test cluster is closed");
+    }
+    if (Vertx.currentContext() != null || !stepping.compareAndSet(null, Thread.currentThread())) {
+      throw new IllegalStateException("a test cluster was called on '" + Thread.currentThread().getName() + "': call it"
+        + " on the thread of the test alone, never from a Vert.x context, a state machine or a handler of a node");
+    }
+    try {
+      T result = work.get();
+      if (finding.isEmpty()) {
+        return result;
+      }
+    } catch (Finding found) {
+      found(found);
+    } finally {
+      stepping.set(null);
+    }
+    error = Optional.of(verdict.of(finding.orElseThrow(), queries));
+    throw error.get();
+  }
+
+  /** True if the caller is a part of the simulation, and not the test. */
+  boolean isStepping() {
+    return Thread.currentThread().equals(stepping.get());
+  }
+
+  void found(Finding found) {
+    finding = finding.or(() -> Optional.of(found));
+  }
+
+  /** Makes a call for a node, which would take a finding for a failure of the state machine and go on. */
+  <T> T watching(Supplier<T> call) {
+    if (finding.isPresent()) {
+      throw finding.get();
+    }
+    try {
+      return call.get();
+    } catch (Finding found) {
+      found(found);
+      throw found;
+    }
+  }
+
+  @Override
+  public void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try (host) {
+      Optional<Finding> failure = Optional.empty();
+      for (SimulatedServer server : servers) {
+        try {
+          server.close();
+        } catch (Finding found) {
+          failure = Optional.of(found);
+        }
+      }
+      if (failure.isPresent() && error.isEmpty()) {
+        throw verdict.of(failure.get(), queries);
+      }
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Looks for mistakes that make the replicas of a state machine differ. For each seed, it sends random commands to a
+ * simulated cluster whose servers crash, are isolated, and take and restore snapshots. It compares every result, and at
+ * the end all states, as {@link TestCluster#assertSameState} does. Then it replays the commands outside the cluster,
+ * with one kind of disturbance at a time.
+ *
+ * <pre>{@code
+ * StateMachineCheck.create(server -> new Counter())
+ *   .commands(Codec.text(), random -> "add " + random.nextInt(10))
+ *   .run();
+ * }</pre>
+ *
+ * <p>A generator must take all its randomness from its argument. Few different keys find more than many, because
+ * commands then meet the effects of earlier ones.
+ */
+public final class StateMachineCheck {
+
+  private static final String SEED = "rafty.test.seed";
+  private static final String SEEDS = "rafty.test.seeds";
+  private static final int QUERIES_PER_GENERATOR = 16;
+  /** About what the log adds to a command. */
+  private static final int ENTRY_BYTES = 40;
+
+  private final Function<TestServer, StateMachines> factory;
+  private final List<Function<RandomGenerator, Input>> commands = new ArrayList<>();
+  private final List<Function<RandomGenerator, Input>> queries = new ArrayList<>();
+  private TestOptions options = new TestOptions();
+  private int seeds = 10;
+  private int commandsPerSeed = 200;
+
+  private StateMachineCheck(Function<TestServer, StateMachines> factory) {
+    this.factory = factory;
+  }
+
+  /** A check of the state machine that the factory creates, a new instance in each call. */
+  public static StateMachineCheck create(Function<TestServer, StateMachine> factory) {
+    return createWithMachines(factory.andThen(StateMachines::of));
+  }
+
+  /** The same for several state machines in one node. */
+  public static StateMachineCheck createWithMachines(Function<TestServer, StateMachines> factory) {
+    return new StateMachineCheck(factory);
+  }
+
+  /** Adds a generator of commands. Each command comes from one of the generators, all with the same chance. */
+  public StateMachineCheck commands(Function<RandomGenerator, Buffer> generator) {
+    commands.add(generator.andThen(bytes -> Input.of(StateMachines.UNNAMED, bytes)));
+    return this;
+  }
+
+  /** The same for typed commands, which messages show with their {@code toString}. */
+  public <C> StateMachineCheck commands(Codec<C> codec, Function<RandomGenerator, C> generator) {
+    return commands(StateMachines.UNNAMED, codec, generator);
+  }
+
+  /** The same for the state machine of that name. */
+  public <C> StateMachineCheck commands(String machine, Codec<C> codec, Function<RandomGenerator, C> generator) {
+    commands.add(typed(machine, codec, generator));
+    return this;
+  }
+
+  /** Adds a generator of queries by which states are compared. Their answers must depend on the state alone. */
+  public StateMachineCheck queries(Function<RandomGenerator, Buffer> generator) {
+    queries.add(generator.andThen(bytes -> Input.of(StateMachines.UNNAMED, bytes)));
+    return this;
+  }
+
+  /** The same for typed queries. */
+  public <Q> StateMachineCheck queries(Codec<Q> codec, Function<RandomGenerator, Q> generator) {
+    return queries(StateMachines.UNNAMED, codec, generator);
+  }
+
+  /** The same for the state machine of that name. */
+  public <Q> StateMachineCheck queries(String machine, Codec<Q> codec, Function<RandomGenerator, Q> generator) {
+    queries.add(typed(machine, codec, generator));
+    return this;
+  }
+
+  private static <T> Function<RandomGenerator, Input> typed(String machine, Codec<T> codec,
+                                                            Function<RandomGenerator, T> generator) {
+    return generator.andThen(value -> new Input(machine, codec.encode(value).copy(), Shown.object(value)));
+  }
+
+  /** Sets the options of the cluster, and the first seed. */
+  public StateMachineCheck options(TestOptions options) {
+    this.options = new TestOptions(options);
+    return this;
+  }
+
+  /** Sets how many seeds {@link #run()} plays; by default 10. */
+  public StateMachineCheck seeds(int seeds) {
+    this.seeds = positive("seeds", seeds);
+    return this;
+  }
+
+  /** Sets how many commands are sent for one seed; by default 200. */
+  public StateMachineCheck commandsPerSeed(int count) {
+    this.commandsPerSeed = positive("commandsPerSeed", count);
+    return this;
+  }
+
+  private static int positive(String name, long value) {
+    if (value < 1 || value > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(name + " is " + value + "; allowed: 1 to " + Integer.MAX_VALUE);
+    }
+    return (int) value;
+  }
+
+  /**
+   * Plays the same seeds in every run of the test. The system property {@code rafty.test.seeds} sets another number of
+   * seeds, and {@code rafty.test.seed} selects a single one.
+   *
+   * @throws StateMachineError at the first mistake
+   */
+  public void run() {
+    long first = property(SEED, options.getSeed());
+    int count = System.getProperty(SEED) == null ? positive(SEEDS, property(SEEDS, seeds)) : 1;
+    for (int i = 0; i < count; i++) {
+      run(first + i);
+    }
+  }
+
+  private static long property(String name, long otherwise) {
+    String value = System.getProperty(name);
+    try {
+      return value == null ? otherwise : Long.parseLong(value);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("the system property " + name + " is '" + value + "': give a whole number", e);
+    }
+  }
+
+  /**
+   * Plays one seed: the same commands and faults each time.
+   *
+   * @throws StateMachineError at the first mistake
+   */
+  public void run(long seed) {
+    if (commands.isEmpty()) {
+      throw new IllegalStateException("the check has no commands: call commands(...) before run()");
+    }
+    RandomGenerator random = new SplittableRandom(seed);
+    List<Input> sent = Stream.generate(() -> commands.get(random.nextInt(commands.size())).apply(random))
+      .limit(commandsPerSeed).toList();
+    List<Input> asked = queries.stream()
+      .flatMap(generator -> Stream.generate(() -> generator.apply(random)).limit(QUERIES_PER_GENERATOR))
+      .distinct().toList();
+    TestOptions own = new TestOptions(options).setSeed(seed);
+    long meanBytes = sent.stream().mapToLong(command -> command.bytes().length()).sum() / sent.size();
+    // a snapshot every few commands, so that a server that was away needs one
+    own.getRaftOptions().setSnapshots(new SnapshotOptions()
+      .setLogBytes(random.nextInt(3, 20) * (meanBytes + ENTRY_BYTES)));
+    try (Simulation simulation = new Simulation(new Host(own, factory),
+      "To replay it, call run(" + seed + "), or run the test with -D" + SEED + "=" + seed)) {
+      new RandomRun(simulation).play(sent, asked);
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A cluster of real nodes with the application's state machine, whose network, logs and clocks are simulated. Time
+ * passes only during a call, as fast as it can be computed, and the same test always gives the same run.
+ *
+ * <pre>{@code
+ * try (TestCluster cluster = TestCluster.create(3, server -> new Counter())) {
+ *   cluster.request(Buffer.buffer("add 1"));
+ *   String leader = cluster.leader();
+ *   cluster.crash(leader);
+ *   cluster.request(Buffer.buffer("add 2"));
+ *   cluster.restart(leader);
+ *   cluster.assertSameState();
+ * }
+ * }</pre>
+ *
+ * <p>Every call throws a {@link StateMachineError} once two servers have given different results for a command, or a
+ * state machine has failed. Calls block, so make them on the thread of the test, and not on a Vert.x context.
+ */
+public final class TestCluster implements AutoCloseable {
+
+  private final Simulation simulation;
+
+  private TestCluster(Simulation simulation) {
+    this.simulation = simulation;
+  }
+
+  /**
+   * Starts a cluster, and returns when it has a leader.
+   *
+   * @param factory creates a new instance each time a server starts
+   */
+  public static TestCluster create(int servers, Function<TestServer, StateMachine> factory) {
+    return create(new TestOptions().setServers(servers), factory);
+  }
+
+  /** The same with options. */
+  public static TestCluster create(TestOptions options, Function<TestServer, StateMachine> factory) {
+    return createWithMachines(options, factory.andThen(StateMachines::of));
+  }
+
+  /** The same for several state machines in one node. */
+  public static TestCluster createWithMachines(TestOptions options, Function<TestServer, StateMachines> factory) {
+    Simulation simulation = new Simulation(new Host(new TestOptions(options), factory),
+      "To replay it, run the test again with TestOptions.setSeed(" + options.getSeed() + "); the default is 1.");
+    try {
+      simulation.start();
+    } catch (RuntimeException | Error e) {
+      simulation.close();
+      throw e;
+    }
+    return new TestCluster(simulation);
+  }
+
+  /** The ids of all servers, running or not: {@code s1}, {@code s2} and so on. */
+  public List<String> servers() {
+    return simulation.servers().stream().map(SimulatedServer::id).toList();
+  }
+
+  /**
+   * Waits for a leader that a majority follows, and returns its id.
+   *
+   * @throws IllegalStateException if too many servers have crashed or are isolated
+   */
+  public String leader() {
+    simulation.demand("there is no leader, which needs a majority", () -> simulation.leader().isPresent());
+    return simulation.leader().orElseThrow().id();
+  }
+
+  /** The ids of all servers but the {@link #leader()}. */
+  public List<String> followers() {
+    String leader = leader();
+    return servers().stream().filter(id -> !id.equals(leader)).toList();
+  }
+
+  /**
+   * The node of a running server, until that crashes: for typed requests, named state machines, reads and failures.
+   * Time passes during each call until its Future is complete, so {@code await()} returns at once. A Future that is
+   * still open after twelve request timeouts is returned open.
+   */
+  public RaftNode node(String id) {
+    return server(id).node();
+  }
+
+  /** Sends a command to the leader and returns its result, or throws what {@link RaftNode#request} fails with. */
+  public Buffer request(Buffer command) {
+    return result(node(leader()).request(command));
+  }
+
+  /** Asks the leader a query and returns its answer, or throws what {@link RaftNode#read} fails with. */
+  public Buffer read(Buffer query) {
+    return result(node(leader()).read(query));
+  }
+
+  private static <T> T result(Future<T> call) {
+    if (!call.isComplete()) {
+      throw new IllegalStateException("the node has not answered within twelve request timeouts");
+    }
+    return call.await();
+  }
+
+  /**
+   * Ends a server without warning. Its state machine is closed, but its folder stays as it was before that, as after
+   * {@code kill -9}.
+   */
+  public void crash(String id) {
+    simulation.act(server(id)::crash);
+  }
+
+  /** Starts a server again, with a new state machine and its old log, snapshots and folder. Crashes it if it runs. */
+  public void restart(String id) {
+    SimulatedServer server = server(id);
+    if (server.running()) {
+      crash(id);
+    }
+    result(simulation.complete(server::start));
+  }
+
+  /** Cuts a server off from all others, in both directions, until {@link #heal()}. */
+  public void isolate(String id) {
+    simulation.act(() -> simulation.isolate(server(id)));
+  }
+
+  /** Ends all isolation. Servers that have crashed stay down. */
+  public void heal() {
+    simulation.act(simulation::heal);
+  }
+
+  /** Lets a server take a snapshot with all acknowledged commands, which it uses at its next restart. */
+  public void snapshot(String id) {
+    result(node(id).snapshot()).close();
+  }
+
+  /** Lets simulated time pass: the cluster time that later commands get, but not the real clock. */
+  public void advance(Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more");
+    }
+    simulation.runUntil(() -> false, time.toMillis());
+  }
+
+  /**
+   * Waits until all servers have applied all commands, and compares their state machines: by the answers to these
+   * queries, and by the digest or, without one, by the bytes of a snapshot in any order.
+   *
+   * @throws StateMachineError     if they differ
+   * @throws IllegalStateException if a server has crashed or is isolated, or if there is nothing to compare by
+   */
+  public void assertSameState(Buffer... queries) {
+    assertSameState(StateMachines.UNNAMED, queries);
+  }
+
+  /** The same, with queries for the state machine of that name. The other state machines are compared, too. */
+  public void assertSameState(String machine, Buffer... queries) {
+    for (SimulatedServer server : simulation.servers()) {
+      if (server.machines().stream().noneMatch(each -> each.machine().name().equals(machine))) {
+        throw new IllegalArgumentException(server.id() + " has no state machine '" + machine + "'");
+      }
+      if (simulation.isIsolated(server)) {
+        throw new IllegalStateException(server.id() + " is isolated, and cannot catch up: call heal() first");
+      }
+    }
+    simulation.compareBy(Stream.of(queries).map(query -> Input.of(machine, query)).toList());
+    if (!simulation.compare()) {
+      throw new IllegalStateException("there is nothing to compare the states by: pass queries to assertSameState, or"
+        + " implement digest() or snapshot()");
+    }
+  }
+
+  private SimulatedServer server(String id) {
+    return simulation.servers().stream().filter(server -> server.id().equals(id)).findFirst()
+      .orElseThrow(() -> new IllegalArgumentException("there is no server '" + id + "'; the cluster has " + servers()));
+  }
+
+  /** Closes all state machines, and deletes their folders. */
+  @Override
+  public void close() {
+    simulation.close();
+  }
+}

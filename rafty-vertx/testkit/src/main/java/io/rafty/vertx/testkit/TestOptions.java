@@ -1,0 +1,92 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.RaftOptions;
+
+/** Options of a {@link TestCluster} or a {@link StateMachineCheck}. */
+public final class TestOptions {
+
+  private static final int MOST_SERVERS = 9;
+
+  private int servers = 3;
+  private long seed = 1;
+  private boolean compareSnapshots = true;
+  private long callTimeout = 30_000;
+  private RaftOptions raftOptions = new RaftOptions();
+
+  /** Options with every default. */
+  public TestOptions() {
+  }
+
+  /** A copy. */
+  public TestOptions(TestOptions other) {
+    servers = other.servers;
+    seed = other.seed;
+    compareSnapshots = other.compareSnapshots;
+    callTimeout = other.callTimeout;
+    raftOptions = new RaftOptions(other.raftOptions);
+  }
+
+  /** The number of servers, from 1 to 9; by default 3. */
+  public int getServers() {
+    return servers;
+  }
+
+  /** Sets {@link #getServers()}. */
+  public TestOptions setServers(int servers) {
+    if (servers < 1 || servers > MOST_SERVERS) {
+      throw new IllegalArgumentException("servers is " + servers + "; allowed: 1 to " + MOST_SERVERS);
+    }
+    this.servers = servers;
+    return this;
+  }
+
+  /** Determines all elections, delays and faults; by default 1. A check begins with this seed, and counts up. */
+  public long getSeed() {
+    return seed;
+  }
+
+  /** Sets {@link #getSeed()}. */
+  public TestOptions setSeed(long seed) {
+    this.seed = seed;
+    return this;
+  }
+
+  /**
+   * Whether equal states must have snapshots of the same bytes, in any order; by default true. This applies only to a
+   * state machine without a digest. If false, its states are compared by results and queries alone.
+   */
+  public boolean isCompareSnapshots() {
+    return compareSnapshots;
+  }
+
+  /** Sets {@link #isCompareSnapshots()}. */
+  public TestOptions setCompareSnapshots(boolean compareSnapshots) {
+    this.compareSnapshots = compareSnapshots;
+    return this;
+  }
+
+  /** The real milliseconds after which a call of the state machine counts as stuck; by default 30,000. */
+  public long getCallTimeout() {
+    return callTimeout;
+  }
+
+  /** Sets {@link #getCallTimeout()}; make it large to stop in a debugger. */
+  public TestOptions setCallTimeout(long callTimeout) {
+    if (callTimeout < 1) {
+      throw new IllegalArgumentException("callTimeout is " + callTimeout + " ms; allowed: 1 or more");
+    }
+    this.callTimeout = callTimeout;
+    return this;
+  }
+
+  /** The options of every node. The kit sets id and address; a check also sets the options of snapshots. */
+  public RaftOptions getRaftOptions() {
+    return raftOptions;
+  }
+
+  /** Sets {@link #getRaftOptions()}. */
+  public TestOptions setRaftOptions(RaftOptions raftOptions) {
+    this.raftOptions = new RaftOptions(raftOptions);
+    return this;
+  }
+}

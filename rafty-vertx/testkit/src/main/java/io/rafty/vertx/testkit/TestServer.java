@@ -1,0 +1,33 @@
+package io.rafty.vertx.testkit;
+
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+
+/** What a simulated server gives to the factory of its state machine, each time it starts. */
+public final class TestServer {
+
+  private final String id;
+  private final Path folder;
+  private final Vertx vertx;
+
+  TestServer(String id, Path folder, Vertx vertx) {
+    this.id = id;
+    this.folder = folder;
+    this.vertx = vertx;
+  }
+
+  /** {@code s1}, {@code s2} and so on; {@code replay1} and so on for instances that run outside the cluster. */
+  public String id() {
+    return id;
+  }
+
+  /** A real folder of this server alone. It is empty at first, survives crashes, and is deleted after the test. */
+  public Path folder() {
+    return folder;
+  }
+
+  /** A real Vert.x, for {@code executeBlocking}. The state machine is called on one of its event loops. */
+  public Vertx vertx() {
+    return vertx;
+  }
+}

@@ -1,0 +1,223 @@
+package io.rafty.vertx.testkit;
+
+import static io.vertx.core.buffer.Buffer.buffer;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** The stories that an application can tell with a test cluster, and what it hears when it misuses one. */
+class TestClusterTest {
+
+  private static void says(Class<? extends Throwable> type, Executable call, String... words) {
+    String message = assertThrows(type, call).getMessage();
+    for (String each : words) {
+      assertTrue(message.contains(each), () -> "'" + each + "' is not in:\n" + message);
+    }
+  }
+
+  @Test
+  void theOthersGoOnWithoutACrashedLeaderWhichCatchesUpAfterItsRestart() {
+    try (TestCluster cluster = TestCluster.create(3, server -> new Tally())) {
+      cluster.request(buffer("a 1"));
+      String first = cluster.leader();
+
+      cluster.crash(first);
+      assertEquals(buffer("3"), cluster.request(buffer("a 2")));
+      assertNotEquals(first, cluster.leader());
+
+      cluster.restart(first);
+      cluster.assertSameState();
+      assertEquals(buffer("3"), cluster.node(first).readLocal(buffer("a")).await());
+    }
+  }
+
+  @Test
+  void anIsolatedLeaderIsReplacedAndAnswersNoReadUntilTheNetworkHeals() {
+    try (TestCluster cluster = TestCluster.create(3, server -> new Tally())) {
+      cluster.request(buffer("a 1"));
+      String first = cluster.leader();
+
+      cluster.isolate(first);
+      cluster.request(buffer("a 2"));
+      assertInstanceOf(RejectedException.class, cluster.node(first).read(buffer("a")).cause());
+      assertEquals(buffer("1"), cluster.node(first).readLocal(buffer("a")).await());
+
+      cluster.heal();
+      assertEquals(buffer("3"), cluster.node(first).read(buffer("a")).await());
+    }
+  }
+
+  @Test
+  void aRefusalReachesTheCaller() {
+    try (TestCluster cluster = TestCluster.create(3, server -> new Tally())) {
+      says(CommandFailedException.class, () -> cluster.request(buffer("a -1")), "there is no a");
+      assertEquals(buffer("0"), cluster.read(buffer("a")));
+    }
+  }
+
+  @Test
+  void aRestartUsesTheSnapshotInsteadOfTheCommandsBeforeIt() {
+    List<String> applied = new ArrayList<>();
+    try (TestCluster cluster = TestCluster.create(1, server -> new Tally() {
+      @Override
+      long add(Buffer command) {
+        applied.add(command.toString());
+        return super.add(command);
+      }
+    })) {
+      cluster.request(buffer("a 1"));
+      cluster.snapshot("s1");
+      cluster.request(buffer("a 2"));
+
+      cluster.restart("s1");
+
+      assertEquals(buffer("3"), cluster.read(buffer("a")));
+      assertEquals(List.of("a 1", "a 2", "a 2"), applied);
+    }
+  }
+
+  @Test
+  void aFolderSurvivesACrashAndIsDeletedAtTheEnd() {
+    List<Path> folders = new ArrayList<>();
+    try (TestCluster cluster = TestCluster.create(3, server -> {
+      folders.add(server.folder());
+      return new FileTally(server);
+    })) {
+      cluster.request(buffer("a 1"));
+      cluster.assertSameState(buffer("a"));
+
+      cluster.crash("s2");
+      assertTrue(Files.exists(folders.get(1).resolve("state.json")));
+      cluster.restart("s2");
+
+      assertEquals(folders.get(1), folders.get(3));
+      assertEquals(buffer("2"), cluster.request(buffer("a 1")));
+      cluster.assertSameState(buffer("a"));
+    }
+    assertFalse(Files.exists(folders.get(0).getParent()));
+  }
+
+  @Test
+  void tenMinutesPassForTheStateMachineWhichRunsOnAnEventLoop() {
+    try (TestCluster cluster = TestCluster.create(1, server -> new Tally() {
+      @Override
+      public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+        return answer(Duration.ofMillis(clusterMillis).toMinutes() + " " + Context.isOnEventLoopThread());
+      }
+    })) {
+      assertEquals(buffer("0 true"), cluster.request(buffer("now")));
+      cluster.advance(Duration.ofMinutes(10));
+      assertEquals(buffer("10 true"), cluster.request(buffer("now")));
+    }
+  }
+
+  @Test
+  void namedStateMachinesTakeTypedRequestsAtAFollower() {
+    try (TestCluster cluster = TestCluster.createWithMachines(new TestOptions(),
+      server -> StateMachines.of(new Tally()).with("other", new Tally()))) {
+      RaftNode follower = cluster.node(cluster.followers().get(0));
+
+      assertEquals("5", follower.machine("other").typed(Codec.text(), Codec.text()).request("a 5").await());
+
+      assertEquals(buffer("0"), cluster.read(buffer("a")));
+      cluster.assertSameState("other", buffer("a"));
+    }
+  }
+
+  @Test
+  void statesThatDifferAreShownSideBySide() {
+    try (TestCluster cluster = TestCluster.create(3, server -> new Tally() {
+      @Override
+      long add(Buffer command) {
+        return super.add(server.id().equals("s3") ? buffer("b 1") : command);
+      }
+    })) {
+      cluster.request(buffer("a 1"));
+
+      says(StateMachineError.class, () -> cluster.assertSameState(buffer("a")),
+        "the replicas differ in the answer to the query a\n  s1: 1\n  s3: 0", "depend on the server", "Seed 1.");
+    }
+  }
+
+  @Test
+  void aComparisonThatWouldProveNothingIsRefused() {
+    try (TestCluster cluster = TestCluster.create(3, server -> new Tally() {
+      @Override
+      public Future<Optional<ChunkSource>> snapshot() {
+        return Future.succeededFuture(Optional.empty());
+      }
+    })) {
+      says(IllegalStateException.class, cluster::assertSameState, "nothing to compare");
+      cluster.isolate("s1");
+      says(IllegalStateException.class, () -> cluster.assertSameState(buffer("a")), "call heal() first");
+      cluster.heal();
+      cluster.crash("s2");
+      says(IllegalStateException.class, () -> cluster.assertSameState(buffer("a")), "call restart(\"s2\") first");
+    }
+  }
+
+  @Test
+  void whatCannotWorkSaysWhy() {
+    TestCluster cluster = TestCluster.create(3, server -> new Tally());
+    RaftNode old = cluster.node("s1");
+    cluster.crash("s1");
+    cluster.isolate("s2");
+
+    says(IllegalStateException.class, cluster::leader, "needs a majority", "s1 has crashed; s2 is isolated");
+    says(RejectedException.class, () -> old.request(buffer("a 1")).await(), "get the new one with node(\"s1\")");
+    says(IllegalArgumentException.class, () -> cluster.crash("s4"), "the cluster has [s1, s2, s3]");
+    cluster.close();
+    says(IllegalStateException.class, cluster::heal, "is closed");
+  }
+
+  @Test
+  void aStateMachineCannotCallItsCluster() {
+    AtomicReference<TestCluster> own = new AtomicReference<>();
+    try (TestCluster cluster = TestCluster.create(1, server -> new Tally() {
+      @Override
+      public Future<Buffer> query(Buffer key) {
+        return own.get().node("s1").request(key);
+      }
+    })) {
+      own.set(cluster);
+
+      says(IllegalStateException.class, () -> cluster.read(buffer("a 1")), "on the thread of the test alone");
+    }
+  }
+
+  @Test
+  void everyMethodOfAStateMachineIsPassedOn() throws NoSuchMethodException {
+    for (Method method : StateMachine.class.getMethods()) {
+      if (!Modifier.isStatic(method.getModifiers())) {
+        assertEquals(SimulatedMachine.class,
+          SimulatedMachine.class.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass(),
+          method::toString);
+      }
+    }
+  }
+}
