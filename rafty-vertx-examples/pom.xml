@@ -78,6 +78,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -91,7 +97,7 @@
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- the project to copy is no module, but its class is compiled and run with the tests -->
+            <!-- the project to copy is no module, but its classes are compiled and run with the tests -->
             <id>starter</id>
             <goals>
               <goal>add-test-source</goal>
@@ -99,6 +105,7 @@
             <configuration>
               <sources>
                 <source>starter/src/main/java</source>
+                <source>starter/src/test/java</source>
               </sources>
             </configuration>
           </execution>

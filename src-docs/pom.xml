@@ -42,6 +42,11 @@
       <artifactId>rafty-vertx-ops</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-testkit</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- what the sources may name -->
     <dependency>
       <groupId>io.vertx</groupId>
@@ -79,13 +84,13 @@
               <goal>javadoc-no-fork</goal>
             </goals>
             <configuration>
-              <sourcepath>${library}/core/src/main/java;${library}/client/src/main/java;${library}/shared/src/main/java;${library}/cluster/src/main/java;${library}/ops/src/main/java</sourcepath>
+              <sourcepath>${library}/core/src/main/java;${library}/client/src/main/java;${library}/shared/src/main/java;${library}/cluster/src/main/java;${library}/ops/src/main/java;${library}/testkit/src/main/java</sourcepath>
               <doctitle>rafty-vertx</doctitle>
               <windowtitle>rafty-vertx API</windowtitle>
               <header><![CDATA[<a href="{@docRoot}/../index.html">Manual</a>]]></header>
               <bottom>rafty-vertx ${project.version}</bottom>
               <use>false</use>
-              <excludePackageNames>io.rafty.vertx.node:io.rafty.vertx.options:io.rafty.vertx.protocol:io.rafty.vertx.server:io.rafty.vertx.session:io.rafty.vertx.tool:io.rafty.vertx.warmup</excludePackageNames>
+              <excludePackageNames>io.rafty.vertx.node:io.rafty.vertx.options:io.rafty.vertx.protocol:io.rafty.vertx.server:io.rafty.vertx.session:io.rafty.vertx.sim:io.rafty.vertx.sim.*:io.rafty.vertx.tool:io.rafty.vertx.warmup</excludePackageNames>
               <groups>
                 <group>
                   <title>Core</title>
@@ -102,6 +107,10 @@
                 <group>
                   <title>Monitoring</title>
                   <packages>io.rafty.vertx.metrics:io.rafty.vertx.health:io.rafty.vertx.status:io.rafty.vertx.page</packages>
+                </group>
+                <group>
+                  <title>Test kit</title>
+                  <packages>io.rafty.vertx.testkit</packages>
                 </group>
                 <group>
                   <title>Custom storage and transport</title>

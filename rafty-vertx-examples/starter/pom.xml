@@ -30,6 +30,17 @@
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>rafty-vertx-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>5.14.1</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -37,6 +48,11 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.13.0</version>
+      </plugin>
+      <plugin>
+        <!-- the version that Maven 3.8 would choose runs no tests of JUnit 5 -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.2</version>
       </plugin>
       <plugin>
         <!-- one jar with all dependencies -->
