@@ -17,6 +17,7 @@ final class History {
   private final SortedMap<Long, Applied> applied = new TreeMap<>();
   private final Map<Input, Input> labelled = new HashMap<>();
   private final List<Long> resumptions = new ArrayList<>();
+  private final Map<String, Long> synced = new HashMap<>();
 
   /** Remembers how to show a command that will come back from the log as bytes. */
   void sending(Input command) {
@@ -28,14 +29,33 @@ final class History {
     return new Command(index, clusterMillis, labelled.getOrDefault(plain, plain));
   }
 
-  /** Takes a server's answer; {@code origin} says how that server came by its state. */
-  void applied(Command command, Answer answer, String server, String origin) {
+  /** Takes a server's answers; {@code origin} says how that server came by its state. */
+  void applied(List<Applying> batch, String server, String origin) {
+    batch.forEach(each -> applied(each.command(), each.answer(), server, origin));
+  }
+
+  private void applied(Command command, Answer answer, String server, String origin) {
     Applied first = applied.putIfAbsent(command.index(), new Applied(command, answer, server, origin));
     if (first != null && !first.answer.equals(answer)) {
       String second = server.equals(first.server) ? server + " after its restart" : server;
       throw Finding.difference(command.input().machine(), "Replicas differ in the result of " + command
         + first.answer.beside(first.server, answer, second)
         + "\n  " + first.server + " " + first.origin + "; " + second + " " + origin + ".");
+    }
+  }
+
+  /** A database has promised to keep all entries up to that one. */
+  void synced(Machine machine, long index) {
+    synced.put(machine.server() + "/" + machine.name(), index);
+  }
+
+  /** Holds a database that has been opened to its last promise. */
+  void opened(Machine machine, long index) {
+    long promised = synced.getOrDefault(machine.server() + "/" + machine.name(), 0L);
+    if (index < promised) {
+      throw Finding.of(machine.describe("open()") + " has returned " + index + " after a crash, but sync() had returned"
+        + " " + promised + " before it. sync() must write all changes and their index to the files, since the node then"
+        + " deletes those entries from its log. A crash loses what only close() writes.");
     }
   }
 

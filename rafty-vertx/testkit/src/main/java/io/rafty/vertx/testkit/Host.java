@@ -28,6 +28,8 @@ import java.util.function.Supplier;
  */
 final class Host implements AutoCloseable {
 
+  static final String NO_FUTURE = "null was returned instead of a Future";
+
   private final TestOptions options;
   private final Function<TestServer, StateMachines> factory;
   private final Path folders;
@@ -88,8 +90,7 @@ final class Host implements AutoCloseable {
     BlockingQueue<AsyncResult<T>> end = new ArrayBlockingQueue<>(1);
     context.runOnContext(nothing -> {
       try {
-        Objects.requireNonNull(call.get(), "null was returned instead of a Future")
-          .onComplete(result -> end.add(result));
+        Objects.requireNonNull(call.get(), NO_FUTURE).onComplete(result -> end.add(result));
       } catch (Throwable thrown) {
         end.add(Future.failedFuture(thrown));
       }

@@ -1,7 +1,10 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -10,7 +13,9 @@ import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -27,6 +32,8 @@ final class Machine {
   private final StateMachine machine;
   private Optional<Buffer> lastChunk = Optional.empty();
   private int repeats;
+  private boolean open;
+  private boolean closed;
 
   Machine(Host host, Context context, String server, String name, StateMachine machine) {
     this.host = host;
@@ -63,29 +70,74 @@ final class Machine {
     return call(method, own -> Future.succeededFuture(call.apply(own)));
   }
 
-  private String describe(String method) {
+  String describe(String method) {
     return "On " + server + ", " + method + (name.isEmpty() ? "" : " of '" + name + "'");
   }
 
+  boolean takesBatches() {
+    return machine instanceof BatchStateMachine;
+  }
+
+  boolean isOnDisk() {
+    return machine instanceof DiskStateMachine;
+  }
+
+  /** Begins its life as a node does, and returns the last entry that it has already. */
+  long open() {
+    long index = call(isOnDisk() ? "open()" : "lastApplied()", StateMachine::lastApplied);
+    open = true;
+    return index;
+  }
+
+  long sync() {
+    return call("sync()", own -> ((DiskStateMachine) own).sync());
+  }
+
+  /** Releases its database, once: as the node does or, for an {@code AutoCloseable}, as the application would. */
   void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    if (open && machine instanceof DiskStateMachine disk) {
+      call("close()", own -> disk.close());
+    } else if (machine instanceof AutoCloseable resource) {
+      call("close()", own -> context.executeBlocking(() -> {
+        resource.close();
+        return true;
+      }));
+    }
   }
 
-  long lastApplied() {
-    return call("lastApplied()", StateMachine::lastApplied);
+  /** Applies commands as one batch; exactly one command unless it {@link #takesBatches()}. */
+  List<Applying> apply(List<Command> commands) {
+    List<Applying> all = commands.stream().map(Applying::new).toList();
+    Supplier<String> what = () -> "On " + server + ", apply() of " + all.stream().filter(each -> !each.hasOutcome())
+      .findFirst().map(each -> each.command() + ",").orElse("the batch that begins with " + commands.get(0) + ",");
+    AsyncResult<Void> end = host.await(context, what, () -> machine instanceof BatchStateMachine batches
+      ? batches.apply(CommandBatch.of(all)) : applyOne(all.get(0)));
+    if (end.failed()) {
+      throw Finding.of(what.get() + " has failed: " + end.cause() + "\nA server stops applying commands after such a"
+        + " failure. To refuse a command, " + (takesBatches() ? "use CommandBatch.applyEach, and " : "")
+        + "throw a CommandFailedException before changing anything.", end.cause());
+    }
+    if (!all.stream().allMatch(Applying::hasOutcome)) {
+      throw Finding.of(what.get() + " has completed without an outcome for it. Use CommandBatch.applyEach, or call"
+        + " succeed or refuse for each command.");
+    }
+    return all;
   }
 
-  Answer apply(Command command) {
-    Supplier<String> what = () -> "On " + server + ", apply() of " + command + ",";
-    AsyncResult<Answer> end = host.await(context, what, () ->
-      machine.apply(command.index(), command.clusterMillis(), command.input().bytes().copy()).map(Answer::of));
-    if (end.succeeded()) {
-      return end.result();
-    }
-    if (end.cause() instanceof CommandFailedException refusal) {
-      return Answer.refusal(refusal.getMessage());
-    }
-    throw Finding.of(what.get() + " has failed: " + end.cause() + "\nA server stops applying commands after such a"
-      + " failure. To refuse a command, throw a CommandFailedException before changing anything.", end.cause());
+  private Future<Void> applyOne(Applying one) {
+    return Future.succeededFuture().compose(now -> Objects.requireNonNull(
+      machine.apply(one.index(), one.clusterMillis(), one.bytes()), Host.NO_FUTURE)).transform(end -> {
+        if (end.succeeded()) {
+          one.succeed(end.result());
+        } else if (end.cause() instanceof CommandFailedException refusal) {
+          one.refuse(refusal);
+        }
+        return one.hasOutcome() ? Future.succeededFuture() : Future.failedFuture(end.cause());
+      });
   }
 
   Optional<ChunkSource> beginSnapshot() {
@@ -143,10 +195,13 @@ final class Machine {
     Map<String, Answer> views = new LinkedHashMap<>();
     queries.stream().filter(query -> query.machine().equals(name))
       .forEach(query -> views.put("the answer to the query " + query, answer(query)));
-    if (host.options().isCompareSnapshots()) {
+    OptionalLong digest = call("stateDigest()", StateMachine::stateDigest);
+    if (digest.isPresent()) {
+      views.put(State.DIGEST, Answer.of(Buffer.buffer(Long.toHexString(digest.getAsLong()))));
+    } else if (host.options().isCompareSnapshots()) {
       beginSnapshot().ifPresent(chunks -> views.put(State.SNAPSHOT, Answer.of(read(chunks))));
     }
-    return new State(views);
+    return new State(get("machineVersion()", StateMachine::machineVersion), views);
   }
 
   private Answer answer(Input query) {

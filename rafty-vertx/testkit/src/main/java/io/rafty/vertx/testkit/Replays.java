@@ -25,6 +25,7 @@ final class Replays {
   private static final int MOST_LOOKS = 500;
   private static final int MOST_REPETITIONS = 30;
   private static final int MOST_REPEATED_COMMANDS = 1500;
+  private static final int MOST_IN_BATCH = 20;
   private static final int LATER_COMMANDS = 20;
 
   private final Host host;
@@ -70,7 +71,7 @@ final class Replays {
 
   private Optional<String> run(List<Integer> cuts, int looks) {
     record(cuts, 1 + commands.size() / looks);
-    Optional<String> found = repeated();
+    Optional<String> found = repeated().or(this::batched);
     for (int i = 0; found.isEmpty() && i < cuts.size(); i++) {
       int cut = cuts.get(i);
       found = withSnapshot(cut).or(() -> crashed(cut, false));
@@ -83,7 +84,7 @@ final class Replays {
     states.clear();
     with(machine -> {
       for (int at = 1; at <= commands.size(); at++) {
-        answers.add(machine.apply(commands.get(at - 1)));
+        answers.add(apply(machine, at - 1));
         if (at % stride == 0 || at == commands.size() || cuts.contains(at)) {
           states.put(at, machine.state(queries));
         }
@@ -99,6 +100,20 @@ final class Replays {
   private Optional<String> repeated() {
     return with(machine -> follow(machine, 0))
       .map(difference -> Cause.NOT_DETERMINISTIC.shownBy("Two new instances got the same commands", difference));
+  }
+
+  private Optional<String> batched() {
+    return with(machine -> {
+      Optional<String> difference = Optional.empty();
+      int from = machine.takesBatches() ? 0 : commands.size();
+      while (difference.isEmpty() && from < commands.size()) {
+        int to = Math.min(commands.size(), from + 2 + random.nextInt(MOST_IN_BATCH));
+        difference = step(machine, from, to);
+        from = to;
+      }
+      return difference;
+    }).map(difference -> Cause.BATCHES.shownBy("The first instance got the commands one by one, a second one in"
+      + " batches", difference));
   }
 
   private Optional<String> withSnapshot(int cut) {
@@ -138,8 +153,8 @@ final class Replays {
   private Optional<String> crashed(int cut, boolean afterRestore) {
     String id = host.nextReplay();
     try (Instance instance = host.create(id)) {
-      Machine machine = open(instance);
-      machine.lastApplied();
+      Machine machine = own(instance);
+      machine.open();
       Buffer snapshot = snapshots.get(cut);
       if (afterRestore && snapshot != null) {
         machine.restore(index(cut), snapshot, random);
@@ -152,11 +167,11 @@ final class Replays {
       instance.crash();
     }
     try (Instance instance = host.create(id)) {
-      Machine machine = open(instance);
-      long last = machine.lastApplied();
+      Machine machine = own(instance);
+      long last = machine.open();
       return follow(machine, position(last)).map(difference -> Cause.FOLDER.shownBy("The first instance applied every"
         + " command; a second one crashed after " + (afterRestore ? "restoring the snapshot at " : "") + "entry "
-        + index(cut) + ", and its lastApplied() was then " + last, difference));
+        + index(cut) + ", and then said that it had entry " + last, difference));
     }
   }
 
@@ -164,11 +179,22 @@ final class Replays {
   private Optional<String> follow(Machine machine, int from) {
     Optional<String> difference = look(machine, from);
     for (int at = from; difference.isEmpty() && at < commands.size(); at++) {
-      Answer answer = machine.apply(commands.get(at));
-      difference = answer.equals(answers.get(at)) ? look(machine, at + 1) : Optional.of(
-        "They differ in the result of " + commands.get(at) + answers.get(at).beside(FIRST, answer, SECOND));
+      difference = step(machine, at, at + 1);
     }
     return difference;
+  }
+
+  /** Applies one batch, and compares. */
+  private Optional<String> step(Machine machine, int from, int to) {
+    int at = from;
+    for (Applying applied : machine.apply(commands.subList(from, to))) {
+      Answer first = answers.get(at++);
+      if (!first.equals(applied.answer())) {
+        return Optional.of("They differ in the result of " + applied.command()
+          + first.beside(FIRST, applied.answer(), SECOND));
+      }
+    }
+    return look(machine, to);
   }
 
   private Optional<String> look(Machine machine, int at) {
@@ -178,18 +204,24 @@ final class Replays {
   }
 
   private void apply(Machine machine, int from, int to) {
-    commands.subList(from, to).forEach(machine::apply);
+    for (int at = from; at < to; at++) {
+      apply(machine, at);
+    }
+  }
+
+  private Answer apply(Machine machine, int at) {
+    return machine.apply(commands.subList(at, at + 1)).get(0).answer();
   }
 
   private <T> T with(Function<Machine, T> experiment) {
     try (Instance instance = host.create(host.nextReplay())) {
-      Machine machine = open(instance);
-      machine.lastApplied();
+      Machine machine = own(instance);
+      machine.open();
       return experiment.apply(machine);
     }
   }
 
-  private Machine open(Instance instance) {
+  private Machine own(Instance instance) {
     return instance.machine(commands.get(0).input().machine());
   }
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.SimEnv;
 import io.vertx.core.AsyncResult;
@@ -11,6 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -18,9 +19,9 @@ import java.util.random.RandomGenerator;
  * What a simulated node has in place of the application's state machine. It passes every call on, records the results,
  * and gives them to the node after a delay that only the seed determines.
  */
-final class SimulatedMachine implements StateMachine {
+sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMachine {
 
-  private static final int CALL_MICROS = 300;
+  static final int CALL_MICROS = 300;
   /** Long enough for commands to come between two chunks. */
   private static final int CHUNK_MICROS = 30_000;
 
@@ -31,12 +32,26 @@ final class SimulatedMachine implements StateMachine {
   private final List<ChunkSource> snapshots = new ArrayList<>();
   private String origin = "had applied every command itself";
   private int openCalls;
+  private boolean takesNoSnapshots;
 
   SimulatedMachine(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
     this.simulation = simulation;
     this.env = env;
     this.machine = machine;
     this.random = random;
+  }
+
+  /** One of the same kind as the application's, since the node treats the kinds differently. */
+  static SimulatedMachine create(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+    if (machine.isOnDisk()) {
+      return new SimulatedDiskMachine(simulation, env, machine, random);
+    }
+    return machine.takesBatches() ? new SimulatedBatchMachine(simulation, env, machine, random)
+      : new SimulatedMachine(simulation, env, machine, random);
+  }
+
+  History history() {
+    return simulation.history();
   }
 
   Machine machine() {
@@ -46,6 +61,11 @@ final class SimulatedMachine implements StateMachine {
   /** How it came by its state, in words that can follow the name of its server. */
   String origin() {
     return origin;
+  }
+
+  /** True once it has declined a snapshot, which is allowed. */
+  boolean takesNoSnapshots() {
+    return takesNoSnapshots;
   }
 
   boolean idle() {
@@ -67,12 +87,36 @@ final class SimulatedMachine implements StateMachine {
   @Override
   public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
     return later(CALL_MICROS, () -> {
-      Command command = simulation.history().command(machine.name(), index, clusterMillis, bytes);
-      Answer answer = machine.apply(command);
-      simulation.history().applied(command, answer, machine.server(), origin);
-      return answer.refused() ? Future.failedFuture(new CommandFailedException(answer.bytes().toString()))
-        : Future.succeededFuture(answer.bytes().copy());
+      Applying applied = record(List.of(command(index, clusterMillis, bytes))).get(0);
+      return applied.refusal().map(Future::<Buffer>failedFuture)
+        .orElseGet(() -> Future.succeededFuture(applied.answer().bytes().copy()));
     });
+  }
+
+  Command command(long index, long clusterMillis, Buffer bytes) {
+    return history().command(machine.name(), index, clusterMillis, bytes);
+  }
+
+  /** Applies commands, and compares their outcomes with those on other servers. */
+  List<Applying> record(List<Command> commands) {
+    List<Applying> all = machine.apply(commands);
+    history().applied(all, machine.server(), origin);
+    return all;
+  }
+
+  @Override
+  public int machineVersion() {
+    return simulation.watching(() -> machine.get("machineVersion()", StateMachine::machineVersion));
+  }
+
+  @Override
+  public Optional<Codec<?>> commandCodec() {
+    return simulation.watching(() -> machine.get("commandCodec()", StateMachine::commandCodec));
+  }
+
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return later(CALL_MICROS, () -> Future.succeededFuture(machine.call("stateDigest()", StateMachine::stateDigest)));
   }
 
   @Override
@@ -93,9 +137,10 @@ final class SimulatedMachine implements StateMachine {
   @Override
   public Future<Long> lastApplied() {
     return later(CALL_MICROS, () -> {
-      long index = machine.lastApplied();
+      long index = machine.open();
+      history().opened(machine, index);
       if (index > 0) {
-        resumed(index, "had started with its own state, whose lastApplied() was " + index);
+        resumed(index, "had started with its own state, which it said to end with entry " + index);
       }
       return Future.succeededFuture(index);
     });
@@ -103,7 +148,11 @@ final class SimulatedMachine implements StateMachine {
 
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
-    return later(CALL_MICROS, () -> Future.succeededFuture(machine.beginSnapshot().map(Chunks::new)));
+    return later(CALL_MICROS, () -> {
+      Optional<ChunkSource> chunks = machine.beginSnapshot();
+      takesNoSnapshots = chunks.isEmpty();
+      return Future.succeededFuture(chunks.map(Chunks::new));
+    });
   }
 
   /** Reads the chunks first: they come from a simulated disk, whose time stands still during the call. */
@@ -121,10 +170,11 @@ final class SimulatedMachine implements StateMachine {
 
   private void resumed(long index, String how) {
     origin = how;
-    simulation.history().resumedAt(index);
+    history().resumedAt(index);
   }
 
-  private <T> Future<T> later(int mostMicros, Supplier<AsyncResult<T>> call) {
+  /** Makes a call at once, and completes with its result after a delay. */
+  <T> Future<T> later(int mostMicros, Supplier<AsyncResult<T>> call) {
     AsyncResult<T> result = simulation.watching(call);
     Promise<T> promise = Promise.promise();
     openCalls++;

@@ -2,6 +2,7 @@ package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
@@ -72,16 +73,28 @@ final class SimulatedServer {
     RaftOptions options = new RaftOptions(simulation.host().options().getRaftOptions()).setNodeId(id).setAddress(id);
     Instance instance = simulation.host().create(id);
     List<SimulatedMachine> machines = instance.machines().stream()
-      .map(machine -> new SimulatedMachine(simulation, env, machine, random.split())).toList();
+      .map(machine -> SimulatedMachine.create(simulation, env, machine, random.split())).toList();
     StateMachines all = StateMachines.of(machines.get(0));
     for (SimulatedMachine named : machines.subList(1, machines.size())) {
       all = all.with(named.machine().name(), named);
     }
     RaftNode node = LocalNode.create(env, options, FileLog.create(log, SEGMENT_BYTES), FileSnapshots.create(snapshots),
       all, peers);
+    node.onEvent(this::told);
     life = Optional.of(new Life(env, node, instance, machines));
     return node.start().onFailure(cause ->
       simulation.found(Finding.of(id + " cannot start: " + cause.getMessage(), cause)));
+  }
+
+  /** A node goes on after these, but the simulated disks never fail: the state machine is at fault. */
+  private void told(RaftEvent event) {
+    if (event instanceof RaftEvent.SnapshotsFailing failing && !failing.why().isEmpty()
+      && running() && machines().stream().noneMatch(SimulatedMachine::takesNoSnapshots)) {
+      simulation.found(Finding.of("On " + id + ", " + failing.why()));
+    } else if (event instanceof RaftEvent.StateMachineFailed failed) {
+      simulation.found(Finding.of(id + " has stopped applying commands at entry " + failed.index() + ": "
+        + failed.cause().getMessage(), failed.cause()));
+    }
   }
 
   /** Ends the process without warning. Log and snapshots lose a random part of what was not synced. */

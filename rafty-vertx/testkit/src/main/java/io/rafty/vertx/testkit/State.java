@@ -7,15 +7,20 @@ import java.util.Optional;
 /**
  * All that can be seen of a state from outside.
  *
- * @param views answers by what was asked, the most telling first: queries, then the digest or the snapshot
+ * @param version that of the state machine: digests and snapshots of different versions are not compared
+ * @param views   answers by what was asked, the most telling first: queries, then the digest or the snapshot
  */
-record State(Map<String, Answer> views) {
+record State(int version, Map<String, Answer> views) {
 
+  static final String DIGEST = "stateDigest()";
   static final String SNAPSHOT = "the bytes of the snapshot";
 
   /** The first view that differs, in words that can follow "differ in". */
   Optional<String> difference(String who, State other, String whoElse) {
     for (Map.Entry<String, Answer> view : views.entrySet()) {
+      if (version != other.version && (view.getKey().equals(DIGEST) || view.getKey().equals(SNAPSHOT))) {
+        continue;
+      }
       Answer ours = view.getValue();
       Answer theirs = other.views.getOrDefault(view.getKey(), Answer.refusal("there is none"));
       // equal hash maps write their entries in different orders, which is harmless

@@ -174,7 +174,7 @@ public final class TestCluster implements AutoCloseable {
     simulation.compareBy(Stream.of(queries).map(query -> Input.of(machine, query)).toList());
     if (!simulation.compare()) {
       throw new IllegalStateException("there is nothing to compare the states by: pass queries to assertSameState, or"
-        + " implement digest() or snapshot()");
+        + " implement stateDigest() or snapshot()");
     }
   }
 

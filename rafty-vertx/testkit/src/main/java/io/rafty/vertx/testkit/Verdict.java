@@ -12,7 +12,7 @@ record Verdict(Host host, World world, History history, String replay) {
   private static final String UNKNOWN = "Cause: not found, since instances outside the cluster agree with each other."
     + " Look for results that depend on the server, on a coarse clock, or on an earlier query or snapshot.";
   private static final String SAME_BYTES = "\n\nIf equal states can have snapshots with other bytes, as those of a"
-    + " database do, implement digest(), or use queries and TestOptions.setCompareSnapshots(false).";
+    + " database do, implement stateDigest(), or use queries and TestOptions.setCompareSnapshots(false).";
 
   StateMachineError of(Finding finding, List<Input> queries) {
     String what = finding.getMessage() + finding.differing().map(name -> "\n\n" + cause(name, queries)).orElse("");

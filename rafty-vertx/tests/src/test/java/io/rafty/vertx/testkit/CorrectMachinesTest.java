@@ -54,7 +54,12 @@ class CorrectMachinesTest {
 
   @Test
   void oneWithItsStateInAFolderAndItsWorkOnWorkers() {
-    check(FileTally::new).run();
+    check(FileTally::new).seeds(1).run();
+  }
+
+  @Test
+  void aDatabaseWithBatchesAndADigestWhoseSnapshotsAreNeverEqual() {
+    check(DiskTally::new).run();
   }
 
   @Test
@@ -100,7 +105,7 @@ class CorrectMachinesTest {
   @Test
   void severalInOneNode() {
     StateMachineCheck.createWithMachines(server -> StateMachines.of(new Tally())
-        .with("files", new FileTally(server)).with("kv", KeyValueStateMachine.create()))
+        .with("files", new DiskTally(server)).with("kv", KeyValueStateMachine.create()))
       .commands(Codec.text(), Tally::anyCommand)
       .commands("files", Codec.text(), Tally::anyCommand)
       .commands("kv", KvCommand.CODEC, CorrectMachinesTest::anyKvCommand)

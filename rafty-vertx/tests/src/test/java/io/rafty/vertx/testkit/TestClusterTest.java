@@ -11,15 +11,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -211,13 +211,69 @@ class TestClusterTest {
   }
 
   @Test
-  void everyMethodOfAStateMachineIsPassedOn() throws NoSuchMethodException {
-    for (Method method : StateMachine.class.getMethods()) {
-      if (!Modifier.isStatic(method.getModifiers())) {
-        assertEquals(SimulatedMachine.class,
-          SimulatedMachine.class.getMethod(method.getName(), method.getParameterTypes()).getDeclaringClass(),
-          method::toString);
+  void aCrashReleasesWhatAStateMachineHoldsButLosesWhatThatWrites() {
+    List<TestServer> closed = new ArrayList<>();
+    class Closing extends Tally implements AutoCloseable {
+
+      private final TestServer server;
+
+      Closing(TestServer server) {
+        this.server = server;
       }
+
+      @Override
+      public void close() throws IOException {
+        Files.writeString(server.folder().resolve("closed"), "");
+        closed.add(server);
+      }
+    }
+
+    try (TestCluster cluster = TestCluster.create(3, Closing::new)) {
+      cluster.crash("s2");
+
+      assertEquals(List.of("s2"), closed.stream().map(TestServer::id).toList());
+      assertFalse(Files.exists(closed.get(0).folder().resolve("closed")));
+    }
+    assertEquals(3, closed.size());
+  }
+
+  @Test
+  void aNodeThatIsStoppedClosesItsDatabaseOnceAndCanBeRestarted() {
+    try (TestCluster cluster = TestCluster.create(3, DiskTally::new)) {
+      cluster.request(buffer("a 1"));
+      String leader = cluster.leader();
+
+      cluster.node(leader).stop().await();
+      cluster.request(buffer("a 2"));
+      cluster.restart(leader);
+
+      cluster.assertSameState(buffer("a"));
+    }
+  }
+
+  @Test
+  void theNodeLearnsTheVersionAndTheCodecOfAStateMachine() {
+    try (TestCluster cluster = TestCluster.create(3, server -> new Tally() {
+      @Override
+      public int machineVersion() {
+        return server.id().equals("s2") ? 4 : 5;
+      }
+
+      @Override
+      public Optional<Codec<?>> commandCodec() {
+        return Optional.of(Codec.json());
+      }
+    })) {
+      says(CommandFailedException.class, () -> cluster.request(buffer("a 1")), "cannot be read");
+      assertEquals(4, cluster.node("s1").lowestVersion().await());
+    }
+  }
+
+  @Test
+  void everyMethodOfAStateMachineIsPassedOn() throws NoSuchMethodException {
+    for (Method method : DiskStateMachine.class.getMethods()) {
+      Method own = SimulatedDiskMachine.class.getMethod(method.getName(), method.getParameterTypes());
+      assertFalse(own.getDeclaringClass().isInterface(), own::toString);
     }
   }
 }

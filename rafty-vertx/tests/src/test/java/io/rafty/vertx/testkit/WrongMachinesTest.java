@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
@@ -177,7 +178,47 @@ class WrongMachinesTest {
       void store(long index) throws IOException {
         super.store(index - 1);
       }
-    }), "Cause: after a crash, the state in the folder does not match lastApplied()");
+    }), "Cause: after a crash, the state in the folder does not match its stored index");
+  }
+
+  @Test
+  void aSyncThatLeavesItsWorkToClose() {
+    finds(check(server -> new DiskTally(server) {
+      @Override
+      void flush() {
+      }
+    }), "after a crash, but sync() had returned ");
+  }
+
+  @Test
+  void aBatchThatDoesNotSeeItsOwnWrites() {
+    finds(check(server -> new DiskTally(server) {
+      @Override
+      void write(CommandBatch batch) throws Exception {
+        String before = tally.counts.toString();
+        batch.applyEach(command -> Buffer.buffer(tally.add(command.bytes()) + " after " + before));
+      }
+    }), "Cause: the outcome depends on where a batch ends");
+  }
+
+  @Test
+  void aBatchWithoutOutcomes() {
+    finds(check(server -> new DiskTally(server) {
+      @Override
+      void write(CommandBatch batch) {
+      }
+    }), "has completed without an outcome for it");
+  }
+
+  @Test
+  void aStateThatOnlyTheDigestShows() {
+    finds(check(server -> new DiskTally(server) {
+      @Override
+      void write(CommandBatch batch) throws Exception {
+        super.write(batch);
+        tally.counts.put("token", UUID.randomUUID().getLeastSignificantBits());
+      }
+    }), "differ in stateDigest()", "Cause: the state machine is not deterministic");
   }
 
   @Test
