@@ -28,6 +28,7 @@ class UpgradesPageTest {
     "the journal of groups", List.of("log/JournalRecord"),
     "`*.snapshot`, backups", List.of("log/SnapshotFile"),
     "sessions in a snapshot", List.of("session/TableSnapshot"),
+    "a folder in a snapshot", List.of("FolderFormat"),
     "commands, results and snapshots of the key-value machine and of shared data", List.of("kv/KvCommand",
       "kv/KvResult", "kv/KvSnapshot", "shared/Command", "shared/SharedReply", "shared/SharedSnapshot"));
 

@@ -1,0 +1,59 @@
+package io.rafty.vertx;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Temporary folders for {@link ChunkSource#ofCheckpoint}. Each has a new name, because the one before may still be
+ * read or deleted. Those that this process does not use were left by a crash.
+ */
+final class Checkpoints {
+
+  private static final String PREFIX = "checkpoint-";
+  private static final AtomicLong NUMBERS = new AtomicLong();
+  private static final Set<String> IN_USE = ConcurrentHashMap.newKeySet();
+
+  private Checkpoints() {
+  }
+
+  static Future<ChunkSource> take(Vertx vertx, Path parent, ChunkSource.Checkpointer checkpointer, FolderFiles files) {
+    String name = PREFIX + NUMBERS.incrementAndGet();
+    Path folder = parent.toAbsolutePath().resolve(name);
+    IN_USE.add(name);
+    return vertx.<ChunkSource>executeBlocking(() -> {
+      deleteLeftovers(parent, name, files);
+      checkpointer.create(folder);
+      return new FolderChunks(vertx, folder, () -> discard(vertx, folder, files));
+    }, false).recover(failure -> discard(vertx, folder, files).transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  private static void deleteLeftovers(Path parent, String own, FolderFiles files) {
+    try {
+      FolderFiles.createPrivate(parent);
+      for (Path child : FolderFiles.children(parent)) {
+        String name = child.getFileName().toString();
+        // RocksDB, for one, builds a checkpoint under its name with a suffix
+        String checkpoint = name.replaceFirst("\\..*", "");
+        if (checkpoint.matches(PREFIX + "\\d+") && (checkpoint.equals(own) || !IN_USE.contains(checkpoint))) {
+          files.delete(child);
+        }
+      }
+    } catch (IOException e) {
+      throw new FolderSnapshotException("no checkpoint can be made in " + parent, e,
+        "check the free space and the permissions");
+    }
+  }
+
+  /** If this fails, the next checkpoint tries again, and reports the cause. */
+  private static Future<?> discard(Vertx vertx, Path folder, FolderFiles files) {
+    return vertx.executeBlocking(() -> {
+      files.delete(folder);
+      return folder;
+    }, false).andThen(done -> IN_USE.remove(folder.getFileName().toString()));
+  }
+}

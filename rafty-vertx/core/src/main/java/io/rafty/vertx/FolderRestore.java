@@ -1,0 +1,154 @@
+package io.rafty.vertx;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces a folder with the one in some chunks. The new folder is built beside it, and gets its name in the very last
+ * step. So whenever a crash leaves something behind, the node restores again, which cleans up.
+ */
+final class FolderRestore {
+
+  private static final String NEW = ".rafty-new";
+  private static final String OLD = ".rafty-old";
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private final Context context;
+  private final ChunkSource chunks;
+  private final FolderFiles files;
+  private final Promise<Void> written = Promise.promise();
+  private Path target;
+  private @Nullable FolderWriter writer;
+
+  private FolderRestore(Context context, ChunkSource chunks, Path target, FolderFiles files) {
+    this.context = context;
+    this.chunks = chunks;
+    this.target = target.toAbsolutePath().normalize();
+    this.files = files;
+  }
+
+  static Future<Void> run(Vertx vertx, ChunkSource chunks, Path target, FolderFiles files) {
+    FolderRestore restore = new FolderRestore(vertx.getOrCreateContext(), chunks, target, files);
+    return restore.context.executeBlocking(restore::prepare, false).compose(restore::fill)
+      .recover(failure -> restore.onWorker(restore::abandon).transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  private FolderWriter prepare() {
+    try {
+      target = followLinks(target);
+      if (Files.exists(target) && !Files.isDirectory(target)) {
+        throw new FolderSnapshotException(target + " is a file: pass a folder to toFolder, or move the file aside");
+      }
+      if (Files.exists(target) && files.isMountPoint(target)) {
+        throw new FolderSnapshotException(target + " is a mount point, which cannot be replaced in one step: keep the"
+          + " state in a folder inside it, such as " + target.resolve("db"));
+      }
+      createParents(target);
+      files.delete(beside(OLD));
+      files.delete(beside(NEW));
+      FolderFiles.createPrivate(beside(NEW));
+      writer = new FolderWriter(beside(NEW), files);
+      return writer;
+    } catch (IOException e) {
+      throw unwritable(e);
+    }
+  }
+
+  /** A link stays, and the folder behind it is replaced. After a crash, that folder may be missing. */
+  private static Path followLinks(Path path) throws IOException {
+    if (Files.isSymbolicLink(path) && Files.notExists(path)) {
+      return followLinks(path.resolveSibling(Files.readSymbolicLink(path)));
+    }
+    return Files.isSymbolicLink(path) || Files.exists(path) ? path.toRealPath() : path;
+  }
+
+  private void createParents(Path path) throws IOException {
+    Path parent = path.getParent();
+    if (parent != null && Files.notExists(parent)) {
+      createParents(parent);
+      Files.createDirectories(parent);
+      syncNameOf(parent);
+    }
+  }
+
+  private Future<Void> fill(FolderWriter to) {
+    copyNext(to);
+    return written.future().compose(all -> onWorker(() -> {
+      to.finish();
+      swap();
+    }));
+  }
+
+  /** Each chunk begins a new task: a chain of Futures would grow with the snapshot. */
+  private void copyNext(FolderWriter to) {
+    context.runOnContext(turn -> Future.succeededFuture().compose(nothing -> chunks.next())
+      .compose(chunk -> chunk.isEmpty() ? Future.succeededFuture(false)
+        : onWorker(() -> to.write(chunk.get())).map(true))
+      .onFailure(written::fail)
+      .onSuccess(more -> {
+        if (more) {
+          copyNext(to);
+        } else {
+          written.complete();
+        }
+      }));
+  }
+
+  private void swap() throws IOException {
+    if (Files.exists(target)) {
+      if (FolderFiles.isPosix(target)) {
+        Files.setPosixFilePermissions(beside(NEW), Files.getPosixFilePermissions(target));
+      }
+      files.rename(target, beside(OLD));
+      // or a loss of power could bring back the name of a half deleted folder
+      syncNameOf(target);
+      files.delete(beside(OLD));
+      syncNameOf(target);
+    }
+    files.rename(beside(NEW), target);
+    syncNameOf(target);
+  }
+
+  private void abandon() throws IOException {
+    if (writer != null) {
+      writer.close();
+      files.delete(beside(NEW));
+    }
+  }
+
+  private void syncNameOf(Path path) throws IOException {
+    if (path.getParent() != null) {
+      files.syncFolder(path.getParent());
+    }
+  }
+
+  private Path beside(String suffix) {
+    return target.resolveSibling(target.getFileName() + suffix);
+  }
+
+  private Future<Void> onWorker(Step step) {
+    return context.executeBlocking(() -> {
+      try {
+        step.run();
+        return step;
+      } catch (IOException e) {
+        throw unwritable(e);
+      }
+    }, false).mapEmpty();
+  }
+
+  private FolderSnapshotException unwritable(IOException cause) {
+    return new FolderSnapshotException("the folder " + target + " cannot be replaced", cause,
+      "its parent must be writable and have room for the new folder beside the old one, and it must not be a mount"
+        + " point");
+  }
+}
