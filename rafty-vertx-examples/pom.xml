@@ -66,6 +66,13 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <!-- for the package rocks alone; 'provided' keeps its 70 MB out of example.jar and the container -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>10.2.1</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- reads YAML, to test what containers are told -->
     <dependency>
       <groupId>io.vertx</groupId>

@@ -1,0 +1,109 @@
+package io.rafty.vertx.examples.rocks;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.TypedNode;
+import io.rafty.vertx.http.Bodies;
+import io.rafty.vertx.http.IdempotencyKey;
+import io.rafty.vertx.http.Statuses;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Serves the {@link Store} over HTTP. Arguments: the id of this server, its port, and the addresses of all servers. */
+public final class StoreServer {
+
+  private static final int MAX_VALUE_BYTES = 128 << 10;
+  private static final long SWEEP_MILLIS = 1000;
+
+  private StoreServer() {
+  }
+
+  /** A server with its log and its database in one folder, because they belong together. */
+  static RaftVerticle create(Vertx vertx, RaftOptions options, Path folder) {
+    return RaftVerticle.create(new RaftOptions(options).setDataFolder(folder.resolve("raft").toString()),
+      new Store(vertx, folder)).routes(StoreServer::routes).routes((router, node) -> sweepOnTheLeader(vertx, node));
+  }
+
+  // tag::job[]
+  private static void sweepOnTheLeader(Vertx vertx, RaftNode node) {
+    TypedNode<Command, Long> store = node.typed(Command.CODEC, Store.RESULT);
+    vertx.setPeriodic(SWEEP_MILLIS, timer -> { // ends with the verticle
+      if (node.state().isLeader()) {
+        sweep(store);
+      }
+    });
+  }
+
+  /** A failure needs no handling: the next sweep does the work, here or on the next leader. */
+  private static void sweep(TypedNode<Command, Long> store) {
+    store.request(new Command.Sweep()).onSuccess(deleted -> {
+      if (deleted == Command.Sweep.LIMIT) {
+        sweep(store);
+      }
+    });
+  }
+  // end::job[]
+
+  private static void routes(Router router, RaftNode node) {
+    router.get("/values/:key").handler(context -> node.read(Buffer.buffer(key(context))).map(Store.ANSWER::decode)
+      .map(value -> value.orElseThrow(() -> new HttpException(404, "there is no such key")))
+      .onSuccess(context::end).onFailure(context::fail));
+    router.put("/values/:key").handler(context -> Bodies.read(context, MAX_VALUE_BYTES, body ->
+      send(context, node, () -> new Command.Put(key(context), body.toString(), number(context, "ttl", 0)))));
+    router.post("/values/:key").handler(context ->
+      send(context, node, () -> new Command.Add(key(context), number(context, "add", 1))));
+    router.delete("/values/:key").handler(context -> send(context, node, () -> new Command.Delete(key(context))));
+    router.route("/values/*").failureHandler(context -> Statuses.fail(context,
+      context.failure() == null ? new HttpException(context.statusCode()) : context.failure()));
+  }
+
+  private static String key(RoutingContext context) {
+    return context.pathParam("key");
+  }
+
+  private static long number(RoutingContext context, String parameter, long otherwise) {
+    String text = context.queryParams().get(parameter);
+    try {
+      return text == null ? otherwise : Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException(parameter + " is '" + text + "': use a whole number", e);
+    }
+  }
+
+  private static void send(RoutingContext context, RaftNode node, Supplier<Command> command) {
+    Future<Buffer> result;
+    try {
+      result = IdempotencyKey.request(context, node, Command.CODEC.encode(command.get()));
+    } catch (IllegalArgumentException e) {
+      result = Future.failedFuture(new HttpException(400, e.getMessage()));
+    }
+    result.map(Store.RESULT::decode).onSuccess(number -> context.end(number + "\n")).onFailure(context::fail);
+  }
+
+  /** Runs one server, with its files in {@code data/store-ID}. */
+  public static void main(String[] args) {
+    if (args.length < 2) {
+      System.err.println("arguments: ID PORT [HOST:PORT of each server ...]");
+      System.exit(2);
+    }
+    RaftOptions options = new RaftOptions().setNodeId(args[0]).setPort(Integer.parseInt(args[1]))
+      .setPeers(List.of(args).subList(2, args.length));
+    Vertx vertx = Vertx.vertx();
+    RaftVerticle raft = create(vertx, options, Path.of("data", "store-" + args[0]));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
+    try {
+      vertx.deployVerticle(raft).compose(id -> raft.node().ended()).await();
+    } catch (Throwable failure) {
+      System.err.println(failure.getMessage());
+      System.exit(1); // never on an event loop, which the hook needs
+    }
+  }
+}

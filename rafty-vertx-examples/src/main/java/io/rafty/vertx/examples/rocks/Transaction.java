@@ -1,0 +1,156 @@
+package io.rafty.vertx.examples.rocks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatchWithIndex;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Changes to the database, which see each other and are written at once. Only this class knows the keys of RocksDB:
+ *
+ * <pre>
+ * "e", deadline, key   nothing: the keys that expire, in the order of their deadlines
+ * "p"                  the {@link Progress}
+ * "v", key             the deadline and the value
+ * </pre>
+ */
+final class Transaction implements AutoCloseable {
+
+  static final long NEVER = Long.MAX_VALUE;
+
+  private static final byte[] PROGRESS = bytes("p");
+  private static final int EXPIRY_PREFIX = expiryKey(0, "").length;
+
+  /** A value, and the cluster time at which it expires. */
+  record Entry(String value, long deadline) {
+  }
+
+  /** The index of the last command, and the sum of the checksums of all entries after it. */
+  record Progress(long index, long digest) {
+  }
+
+  private final RocksDB db;
+  private long digest;
+  private final WriteBatchWithIndex changes;
+  private final ReadOptions reading;
+
+  Transaction(RocksDB db) throws RocksDBException {
+    this.db = db;
+    this.digest = progress(db).digest();
+    this.changes = new WriteBatchWithIndex(true);
+    this.reading = new ReadOptions();
+  }
+
+  static Progress progress(RocksDB db) throws RocksDBException {
+    return Optional.ofNullable(db.get(PROGRESS)).map(ByteBuffer::wrap)
+      .map(stored -> new Progress(stored.getLong(), stored.getLong())).orElse(new Progress(0, 0));
+  }
+
+  /** Reads what has been committed. */
+  static Optional<Entry> read(RocksDB db, String key) throws RocksDBException {
+    return entry(db.get(valueKey(key)));
+  }
+
+  Optional<Entry> get(String key) throws RocksDBException {
+    return entry(changes.getFromBatchAndDB(db, reading, valueKey(key)));
+  }
+
+  /** Returns whether the key had a value. */
+  boolean put(String key, Entry entry) throws RocksDBException {
+    byte[] valueKey = valueKey(key);
+    boolean existed = forget(key, valueKey);
+    byte[] value = bytes(entry.value());
+    byte[] stored = ByteBuffer.allocate(Long.BYTES + value.length).putLong(entry.deadline()).put(value).array();
+    changes.put(valueKey, stored);
+    digest += checksum(valueKey, stored);
+    if (entry.deadline() != NEVER) {
+      changes.put(expiryKey(entry.deadline(), key), new byte[0]);
+    }
+    return existed;
+  }
+
+  /** Returns whether the key had a value. */
+  boolean delete(String key) throws RocksDBException {
+    boolean existed = forget(key, valueKey(key));
+    changes.delete(valueKey(key));
+    return existed;
+  }
+
+  /** The keys whose deadline is {@code now} or earlier, the oldest first. */
+  List<String> expired(long now, int limit) throws RocksDBException {
+    List<String> keys = new ArrayList<>();
+    byte[] end = expiryKey(now + 1, "");
+    try (RocksIterator all = changes.newIteratorWithBase(db.newIterator())) {
+      for (all.seekToFirst(); all.isValid() && keys.size() < limit && Arrays.compareUnsigned(all.key(), end) < 0;
+        all.next()) {
+        keys.add(new String(all.key(), UTF_8).substring(EXPIRY_PREFIX));
+      }
+      all.status();
+    }
+    return keys;
+  }
+
+  /** Writes all changes and the index, atomically but without a sync. */
+  void commit(long index) throws RocksDBException {
+    changes.put(PROGRESS, ByteBuffer.allocate(2 * Long.BYTES).putLong(index).putLong(digest).array());
+    try (WriteOptions writing = new WriteOptions()) {
+      db.write(writing, changes);
+    }
+  }
+
+  @Override
+  public void close() {
+    changes.close();
+    reading.close();
+  }
+
+  /** Takes the present entry out of the digest and the order of deadlines. */
+  private boolean forget(String key, byte[] valueKey) throws RocksDBException {
+    byte[] stored = changes.getFromBatchAndDB(db, reading, valueKey);
+    if (stored == null) {
+      return false;
+    }
+    digest -= checksum(valueKey, stored);
+    long deadline = ByteBuffer.wrap(stored).getLong();
+    if (deadline != NEVER) {
+      changes.delete(expiryKey(deadline, key));
+    }
+    return true;
+  }
+
+  private static Optional<Entry> entry(byte @Nullable [] stored) {
+    return stored == null ? Optional.empty() : Optional.of(new Entry(
+      new String(stored, Long.BYTES, stored.length - Long.BYTES, UTF_8), ByteBuffer.wrap(stored).getLong()));
+  }
+
+  private static long checksum(byte[] key, byte[] stored) {
+    CRC32C sum = new CRC32C();
+    sum.update(key);
+    sum.update(stored);
+    return sum.getValue();
+  }
+
+  private static byte[] valueKey(String key) {
+    return bytes("v" + key);
+  }
+
+  private static byte[] expiryKey(long deadline, String key) {
+    return bytes("e" + HexFormat.of().toHexDigits(deadline) + key);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+}
