@@ -1,0 +1,46 @@
+package io.rafty.vertx.benchmarks.jmh;
+
+import io.rafty.vertx.divergence.RunningChecksum;
+import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Warmup;
+
+/** What the comparison of replicas costs one server for each command, which is too little to see in a cluster. */
+@State(Scope.Benchmark)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+@Warmup(iterations = 2, time = 1)
+@Measurement(iterations = 5, time = 1)
+@Fork(1)
+public class ChecksumBenchmark {
+
+  @Param({"8", "1024"})
+  int resultBytes;
+
+  private final RunningChecksum checksum = new RunningChecksum();
+  private Buffer result = Buffer.buffer();
+  private long index;
+
+  /** Not measured. */
+  @Setup
+  public void start() {
+    result = Buffer.buffer(new byte[resultBytes]);
+  }
+
+  /** Adds the result of one command. */
+  @Benchmark
+  public RunningChecksum result() {
+    checksum.result(++index, result);
+    return checksum;
+  }
+}

@@ -1,0 +1,17 @@
+package io.rafty.vertx.examples.rocks;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/** Temporary folders in {@code target}. Those of the system are often in memory, where a sync costs nothing. */
+final class BesideTheBuild implements TempDirFactory {
+
+  @Override
+  public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension) throws IOException {
+    return Files.createTempDirectory(Path.of("target").toAbsolutePath(), "trial");
+  }
+}
