@@ -64,7 +64,8 @@ final class ImportTable {
     "io.rafty.vertx.tool.migration", new Row(API + "|io\\.rafty\\.vertx\\.((tool\\.migration|log)\\..*"
       + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
-    "io.rafty.vertx.status", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|java\\.util\\..*|" + CORE, NOT_PUBLIC),
+    "io.rafty.vertx.status", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|java\\.util\\..*|" + CORE,
+      NOT_PUBLIC),
     "io.rafty.vertx.divergence", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|" + JDK + "|" + CORE,
       NOT_PUBLIC),
     "io.rafty.vertx.message", new Row(API + "|java\\.util\\..*|" + CORE, NOT_PUBLIC),

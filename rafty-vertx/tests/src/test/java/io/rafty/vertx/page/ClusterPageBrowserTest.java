@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.divergence.RunningChecksum;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -211,7 +212,9 @@ class ClusterPageBrowserTest {
     serve(new FakeNode(FakeNode.voter("1"), FakeNode.voter("2"), FakeNode.voter("3"))
       .reports("1", 9, withResult("yes").put("followers", list(new JsonObject().put("id", "2").put("alive", true),
         new JsonObject().put("id", "3").put("alive", true))))
-      .reports("2", 9, withResult("yes")).reports("3", 9, withResult("no")));
+      .reports("2", 9, withResult("yes")).reports("3", 9, withResult("no").put("events",
+        list(new RaftEvent.Diverged("3", "3", 9).toJson().put("number", 1).put("ago", 5)))));
+    assertTrue(browser.text("#feed").contains("the state of 3 differs"), browser.text("#feed"));
     assertEquals("Replicas differ: 3, at the latest since entry 9", browser.text("#headline"));
     assertEquals("bad", browser.evaluate("document.getElementById('verdict').dataset.tone"));
     assertTrue(browser.text(card("3")).contains("machine 4"), browser.text(card("3")));
