@@ -2,6 +2,8 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.protocol.AppliedState;
+import io.rafty.vertx.protocol.AppliedState.Cure;
+import io.rafty.vertx.session.OutdatedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,6 +44,10 @@ final class FailedMachine {
    */
   void begin(long index, Throwable failure) {
     state.fail(context.env().now(), index, failure.toString());
+    if (OutdatedException.causes(failure)) {
+      state.failAt(index, "the state machine has failed at entry " + index + " (" + failure.getMessage()
+        + "): upgrade this server", Cure.UPGRADE);
+    }
     if (failure instanceof VirtualMachineError && state.failedAt() > recovered) {
       throw new NodeFailedException("the state machine has failed at entry " + state.failedAt() + " (" + failure
         + "), perhaps because memory ran out: restart the server to try once more", failure);
@@ -55,7 +61,7 @@ final class FailedMachine {
       String why = "this server needs a newer version: it could not decode entry " + index + ", which other servers"
         + " have applied. Upgrade it; if 'rafty status' then says that its state differs, replace its disk. With"
         + " StateMachine.commandCodec, a server stops before such a command, and an upgrade is all that it needs";
-      state.failAt(index, why);
+      state.failAt(index, why, Cure.UPGRADE);
       stopped.accept(new NodeFailedException(why));
     }
   }
@@ -126,7 +132,7 @@ final class FailedMachine {
       + " from that of the others. " + where + ": only if 'rafty status' shows that the others"
       + " have a leader, move the data folder and any database aside and restart the server with them as its"
       + " peers. If several servers report this, do so one after the other";
-    state.failAt(index, why);
+    state.failAt(index, why, Cure.REPLACE);
     stopped.accept(new NodeFailedException(why));
   }
 

@@ -7,7 +7,6 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.spi.DiskUsage;
@@ -23,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /** Describes the state of this node for operators, and requests the same description from other members. */
 final class Inspection {
@@ -45,7 +44,7 @@ final class Inspection {
   /** By member. A process that exits on a full disk can no longer say why. */
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
   private final Traffic traffic;
-  private Supplier<Optional<Fingerprint>> fingerprint = Optional::empty;
+  private Consumer<JsonObject> additions = report -> { };
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -79,8 +78,9 @@ final class Inspection {
     events.forEach(each -> past.add(each.event().toJson().put("number", each.number())
       .put("ago", env.now() - each.at())));
     JsonObject report = new JsonObject();
-    fingerprint.get().filter(any -> vitals.state().running())
-      .ifPresent(own -> report.put(Fingerprint.FIELD, own.toJson()));
+    if (vitals.state().running()) {
+      additions.accept(report);
+    }
     return report.put("state", vitals.state().toJson())
       .put("version", RaftyVersion.current())
       .put("machineVersions", machineVersions())
@@ -105,9 +105,9 @@ final class Inspection {
     return versions;
   }
 
-  /** The node runs, and has this source of fingerprints. */
-  void show(Supplier<Optional<Fingerprint>> own) {
-    fingerprint = own;
+  /** The node runs, and adds what it knows about its state to each report. */
+  void show(Consumer<JsonObject> aboutState) {
+    additions = aboutState;
   }
 
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */

@@ -100,7 +100,7 @@ final class NodeLoop {
       core.state().configuration().skipped(), this::machineFailed);
     this.digests = new Digests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, announcer.events(), failedMachine, snapshots,
-      this::input);
+      successor -> operations.request(CommandRequest.Kind.TRANSFER, Buffer.buffer(successor)), this::input);
     this.applier = new Applier(context, core, proposals, reads, failedMachine, digests,
       bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
       this::publish);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
@@ -30,6 +31,8 @@ final class ReplicaCheck {
 
   private static final String OTHERS = "compare";
   private static final String SETTLED = "settled";
+  /** In election timeouts: each attempt to hand over delays requests. */
+  private static final int HAND_OVER_PAUSE = 10;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -39,18 +42,21 @@ final class ReplicaCheck {
   private final EventDetector events;
   private final FailedMachine failedMachine;
   private final Snapshots snapshots;
+  private final Consumer<String> handOver;
   private final Runnable input;
   /** The latest fingerprints of the other members, as long as any server differs. */
   private Map<String, Fingerprint> others = new HashMap<>();
   private List<String> live = List.of();
   /** The entry at which all live members agreed; 0 if they must be asked again. */
   private long agreedAt;
+  private long askedInTerm;
   private long next;
+  private long nextHandOver = Long.MIN_VALUE;
   private boolean asking;
   private boolean told;
 
   ReplicaCheck(NodeContext context, RaftCore core, Digests digests, Inspection inspection, EventDetector events,
-               FailedMachine failedMachine, Snapshots snapshots, Runnable input) {
+               FailedMachine failedMachine, Snapshots snapshots, Consumer<String> handOver, Runnable input) {
     this.context = context;
     this.core = core;
     this.checksum = context.machine().checksum();
@@ -60,7 +66,15 @@ final class ReplicaCheck {
     this.failedMachine = failedMachine;
     this.snapshots = snapshots;
     this.input = input;
-    inspection.show(this::own);
+    this.handOver = handOver;
+    inspection.show(this::describe);
+  }
+
+  private void describe(JsonObject report) {
+    own().ifPresent(mine -> report.put(Fingerprint.FIELD, mine.toJson()));
+    if (core.appliedState().failedAt() > 0) {
+      report.put("cure", core.appliedState().cure().name());
+    }
   }
 
   /** This server's fingerprint; empty if it compares nothing. */
@@ -75,7 +89,7 @@ final class ReplicaCheck {
 
   /** Answers the leader's question. */
   JsonObject answer(Buffer question) {
-    others = read(question);
+    read(question).ifPresent(all -> others = all);
     Optional<Fingerprint> mine = own();
     conclude(mine);
     JsonObject answer = new JsonObject().put(SETTLED, digests.isSettled(core.lastApplied()));
@@ -83,16 +97,18 @@ final class ReplicaCheck {
     return answer;
   }
 
-  private static Map<String, Fingerprint> read(Buffer question) {
+  /** Empty if the leader is new, and has not compared yet. */
+  private static Optional<Map<String, Fingerprint>> read(Buffer question) {
     Map<String, Fingerprint> all = new HashMap<>();
     try {
       if (question.toJsonValue() instanceof JsonObject json && json.getValue(OTHERS) instanceof JsonObject byId) {
         byId.fieldNames().stream().filter(id -> byId.getValue(id) instanceof JsonObject)
           .forEach(id -> Fingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
+        return Optional.of(all);
       }
-      return all;
+      return Optional.empty();
     } catch (DecodeException e) {
-      return all;
+      return Optional.empty();
     }
   }
 
@@ -107,7 +123,19 @@ final class ReplicaCheck {
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
       () -> comparison.needsBranch(self).ifPresent(this::branch));
+    if (core.isLeader() && diverged.containsKey(self) && comparison.hasMajority()) {
+      yieldTo(diverged);
+    }
     return diverged.isEmpty();
+  }
+
+  /** A leader that differs would answer most callers, and pass its state on to new servers and into backups. */
+  private void yieldTo(SortedMap<String, Long> diverged) {
+    if (context.env().now() >= nextHandOver) {
+      nextHandOver = context.env().now() + HAND_OVER_PAUSE * context.options().getMaxElectionTimeout();
+      live.stream().filter(id -> others.containsKey(id) && !diverged.containsKey(id))
+        .filter(core.state().configuration()::isVoter).findFirst().ifPresent(handOver);
+    }
   }
 
   /** A state in memory may be cured by a restart. One on disk stays as it is, so a snapshot must store its label. */
@@ -144,8 +172,11 @@ final class ReplicaCheck {
       others.forEach((id, fingerprint) -> known.put(id, fingerprint.toJson()));
       own().ifPresent(mine -> known.put(context.options().getNodeId(), mine.toJson()));
     }
-    told = !known.isEmpty();
-    Buffer question = new JsonObject().put(OTHERS, known).toBuffer();
+    boolean first = askedInTerm != core.term();
+    askedInTerm = core.term();
+    // the followers may still have to learn that all agree
+    told = first || !known.isEmpty();
+    Buffer question = (first ? new JsonObject() : new JsonObject().put(OTHERS, known)).toBuffer();
     Configuration configuration = core.state().configuration();
     Map<String, Future<JsonObject>> answers = new TreeMap<>();
     live.stream().flatMap(id -> configuration.member(id).stream()).filter(member -> !member.role().witnesses())

@@ -103,7 +103,8 @@ final class Start {
     thread.ask(context.machine()::lastApplied, lastApplied -> {
       if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
         failure.accept(new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
-          + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together"));
+          + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together. Put back"
+          + " the data folder of this database, or, after 'rafty restore' or to join again, move the database aside"));
       } else if (snapshot.isPresent()) {
         Restore.run(context, index ->
           thread.ask(replaceLog, done -> success.accept(new Beginning(recovered, snapshot, index)), failure), failure);

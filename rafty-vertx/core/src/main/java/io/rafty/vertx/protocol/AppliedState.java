@@ -17,6 +17,16 @@ import java.util.Optional;
  */
 public final class AppliedState {
 
+  /** What an operator must do about a failure. */
+  public enum Cure {
+    /** Correct the machine or the code, or skip the entry. */
+    REPAIR,
+    /** Start a newer version. A server with that version may have acknowledged the entry. */
+    UPGRADE,
+    /** Replace the disk: the state contains an entry that the others skip. */
+    REPLACE
+  }
+
   private final Replica replica;
   /** The skipped entries that this state does not contain. */
   private final List<Long> lacking = new ArrayList<>();
@@ -25,6 +35,7 @@ public final class AppliedState {
   private long lastApplied;
   private long failedAt;
   private String trouble = "";
+  private Cure cure = Cure.REPAIR;
   private Buffer opening = Buffer.buffer();
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
@@ -126,13 +137,19 @@ public final class AppliedState {
   public void fail(long now, long index, String why) {
     replica.now(now);
     failAt(index, "the state machine has failed at entry " + index + " (" + why + "): start this server with a"
-      + " version that can apply the entry or, if all servers fail at it, skip it with rafty skip");
+      + " version that can apply the entry or, if all servers fail at it, skip it with rafty skip", Cure.REPAIR);
   }
 
   /** The state machine cannot go on because of an entry; {@code why} tells the operator what to do. */
-  public void failAt(long index, String why) {
+  public void failAt(long index, String why, Cure how) {
+    cure = how;
     failedAt = index;
     trouble = why;
+  }
+
+  /** The cure for the failure, if there is one. */
+  public Cure cure() {
+    return cure;
   }
 
   /** The entry at which the state machine has failed, 0 if it has not. */
@@ -150,7 +167,8 @@ public final class AppliedState {
     boolean leads = replica.leaderId().equals(replica.selfId());
     return new RejectedException(RejectedException.Reason.STOPPED, "the state machine of server '" + replica.selfId()
       + "' has failed at entry " + failedAt + ": " + (leads
-        ? "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server"),
+        ? cure == Cure.UPGRADE ? "it needs a newer version"
+        : "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server"),
       leads ? Member.NO_ID : replica.leaderId());
   }
 }

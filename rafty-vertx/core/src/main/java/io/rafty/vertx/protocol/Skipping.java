@@ -60,6 +60,10 @@ public final class Skipping {
         + (applied.failedAt() > 0 ? "has failed at entry " + applied.failedAt() : "has failed at no entry")
         + ", and only an entry at which the leader has failed can be skipped, not entry " + index);
     }
+    if (applied.cure() == AppliedState.Cure.UPGRADE) {
+      throw replica.invalid("entry " + index + " comes from a newer version, which may have acknowledged it, so it must"
+        + " not be skipped: upgrade the servers, or start one that has that version");
+    }
     wish = Optional.of(new Wish(call, index, replica.term(), replica.operationDeadline(), false));
   }
 

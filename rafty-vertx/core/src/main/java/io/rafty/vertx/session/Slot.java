@@ -80,7 +80,7 @@ final class Slot {
    */
   void confirmRefusal(Buffer command, CommandFailedException why) {
     if (checked && why.isUnreadable() && (codec.isEmpty() || check(command).isPresent())) {
-      throw new IllegalStateException("this server needs a newer version: the leader has accepted the command, but "
+      throw new OutdatedException("this server needs a newer version: the leader has accepted the command, but "
         + describe() + " in version " + machine.machineVersion() + " says that " + why.getMessage(), why);
     }
   }
@@ -122,9 +122,9 @@ final class Slot {
     OptionalLong synced = notes.get(Notes.SYNCED + name);
     if (synced.isPresent() && startedWith < synced.getAsLong()) {
       throw new IllegalStateException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
-        + " had stored entry " + synced.getAsLong() + ", and the log before that is deleted: put back the database that"
-        + " belongs to this data folder. Or, only if 'rafty status' shows that the other servers have a leader, move"
-        + " both aside, and start this server with them as its peers");
+        + " had stored entry " + synced.getAsLong() + ", which the newest snapshot relies on: put back the database"
+        + " that belongs to this data folder. Or, only if 'rafty status' shows that the other servers have a leader,"
+        + " move both aside, and start this server with them as its peers. If there are none, restore a backup");
     }
     long needed = atStart ? notes.get(Notes.LAST_CHANGE + name).orElse(notes.index()) : notes.index();
     boolean current = startedWith > 0 && startedWith >= needed;

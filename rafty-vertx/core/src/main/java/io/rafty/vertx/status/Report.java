@@ -39,6 +39,16 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     }
   }
 
+  /** Whether the state machine has stopped at a command of a newer version. */
+  boolean needsUpgrade() {
+    return "UPGRADE".equals(json.getValue("cure"));
+  }
+
+  /** Whether the state contains an entry that the others skip. */
+  boolean needsNewDisk() {
+    return "REPLACE".equals(json.getValue("cure"));
+  }
+
   private static List<Sighting> sightings(JsonObject seen) {
     return seen.fieldNames().stream()
       .map(id -> new Sighting(id, seen.getJsonObject(id).getLong("ago"), nearlyFull(seen.getJsonObject(id)))).toList();

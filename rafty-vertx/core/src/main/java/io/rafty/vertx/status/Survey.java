@@ -224,11 +224,15 @@ final class Survey {
       case DISK_STALLED -> "Check the disk of %s. "
         + (canChangeMembers() ? "If it is broken, replace the server." : "Keep its data.");
       case SNAPSHOTS_FAILING -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
-      case DIVERGED -> "Make the state machine deterministic, and run one version everywhere. " + (
+      case DIVERGED -> "Find the cause: a state machine that is not deterministic, two versions, or a damaged"
+        + " database. " + (
         comparison.hasMajority() ? "Then replace the disk of %s, so that it gets the state of the others."
           : "No majority agrees: choose the state to keep, move the leadership there with rafty lead, and replace the"
             + " disks of the other servers, one at a time.");
-      case MACHINE_FAILED -> "Restart %s with a version that can apply the command.";
+      case MACHINE_FAILED -> reports.get(id).needsNewDisk() ? "Replace the disk of %s. A restart is no cure."
+        : reports.get(id).needsUpgrade() ? "Upgrade %s: it cannot decode a command of a newer version."
+        : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"
+          + " correct that instead.";
       case FOREIGN -> "If the cluster at the address of %s was recovered or restored from this one, stop the servers"
         + " of this one: both could accept writes. Otherwise, check the data folder and the peers of that server.";
     };

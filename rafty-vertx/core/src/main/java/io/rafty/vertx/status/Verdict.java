@@ -104,7 +104,9 @@ final class Verdict {
     }
     return voters.stream().filter(survey::machineFailed).findFirst().flatMap(survey::running)
       .map(report -> stopped("the state machine has failed at entry " + report.failedAt(),
-        "Restart the servers with a version that can apply the command, or skip the entry with rafty skip."))
+        report.needsUpgrade() ? "Upgrade the servers, or start one that has the newer version."
+          : "If the servers' notes name a local cause, such as a full disk, correct it and restart them. Otherwise,"
+            + " restart them with a version that can apply the command, or skip the entry with rafty skip."))
       .orElseGet(() -> stopped("only witnesses are left", stepFor(counts.negate())));
   }
 

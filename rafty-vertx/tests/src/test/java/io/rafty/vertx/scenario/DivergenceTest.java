@@ -1,6 +1,7 @@
 package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.message.CommandRequest;
@@ -59,6 +60,7 @@ class DivergenceTest {
     tallies.load(4_500);
     assertEquals(3, tallies.alarms.size(), tallies.alarms::toString);
     assertTrue(tallies.alarms.stream().allMatch(alarm -> alarm.contains(": a since")), tallies.alarms::toString);
+    assertNotEquals("a", tallies.leader().id(), "it would pass its state on");
   }
 
   @Test

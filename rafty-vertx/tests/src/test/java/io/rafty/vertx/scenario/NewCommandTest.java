@@ -101,6 +101,22 @@ class NewCommandTest {
   }
 
   @Test
+  void anAcknowledgedCommandThatOnlyOldServersHaveLeftIsNotSkipped() {
+    tallies.start();
+    run("b", new Tally(1));
+    run("c", new Tally(1));
+    long index = tallies.add(10);
+    cluster.server("a").kill();
+    cluster.run(10_000);
+
+    assertEquals("Upgrade the servers, or start one that has the newer version.", tallies.status().next());
+    Throwable refusal = failure(tallies.leader().node().skip(index));
+    assertTrue(refusal.getMessage().contains("must not be skipped"), refusal::getMessage);
+    run("b", new Tally(2));
+    assertEquals("10", tallies.read("b"));
+  }
+
+  @Test
   void garbageThatAnUncheckingLeaderHasLoggedStaysRefused() {
     cluster.machines(() -> new Tally(2).withoutCodec());
     tallies.start();

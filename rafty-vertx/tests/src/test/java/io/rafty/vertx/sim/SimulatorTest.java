@@ -29,7 +29,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(16600L, 261L, 263L, 109L, 134L, 76L, 284L);
+  private static final List<Long> RICHEST = List.of(741L, 502L, 1088L, 263L, 198L, 54L, 1889L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
@@ -58,7 +58,7 @@ class SimulatorTest {
     "events: RoleChanged", "events: LeaderChanged",
     "events: ConfigurationChanged", "events: SnapshotStored", "events: FollowerLost", "events: FollowerBehind",
     "events: FollowerBack", "events: DiskStalled", "events: SnapshotsFailing", "events: Stopped",
-    "heartbeats of a leader at rest",
+    "heartbeats of a leader at rest", "batches of several commands", "syncs of a database", "copies of a database",
     "servers set up twice", "machines back after they were replaced", "machines suspended with their clocks",
     "logs lost without their snapshots", "snapshots lost without their log", "halves of a disk refused",
     "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster");

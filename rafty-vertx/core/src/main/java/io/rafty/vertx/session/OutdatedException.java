@@ -1,0 +1,16 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.CommandFailedException;
+
+/** This server cannot decode a command that a newer version has accepted, and may have applied and acknowledged. */
+public final class OutdatedException extends IllegalStateException {
+
+  OutdatedException(String message, CommandFailedException cause) {
+    super(message, cause);
+  }
+
+  /** Whether a failure is such an exception, or wraps one. */
+  public static boolean causes(Throwable failure) {
+    return failure instanceof OutdatedException || failure.getCause() instanceof OutdatedException;
+  }
+}
