@@ -45,7 +45,7 @@ final class MembershipMutations {
       edits("A message of another cluster is believed", "Guarantees", List.of(
         new Edit("protocol/Screening", "replica.fresh() || !clusterId.equals(replica.clusterId())", "replica.fresh()"),
         new Edit("protocol/Screening", "if (!to.equals(replica.self())) {", "if (to.name().isEmpty()) {")),
-        "terms begin with an election", "clusters apart", "committed entries", "liveness"),
+        "terms begin with an election", "clusters apart", "committed entries", "liveness", "majority of votes"),
       edits("The new voters alone decide while two sets should", "Section 6", List.of(
         new Edit("protocol/Quorum", "\n      && (!configuration.joint() || majority(configuration.outgoingVoters(), "
           + "condition))", ""),
