@@ -25,7 +25,7 @@ public interface BatchStateMachine extends StateMachine {
     return apply(index, 0, command);
   }
 
-  /** Applies a batch of one command. The node does not call this. */
+  /** Applies a batch of one command. The node calls this only for commands that were migrated from af37554. */
   @Override
   default Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
     SingleCommand only = new SingleCommand(index, clusterMillis, command);

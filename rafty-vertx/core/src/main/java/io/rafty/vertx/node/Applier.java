@@ -237,7 +237,7 @@ final class Applier {
         }
       } else {
         if (entry.type() == EntryType.NO_OP) {
-          context.machine().opened(entry);
+          context.machine().commandCheck().opened(entry);
         }
         reached(entry);
         answer(entry, Buffer.buffer());

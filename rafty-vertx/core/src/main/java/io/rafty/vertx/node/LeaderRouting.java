@@ -80,7 +80,7 @@ final class LeaderRouting implements RequestTable.Performer {
       }
       switch (kind) {
         case COMMAND -> {
-          Optional<Buffer> refusal = context.machine().refusal(body);
+          Optional<Buffer> refusal = context.machine().commandCheck().refusal(body);
           if (refusal.isPresent()) {
             refuse(refusal.get(), handler);
           } else {
@@ -132,7 +132,7 @@ final class LeaderRouting implements RequestTable.Performer {
     if (core.appliedState().failedAt() > 0) {
       throw core.appliedState().refusal();
     }
-    if (!context.machine().hasOpened(core.term())) {
+    if (!context.machine().commandCheck().hasOpened(core.term())) {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
     }
     handler.succeed(answer);

@@ -87,7 +87,8 @@ final class NodeLoop {
     this.catchUp = new CatchUpTracker(env.now(), options.getMaxElectionTimeout());
     this.core = new RaftCore(options, beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
-    core.appliedState().openWith(machine.started());
+    machine.started();
+    core.appliedState().openWith(machine.commandCheck().opening());
     this.replies = new PendingReplies(env);
     this.outbound = new Outbound(context, core, peerCache, instrumentation, this::input);
     this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm,

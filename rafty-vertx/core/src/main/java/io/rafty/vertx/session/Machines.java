@@ -7,9 +7,6 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +18,10 @@ import java.util.function.Function;
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
 final class Machines {
 
-  private static final String CHECKED = "checked";
-
   private final SortedMap<String, Slot> byName = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
   private final Slot unnamed;
   private final boolean stateless;
-  private final boolean checks;
   private final boolean batches;
   private final boolean syncs;
   /** The last entry that any had applied before the node started. Most commands come after it. */
@@ -47,7 +41,6 @@ final class Machines {
     machines.byName().forEach((name, machine) -> byName.put(name, new Slot(name, used.apply(machine))));
     this.unnamed = byName.get(StateMachines.UNNAMED);
     this.stateless = stateless;
-    this.checks = byName.values().stream().anyMatch(Slot::checks);
     this.batches = byName.values().stream().anyMatch(slot -> slot.machine() instanceof BatchStateMachine);
     this.syncs = byName.values().stream().anyMatch(slot -> slot.machine() instanceof DiskStateMachine);
   }
@@ -74,11 +67,6 @@ final class Machines {
     return stateless || has(name);
   }
 
-  /** Whether any state machine has a codec for its commands. */
-  boolean checks() {
-    return checks;
-  }
-
   /** Whether any state machine takes batches. */
   boolean batches() {
     return batches;
@@ -96,27 +84,6 @@ final class Machines {
   /** Whether a state is known to outlive a restart. */
   boolean outliveRestarts() {
     return syncs || furthest > 0;
-  }
-
-  /** The data of the first entry in a term of this server: whose commands it decodes before the log. */
-  Buffer opening() {
-    return !checks ? Buffer.buffer() : new JsonObject().put(CHECKED, new JsonArray(byName.keySet().stream()
-      .filter(name -> byName.get(name).checks()).toList())).toBuffer();
-  }
-
-  /** A term has begun, with the {@link #opening} of its leader. */
-  void opened(Buffer opening) {
-    JsonArray checked = checkedIn(opening);
-    byName.forEach((name, slot) -> slot.checked(checked.contains(name)));
-  }
-
-  private static JsonArray checkedIn(Buffer opening) {
-    try {
-      return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json
-        && json.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
-    } catch (DecodeException e) {
-      return new JsonArray();
-    }
   }
 
   /** The last entry in the state of any state machine that stores its state itself. */

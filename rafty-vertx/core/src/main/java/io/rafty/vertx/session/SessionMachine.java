@@ -27,6 +27,7 @@ public final class SessionMachine implements StateMachine {
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
   private final Machines machines;
+  private final CommandCheck commandCheck;
   private final Outcomes outcomes = new Outcomes();
   /** The application; empty for a witness. */
   private final Optional<String> application;
@@ -37,8 +38,6 @@ public final class SessionMachine implements StateMachine {
   /** The batch that takes the commands at the moment, instead of the state machine. */
   private Optional<Batch> collecting = Optional.empty();
   private boolean running;
-  private long openedTerm;
-  private long openedIndex;
   private long restoredBytes;
   private boolean restoredWhole = true;
   private List<Long> skipped = List.of();
@@ -47,6 +46,7 @@ public final class SessionMachine implements StateMachine {
 
   private SessionMachine(Machines machines, Optional<String> application) {
     this.machines = machines;
+    this.commandCheck = new CommandCheck(machines, this::sessions);
     this.application = application;
   }
 
@@ -104,42 +104,14 @@ public final class SessionMachine implements StateMachine {
     return outcomes.checksum();
   }
 
-  /** The node has started. Returns the data for the first entry of each term that it leads. */
-  public Buffer started() {
+  /** The node has started: any further snapshot to restore is a leader's. */
+  public void started() {
     running = true;
-    return machines.opening();
   }
 
-  /** The first entry of a term is being applied. */
-  public void opened(LogEntry first) {
-    settle();
-    openedTerm = first.term();
-    openedIndex = first.index();
-    machines.opened(first.data());
-  }
-
-  /** Whether all entries before that term are applied. */
-  public boolean hasOpened(long term) {
-    return openedTerm == term;
-  }
-
-  /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
-  public Optional<Buffer> refusal(Buffer data) {
-    return !machines.checks() ? Optional.empty()
-      : machines.get(head.of(data).machine(data)).check(head.command(data))
-        .map(why -> earlierAnswer(data).orElseGet(() -> Answer.failed(why)));
-  }
-
-  /** The answer to a command that a leader with a newer version may have applied already. Changes no session. */
-  private Optional<Buffer> earlierAnswer(Buffer data) {
-    if (head.kind() == Envelope.PLAIN || head.kind() == Envelope.NUMBERED && head.since() >= openedIndex) {
-      return Optional.empty();
-    }
-    long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
-    Optional<Session> known = table.peek(head.session());
-    boolean forgotten = head.since() < known.map(Session::floor).orElse(table.forgotten());
-    return known.filter(session -> session.digest() == digest).flatMap(session -> session.answer(head.number()))
-      .or(() -> forgotten ? Optional.of(Answer.FORGOTTEN) : Optional.empty());
+  /** The check of commands before the log. */
+  public CommandCheck commandCheck() {
+    return commandCheck;
   }
 
   /** The cluster's time in an envelope. */

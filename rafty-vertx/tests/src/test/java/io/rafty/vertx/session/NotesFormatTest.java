@@ -76,7 +76,7 @@ class NotesFormatTest {
   }
 
   private Buffer snapshotAtFive(boolean whole) {
-    machine.opened(new LogEntry(2, 1, EntryType.NO_OP, machine.started()));
+    machine.commandCheck().opened(new LogEntry(2, 1, EntryType.NO_OP, machine.commandCheck().opening()));
     machine.apply(3, new Envelope.Writer().keyed(SessionId.ofKey("order-17"), 2, 600_000, Buffer.buffer("command")));
     Buffer all = Buffer.buffer();
     machine.snapshot(5, whole).result().orElseThrow().forEach(all::appendBuffer);
@@ -93,7 +93,7 @@ class NotesFormatTest {
   @Test
   void theyKeepTheirFormat() throws IOException {
     try (Golden golden = Golden.open("sessions-2.txt")) {
-      golden.check("first entry of a term", machine.started());
+      golden.check("first entry of a term", machine.commandCheck().opening());
       Buffer whole = golden.check("whole snapshot with notes", snapshotAtFive(true));
       Buffer synced = golden.check("snapshot without the state on disk", snapshotAtFive(false));
 

@@ -1,0 +1,80 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Keeps commands that cannot be decoded out of the log. The first entry of a term names the state machines for which
+ * its leader does so. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
+ * from a newer version.
+ */
+public final class CommandCheck {
+
+  private static final String CHECKED = "checked";
+
+  private final Machines machines;
+  private final Supplier<SessionTable> sessions;
+  /** The state machines that name a codec. */
+  private final List<String> checked;
+  private final EnvelopeHead head = new EnvelopeHead();
+  private long openedTerm;
+  private long openedIndex;
+
+  CommandCheck(Machines machines, Supplier<SessionTable> sessions) {
+    this.machines = machines;
+    this.sessions = sessions;
+    this.checked = machines.names().stream().filter(name -> machines.get(name).checks()).toList();
+  }
+
+  /** The data for the first entry of each term that this server leads. */
+  public Buffer opening() {
+    return checked.isEmpty() ? Buffer.buffer() : new JsonObject().put(CHECKED, new JsonArray(checked)).toBuffer();
+  }
+
+  /** The first entry of a term is being applied. */
+  public void opened(LogEntry first) {
+    openedTerm = first.term();
+    openedIndex = first.index();
+    JsonArray byLeader = checkedIn(first.data());
+    machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
+  }
+
+  private static JsonArray checkedIn(Buffer opening) {
+    try {
+      return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json
+        && json.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
+    } catch (DecodeException e) {
+      return new JsonArray();
+    }
+  }
+
+  /** Whether all entries before that term are applied. */
+  public boolean hasOpened(long term) {
+    return openedTerm == term;
+  }
+
+  /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
+  public Optional<Buffer> refusal(Buffer data) {
+    return checked.isEmpty() ? Optional.empty()
+      : machines.get(head.of(data).machine(data)).check(head.command(data))
+        .map(why -> earlierAnswer(data).orElseGet(() -> Answer.failed(why)));
+  }
+
+  /** The answer to a command that a leader with a newer version may have applied already. Changes no session. */
+  private Optional<Buffer> earlierAnswer(Buffer data) {
+    if (head.kind() == Envelope.PLAIN || (head.kind() == Envelope.NUMBERED && head.since() >= openedIndex)) {
+      return Optional.empty();
+    }
+    long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
+    Optional<Session> known = sessions.get().peek(head.session());
+    boolean forgotten = head.since() < known.map(Session::floor).orElse(sessions.get().forgotten());
+    return known.filter(session -> session.digest() == digest).flatMap(session -> session.answer(head.number()))
+      .or(() -> forgotten ? Optional.of(Answer.FORGOTTEN) : Optional.empty());
+  }
+}
