@@ -25,22 +25,25 @@ final class ClusterData {
 
   private static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
 
+  private static final long WAITING_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+
   private final Vertx application;
-  private final Env env;
+  private final Intake intake;
   private final Supplier<Future<RaftSharedData>> current;
 
   /** Asks {@code current} at each call, on Raft's thread, since the replica may be replaced. */
   ClusterData(Vertx application, Env env, Supplier<Future<RaftSharedData>> current) {
     this.application = application;
-    this.env = env;
+    this.intake = new Intake(env, WAITING_BYTES);
     this.current = current;
   }
 
   <K, V> AsyncMap<K, V> map(String name) {
     return new ClusterMap<>(new ClusterMap.Store() {
       @Override
-      public <T> Future<T> call(Function<AsyncMap<Buffer, Buffer>, Future<T>> work) {
-        return onRaft(() -> current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES)).compose(work));
+      public <T> Future<T> call(long bytes, Function<AsyncMap<Buffer, Buffer>, Future<T>> work) {
+        return onRaft(Intake.Kind.DATA, bytes,
+          () -> current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES)).compose(work));
       }
     });
   }
@@ -52,26 +55,31 @@ final class ClusterData {
   /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
   Future<Lock> lock(String name, long timeoutMillis) {
     Promise<Void> lost = Env.of(application).promise();
-    return onRaft(() -> current.get().compose(data -> data.getLockWithTimeout(name, timeoutMillis)).map(held -> {
+    Supplier<Future<FencedLock>> ask =
+      () -> current.get().compose(data -> data.getLockWithTimeout(name, timeoutMillis));
+    return onRaft(Intake.Kind.LOCK, 0, () -> ask.get().map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
       return new ClusterLock(held, lost.future());
     }), Lock::release);
   }
 
-  private <T> Future<T> onRaft(Supplier<Future<T>> work) {
-    return onRaft(work, result -> { });
+  private <T> Future<T> onRaft(Intake.Kind kind, long bytes, Supplier<Future<T>> work) {
+    return onRaft(kind, bytes, work, result -> { });
   }
 
   /** Passes a result to {@code unclaimed} if the caller's context has ended in the meantime. */
-  private <T> Future<T> onRaft(Supplier<Future<T>> work, Consumer<T> unclaimed) {
+  private <T> Future<T> onRaft(Intake.Kind kind, long bytes, Supplier<Future<T>> work, Consumer<T> unclaimed) {
     try {
       Promise<T> promise = Env.of(application).promise();
-      env.execute(() -> Future.succeededFuture().compose(begun -> work.get()).onComplete(result -> {
-        if (!deliver(promise, result) && result.succeeded()) {
-          unclaimed.accept(result.result());
+      intake.submit(kind, bytes, work, (result, failure) -> {
+        if (failure != null) {
+          deliver(promise, Future.failedFuture(failure));
+        } else if (!deliver(promise, Future.succeededFuture(result))) {
+          unclaimed.accept(result);
         }
-      }));
-      return promise.future();
+      });
+      // a context that has ended cannot pass a refusal on
+      return promise.future().failed() ? Future.failedFuture(promise.future().cause()) : promise.future();
     } catch (RejectedExecutionException left) {
       return Future.failedFuture(ClusterException.left());
     }
@@ -115,17 +123,13 @@ final class ClusterData {
     @Override
     public Future<Void> unlock() {
       released = true;
-      return onRaft(held::unlock);
+      return onRaft(Intake.Kind.RELEASE, 0, held::unlock);
     }
 
     @Override
     public void release() {
       released = true;
-      try {
-        env.execute(held::release);
-      } catch (RejectedExecutionException left) {
-        // the lock has gone with this node
-      }
+      intake.submit(Intake.Kind.RELEASE, 0, held::unlock, (done, failure) -> { });
     }
   }
 
@@ -138,7 +142,7 @@ final class ClusterData {
     }
 
     private <T> Future<T> call(Function<Counter, Future<T>> work) {
-      return onRaft(() -> current.get().compose(data -> data.getCounter(name)).compose(work));
+      return onRaft(Intake.Kind.DATA, 0, () -> current.get().compose(data -> data.getCounter(name)).compose(work));
     }
 
     @Override

@@ -20,8 +20,8 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   /** The map of bytes. */
   interface Store {
 
-    /** Runs work on Raft's thread. The result completes on the caller's context. */
-    <T> Future<T> call(Function<AsyncMap<Buffer, Buffer>, Future<T>> work);
+    /** Runs work that holds so many bytes on Raft's thread. The result completes on the caller's context. */
+    <T> Future<T> call(long bytes, Function<AsyncMap<Buffer, Buffer>, Future<T>> work);
   }
 
   private final Store store;
@@ -42,6 +42,14 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     return withKey(key, bytes -> work.apply(bytes, Serialization.encode(value)));
   }
 
+  private static long bytes(Buffer... held) {
+    long bytes = 0;
+    for (Buffer each : held) {
+      bytes += each.length();
+    }
+    return bytes;
+  }
+
   private V orNull(Buffer value) {
     return value == null ? null : Serialization.decode(value);
   }
@@ -57,90 +65,93 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
    */
   private Future<Boolean> ifEqual(Buffer key, Buffer expected, Buffer tried, Function<Buffer, Future<Boolean>> write) {
     return write.apply(tried).compose(written -> written ? Future.succeededFuture(true)
-      : store.call(map -> map.get(key)).compose(stored -> Objects.deepEquals(orNull(expected), orNull(stored))
-        ? ifEqual(key, expected, stored, write) : Future.succeededFuture(false)));
+      : store.call(bytes(key), map -> map.get(key))
+        .compose(stored -> Objects.deepEquals(orNull(expected), orNull(stored))
+          ? ifEqual(key, expected, stored, write) : Future.succeededFuture(false)));
   }
 
   @Override
   public Future<V> get(K key) {
-    return withKey(key, k -> store.call(map -> map.get(k))).map(this::orNull);
+    return withKey(key, k -> store.call(bytes(k), map -> map.get(k))).map(this::orNull);
   }
 
   @Override
   public Future<Void> put(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(map -> map.put(k, v)));
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.put(k, v)));
   }
 
   @Override
   public Future<Void> put(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(map -> map.put(k, v, ttl)));
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.put(k, v, ttl)));
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(map -> map.putIfAbsent(k, v))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.putIfAbsent(k, v))).map(this::orNull);
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(map -> map.putIfAbsent(k, v, ttl))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.putIfAbsent(k, v, ttl)))
+      .map(this::orNull);
   }
 
   @Override
   public Future<V> remove(K key) {
-    return withKey(key, k -> store.call(map -> map.remove(k))).map(this::orNull);
+    return withKey(key, k -> store.call(bytes(k), map -> map.remove(k))).map(this::orNull);
   }
 
   @Override
   public Future<Boolean> removeIfPresent(K key, V value) {
-    return withKey(key, k -> ifEqual(k, value, old -> store.call(map -> map.removeIfPresent(k, old))));
+    return withKey(key, k -> ifEqual(k, value, old -> store.call(bytes(k, old), map -> map.removeIfPresent(k, old))));
   }
 
   @Override
   public Future<V> replace(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(map -> map.replace(k, v))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.replace(k, v))).map(this::orNull);
   }
 
   @Override
   public Future<V> replace(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(map -> map.replace(k, v, ttl))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.replace(k, v, ttl))).map(this::orNull);
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
     return withEntry(key, newValue, (k, v) ->
-      ifEqual(k, oldValue, old -> store.call(map -> map.replaceIfPresent(k, old, v))));
+      ifEqual(k, oldValue, old -> store.call(bytes(k, old, v), map -> map.replaceIfPresent(k, old, v))));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
     return withEntry(key, newValue, (k, v) ->
-      ifEqual(k, oldValue, old -> store.call(map -> map.replaceIfPresent(k, old, v, ttl))));
+      ifEqual(k, oldValue, old -> store.call(bytes(k, old, v), map -> map.replaceIfPresent(k, old, v, ttl))));
   }
 
   @Override
   public Future<Void> clear() {
-    return store.call(AsyncMap::clear);
+    return store.call(0, AsyncMap::clear);
   }
 
   @Override
   public Future<Integer> size() {
-    return store.call(AsyncMap::size);
+    return store.call(0, AsyncMap::size);
   }
 
   @Override
   public Future<Set<K>> keys() {
-    return store.call(AsyncMap::keys).map(keys -> keys.stream().map(Serialization::<K>decode).collect(toSet()));
+    return store.call(0, AsyncMap::keys).map(keys -> keys.stream().map(Serialization::<K>decode).collect(toSet()));
   }
 
   @Override
   public Future<List<V>> values() {
-    return store.call(AsyncMap::values).map(values -> values.stream().map(Serialization::<V>decode).collect(toList()));
+    return store.call(0, AsyncMap::values)
+      .map(values -> values.stream().map(Serialization::<V>decode).collect(toList()));
   }
 
   @Override
   public Future<Map<K, V>> entries() {
-    return store.call(AsyncMap::entries).map(stored -> {
+    return store.call(0, AsyncMap::entries).map(stored -> {
       Map<K, V> entries = new HashMap<>();
       stored.forEach((key, value) -> entries.put(Serialization.decode(key), Serialization.decode(value)));
       return entries;
