@@ -33,8 +33,8 @@ final class ImportTable {
 
   private static final Map<String, Row> TABLE = Map.of(
     "io.rafty.vertx.shared", new Row(API
-      + "|io\\.rafty\\.vertx\\.(shared\\..*|node\\.Env(\\.Timer)?|http\\.Statuses)|" + JDK + "|" + CORE + "|" + OPTIONS,
-      NOT_PUBLIC),
+      + "|io\\.rafty\\.vertx\\.(shared\\..*|node\\.Env(\\.\\w+)?|http\\.Statuses|log\\.InMemorySnapshots)|" + JDK
+      + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC),
     "io.rafty.vertx", new Row(API + "|" + JDK + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC),
     "io.rafty.vertx.protocol", new Row(API + "|io\\.rafty\\.vertx\\.protocol\\..*|java\\.util\\..*"
       + "|io\\.vertx\\.core\\.buffer\\.Buffer", PARTS_OF_API + "|java\\.util\\.(concurrent|logging|jar|zip)\\..*"
@@ -98,7 +98,8 @@ final class ImportTable {
 
   /**
    * Internal classes of Vert.x that the binding of nodes and clients may use: loggers, the tracer, and the end of a
-   * context. {@code EarlyTls} also uses Netty, to handle connections before Vert.x reports them.
+   * context. {@code EarlyTls} also uses Netty, to handle connections before Vert.x reports them, and {@code
+   * ReproducibleChunk} to mark a buffer.
    */
   private static final String OF_VERTX = "io\\.vertx\\.core\\.internal\\.(logging\\.Logger(Factory)?|ContextInternal)";
   /** Only these three classes may need the optional module of the cluster manager. */
@@ -107,6 +108,7 @@ final class ImportTable {
     "Sidecar", "io\\.vertx\\.core\\.internal\\.((Vertx|Context)Internal|VertxBootstrap)",
     "ClusterManagerHealth", MANAGER, "ClusterManagerMeters", MANAGER, "ClusterManagerPage", MANAGER,
     "HaBridge", "io\\.vertx\\.core\\.internal\\.VertxInternal",
+    "ReproducibleChunk", "io\\.netty\\.buffer\\.\\w+|io\\.vertx\\.core\\.internal\\.buffer\\.BufferInternal",
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");
 
   private ImportTable() {

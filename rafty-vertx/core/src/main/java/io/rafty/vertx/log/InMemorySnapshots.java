@@ -4,17 +4,45 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
- * Snapshots in memory, for tests and experiments: they are lost when the process ends. The same object can be opened
- * again after {@link #close()} and still has the newest snapshot.
+ * Snapshots in memory: they are lost when the process ends. The same object can be opened again after {@link #close()}
+ * and still has the newest snapshot. A snapshot is kept in pieces, so it needs no more heap than it has bytes, and
+ * almost none if its chunks are {@link #reproducible}.
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
 public final class InMemorySnapshots implements SnapshotStore {
 
-  private record Snapshot(SnapshotMeta meta, Buffer data) {
+  /** No piece is so large that a collector would need a region of the heap for it alone. */
+  private static final int PIECE_BYTES = 64 << 10;
+
+  private static final class Snapshot {
+
+    private final SnapshotMeta meta;
+    /** The sources of the pieces, by their offsets. */
+    private final TreeMap<Long, Supplier<byte[]>> pieces = new TreeMap<>();
+    private long size;
+
+    Snapshot(SnapshotMeta meta) {
+      this.meta = meta;
+    }
+
+    void append(Supplier<byte[]> piece, int length) {
+      pieces.put(size, piece);
+      size += length;
+    }
+
+    void copy(Buffer chunk) {
+      for (int from = 0; from < chunk.length(); from += PIECE_BYTES) {
+        byte[] piece = chunk.getBytes(from, Math.min(chunk.length(), from + PIECE_BYTES));
+        append(() -> piece, piece.length);
+      }
+    }
   }
 
   private Optional<Snapshot> newest = Optional.empty();
@@ -29,6 +57,18 @@ public final class InMemorySnapshots implements SnapshotStore {
     return new InMemorySnapshots();
   }
 
+  /**
+   * Makes a chunk for {@link io.rafty.vertx.StateMachine#snapshot()} of which this store keeps no copy: it keeps the
+   * source, and asks it again when the snapshot is read. A state machine whose objects never change can so share them
+   * with its snapshot. For other stores, it is a chunk like any other.
+   *
+   * @param source gives the same bytes whenever it is called, on the thread that reads the snapshot
+   * @return the bytes, read-only
+   */
+  public static Buffer reproducible(Supplier<byte[]> source) {
+    return ReproducibleChunk.of(source);
+  }
+
   private static <T> Future<T> refused(String why) {
     return Future.failedFuture(new IllegalStateException(why));
   }
@@ -40,7 +80,7 @@ public final class InMemorySnapshots implements SnapshotStore {
     }
     open = true;
     writing = Optional.empty();
-    return Future.succeededFuture(newest.map(Snapshot::meta));
+    return Future.succeededFuture(newest.map(snapshot -> snapshot.meta));
   }
 
   @Override
@@ -84,7 +124,7 @@ public final class InMemorySnapshots implements SnapshotStore {
     private final Snapshot snapshot;
 
     MemoryWriter(SnapshotMeta meta) {
-      this.snapshot = new Snapshot(meta, Buffer.buffer());
+      this.snapshot = new Snapshot(meta);
     }
 
     private boolean over() {
@@ -96,7 +136,8 @@ public final class InMemorySnapshots implements SnapshotStore {
       if (over()) {
         return refused("the snapshot was committed or aborted before, or the store is closed");
       }
-      snapshot.data.appendBuffer(chunk);
+      ReproducibleChunk.sourceOf(chunk).ifPresentOrElse(source -> snapshot.append(source, chunk.length()),
+        () -> snapshot.copy(chunk));
       return Future.succeededFuture();
     }
 
@@ -119,6 +160,9 @@ public final class InMemorySnapshots implements SnapshotStore {
   private final class MemoryReader implements Reader {
 
     private final Snapshot snapshot;
+    /** The piece that was read last, and its offset: the next read usually begins in it. */
+    private byte[] piece = new byte[0];
+    private long pieceAt;
     private boolean closed;
 
     MemoryReader(Snapshot snapshot) {
@@ -132,7 +176,7 @@ public final class InMemorySnapshots implements SnapshotStore {
 
     @Override
     public long size() {
-      return snapshot.data.length();
+      return snapshot.size;
     }
 
     @Override
@@ -144,7 +188,19 @@ public final class InMemorySnapshots implements SnapshotStore {
         return Future.failedFuture(new IllegalArgumentException("offset " + offset + " must be between 0 and " + size()
           + ", and maxBytes " + maxBytes + " 1 or more"));
       }
-      return Future.succeededFuture(snapshot.data.getBuffer((int) offset, (int) Math.min(size(), offset + maxBytes)));
+      int length = (int) Math.min(size() - offset, maxBytes);
+      Buffer found = Buffer.buffer(length);
+      while (found.length() < length) {
+        long at = offset + found.length();
+        if (at < pieceAt || at >= pieceAt + piece.length) {
+          Map.Entry<Long, Supplier<byte[]>> next = snapshot.pieces.floorEntry(at);
+          pieceAt = next.getKey();
+          piece = next.getValue().get();
+        }
+        int from = (int) (at - pieceAt);
+        found.appendBytes(piece, from, Math.min(piece.length - from, length - found.length()));
+      }
+      return Future.succeededFuture(found);
     }
 
     @Override

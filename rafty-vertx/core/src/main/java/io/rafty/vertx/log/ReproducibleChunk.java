@@ -1,0 +1,38 @@
+package io.rafty.vertx.log;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The bytes of a chunk of a snapshot, with the way to make them again. A chunk passes through the node as a {@link
+ * Buffer}, which only Vert.x can implement; so this is the Netty buffer inside it.
+ */
+final class ReproducibleChunk extends UnpooledHeapByteBuf {
+
+  private final Supplier<byte[]> source;
+
+  private ReproducibleChunk(byte[] bytes, Supplier<byte[]> source) {
+    super(UnpooledByteBufAllocator.DEFAULT, bytes, bytes.length);
+    this.source = source;
+  }
+
+  /** Read-only, so that it cannot come to differ from its source. */
+  static Buffer of(Supplier<byte[]> source) {
+    return BufferInternal.buffer(new ReproducibleChunk(source.get(), source).asReadOnly());
+  }
+
+  /** How to make the bytes of a buffer again; empty unless it is such a chunk, as a whole. */
+  static Optional<Supplier<byte[]>> sourceOf(Buffer buffer) {
+    ByteBuf bytes = buffer instanceof BufferInternal internal ? internal.getByteBuf() : null;
+    while (bytes != null && !(bytes instanceof ReproducibleChunk)) {
+      bytes = bytes.unwrap();
+    }
+    return bytes instanceof ReproducibleChunk chunk && chunk.capacity() == buffer.length() ? Optional.of(chunk.source)
+      : Optional.empty();
+  }
+}
