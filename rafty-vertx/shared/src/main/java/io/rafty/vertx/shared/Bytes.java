@@ -25,7 +25,7 @@ final class Bytes {
   }
 
   static Buffer key(Buffer out, String key) {
-    return blob(out, ofKey(key));
+    return out.appendInt(key.length()).appendBytes(key.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   static Buffer blob(Buffer out, Buffer bytes) {
@@ -78,7 +78,13 @@ final class Bytes {
     }
 
     String key() {
-      return toKey(blob());
+      return new String(bytes(), StandardCharsets.ISO_8859_1);
+    }
+
+    byte[] bytes() {
+      int length = count();
+      int from = need(length);
+      return in.getBytes(from, from + length);
     }
 
     /** Returns a copy, because the original may be a small part of a large buffer. */

@@ -1,24 +1,36 @@
 package io.rafty.vertx.shared;
 
-import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * What all parts of the state share: the cluster's time, the latest revision, the memory in use, and the topics that
- * the current command has changed.
+ * What all parts of the state share: the cluster's time, the latest revision, the memory in use, and the observer
+ * of changes.
  */
 final class CommonState {
 
+  /** Is told of each change while a command is being applied, and must not look at the state then. */
+  interface Observer {
+
+    void entryChanged(String map, String key);
+
+    /** The claim was granted or removed. */
+    void claimChanged(ClaimId claim);
+  }
+
   private static final int OVERHEAD = 64;
 
-  private final Set<String> touched = new LinkedHashSet<>();
+  private final Observer observer;
   private long time;
   private long revision;
   private int items;
   private long bytes;
+  private long heapBytes;
 
-  /** The estimated size of an item, which is the same on every server. */
+  CommonState(Observer observer) {
+    this.observer = observer;
+  }
+
+  /** The {@link Item#size()} of an item with this name and value. */
   static long size(String name, int valueBytes) {
     return OVERHEAD + 2L * name.length() + valueBytes;
   }
@@ -64,22 +76,34 @@ final class CommonState {
       ? Optional.of(SharedReply.full("maxBytes", capacity.bytes())) : Optional.empty();
   }
 
-  void reserve(long size) {
+  void reserve(Item item) {
     items++;
-    bytes += size;
+    bytes += item.size();
+    heapBytes += item.heapBytes();
   }
 
-  void free(long size) {
+  void free(Item item) {
     items--;
-    bytes -= size;
+    bytes -= item.size();
+    heapBytes -= item.heapBytes();
   }
 
-  void touch(String topic) {
-    touched.add(topic);
+  /** Counts heap that belongs to no item, or gives it back. */
+  void takeHeap(long more) {
+    heapBytes += more;
   }
 
-  /** The topics that the current command has changed. */
-  Set<String> touched() {
-    return touched;
+  /** The estimated heap of the state, without its {@link History}. */
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** The part of it that no {@link Capacity} counts. */
+  long uncounted() {
+    return heapBytes - bytes;
+  }
+
+  Observer observer() {
+    return observer;
   }
 }

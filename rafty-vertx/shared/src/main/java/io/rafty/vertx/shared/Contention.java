@@ -2,7 +2,6 @@ package io.rafty.vertx.shared;
 
 import io.rafty.vertx.Printable;
 import io.vertx.core.buffer.Buffer;
-import java.util.List;
 
 /**
  * Why a request has to wait.
@@ -16,13 +15,9 @@ import java.util.List;
 record Contention(String holder, long token, int holders, int others, int ahead) {
 
   /** For a claim that waits, which it does only while all permits are held. */
-  static Contention of(Semaphores.Semaphore semaphore, Semaphores.Claim waiting) {
-    List<Semaphores.Claim> claims = semaphore.claims();
-    Semaphores.Claim oldest = claims.get(0);
+  static Contention of(Semaphores.Claim oldest, int others, int ahead) {
     String name = oldest.data().getString(0, Math.min(oldest.data().length(), Limits.NAME_BYTES));
-    int holders = semaphore.permits();
-    return new Contention(name, oldest.token(), holders, claims.size() - holders - 1,
-      claims.lastIndexOf(waiting) - holders);
+    return new Contention(name, oldest.token(), oldest.permits(), others, ahead);
   }
 
   Buffer encode() {

@@ -110,8 +110,9 @@ final class HeldLock implements FencedLock {
 
   /** Releases a permit. Completes with the first answer; after a failure, tries again while the lease is valid. */
   static Future<Void> sendRelease(StateAccess access, LeaseKeeper.HeldLease held, ClaimId claim) {
-    Future<Void> done = access.command(new Command.Release(claim)).mapEmpty();
-    return done.onFailure(failure -> access.later(RETRY_MILLIS, () -> {
+    Promise<Void> done = access.env().promise();
+    access.turnstile().release(() -> access.command(new Command.Release(claim)).<Void>mapEmpty().onComplete(done));
+    return done.future().onFailure(failure -> access.later(RETRY_MILLIS, () -> {
       if (held.valid()) {
         sendRelease(access, held, claim);
       }

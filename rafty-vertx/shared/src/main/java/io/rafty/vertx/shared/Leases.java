@@ -1,12 +1,8 @@
 package io.rafty.vertx.shared;
 
 import io.rafty.vertx.shared.SharedReply.Status;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The leases. A lease expires when it was not renewed for its full duration, by the cluster's time. */
@@ -18,26 +14,41 @@ final class Leases {
    * @param released the largest ticket that was released or cancelled. New claims up to that ticket are refused, since
    *                 they may be delayed copies of cancelled ones
    */
-  record Lease(long ttl, long deadline, long released) {
+  record Lease(long id, long ttl, long deadline, long released) implements Item {
+
+    @Override
+    public long size() {
+      return CommonState.size("", 0);
+    }
+
+    @Override
+    public long heapBytes() {
+      return 160;
+    }
   }
 
   private record Due(long deadline, long lease) {
   }
 
   private final CommonState common;
-  private final TreeMap<Long, Lease> leases = new TreeMap<>();
   private final TreeSet<Due> dues = new TreeSet<>(Comparator.comparingLong(Due::deadline).thenComparing(Due::lease));
+  private Tree<Lease> leases = Tree.empty(Comparator.comparingLong(Lease::id));
 
   Leases(CommonState common) {
     this.common = common;
   }
 
-  Map<Long, Lease> all() {
+  /** The leases as they are now. */
+  Tree<Lease> all() {
     return leases;
   }
 
+  Optional<Lease> get(long id) {
+    return leases.first(lease -> lease.id() < id).filter(lease -> lease.id() == id);
+  }
+
   boolean has(long lease) {
-    return leases.containsKey(lease);
+    return get(lease).isPresent();
   }
 
   SharedReply open(long ttl, Capacity capacity) {
@@ -45,42 +56,40 @@ final class Leases {
     if (full.isPresent()) {
       return full.get();
     }
-    long lease = common.next();
-    add(lease, new Lease(ttl, common.time() + ttl, 0));
-    return SharedReply.of(Status.OK, lease);
+    long id = common.next();
+    add(new Lease(id, ttl, common.time() + ttl, 0));
+    return SharedReply.of(Status.OK, id);
   }
 
   SharedReply keep(long id) {
-    Lease lease = leases.get(id);
-    if (lease == null) {
-      return SharedReply.of(Status.GONE);
-    }
-    remove(id);
-    add(id, new Lease(lease.ttl(), common.time() + lease.ttl(), lease.released()));
-    return SharedReply.of(Status.OK, id);
+    return get(id).map(lease -> {
+      remove(lease);
+      add(new Lease(id, lease.ttl(), common.time() + lease.ttl(), lease.released()));
+      return SharedReply.of(Status.OK, id);
+    }).orElseGet(() -> SharedReply.of(Status.GONE));
   }
 
   /** True if this claim, or a later one of the same lease, was released or cancelled. */
   boolean isReleased(ClaimId claim) {
-    return claim.ticket() <= leases.get(claim.lease()).released();
+    return claim.ticket() <= get(claim.lease()).orElseThrow().released();
   }
 
   /** Called when a claim was released or cancelled, even if the claim itself has not arrived yet. */
   void release(ClaimId claim) {
-    leases.computeIfPresent(claim.lease(), (id, lease) ->
-      new Lease(lease.ttl(), lease.deadline(), Math.max(lease.released(), claim.ticket())));
+    get(claim.lease()).filter(lease -> claim.ticket() > lease.released())
+      .ifPresent(lease -> leases = leases.with(new Lease(lease.id(), lease.ttl(), lease.deadline(), claim.ticket())));
   }
 
-  void add(long id, Lease lease) {
-    leases.put(id, lease);
-    dues.add(new Due(lease.deadline(), id));
-    common.reserve(CommonState.size("", 0));
+  void add(Lease lease) {
+    leases = leases.with(lease);
+    dues.add(new Due(lease.deadline(), lease.id()));
+    common.reserve(lease);
   }
 
-  void remove(long id) {
-    Lease lease = leases.remove(id);
-    dues.remove(new Due(lease.deadline(), id));
-    common.free(CommonState.size("", 0));
+  void remove(Lease lease) {
+    leases = leases.without(lease);
+    dues.remove(new Due(lease.deadline(), lease.id()));
+    common.free(lease);
   }
 
   /** When the next lease expires, unless it is renewed. */
@@ -88,15 +97,8 @@ final class Leases {
     return dues.isEmpty() ? Optional.empty() : Optional.of(dues.first().deadline());
   }
 
-  /** The leases that have expired. */
-  List<Long> expired() {
-    List<Long> expired = new ArrayList<>();
-    for (Due due : dues) {
-      if (due.deadline() > common.time()) {
-        break;
-      }
-      expired.add(due.lease());
-    }
-    return expired;
+  /** The lease that has expired first. */
+  Optional<Lease> firstExpired() {
+    return dues.isEmpty() || dues.first().deadline() > common.time() ? Optional.empty() : get(dues.first().lease());
   }
 }

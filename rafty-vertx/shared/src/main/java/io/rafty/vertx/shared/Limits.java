@@ -12,9 +12,7 @@ final class Limits {
   /** The most bytes of a value. It must fit among the changes that are kept for watchers. */
   static final int VALUE_BYTES = 2 << 20;
 
-  /**
-   * The most items: entries of maps, counters, leases and places in queues together. A snapshot visits each of them.
-   */
+  /** The most items: entries of maps, counters, leases and places in queues together. */
   static final int ITEMS = 10_000_000;
 
   /** The most bytes of all items together. */
@@ -44,8 +42,14 @@ final class Limits {
   /** The highest number to which tokens can be raised: they must never overflow. */
   static final long FLOOR = 1L << 62;
 
-  /** The most long polls that may be open at this server. */
-  static final int PENDING = 10_000;
+  /** The most requests for locks and permits that a {@link RaftSharedData} has open, and the most listings. */
+  static final int REQUESTS = 16_384;
+
+  /** The most watches of a {@link RaftSharedData}. */
+  static final int WATCHES = 10_000;
+
+  /** The most long polls that may be open at this server: more than those requests and watches need. */
+  static final int PENDING = 32_768;
 
   private Limits() {
   }

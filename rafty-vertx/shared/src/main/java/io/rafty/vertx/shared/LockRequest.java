@@ -71,6 +71,9 @@ final class LockRequest {
       if (queued) {
         askLeader();
       }
+    } else if (state.leaderId().isPresent() && access.turnstile().backlog() > 0) {
+      fail(new SharedDataException(Reason.FULL, overdue.orElseThrow() + access.turnstile().backlog() + " requests of"
+        + " this server wait to be sent to the leader; retry later, with fewer at a time"));
     } else {
       fail(new SharedDataException(Reason.NO_MAJORITY, overdue.orElseThrow() + "no majority of the voters "
         + state.configuration().voters() + " has answered, and "
@@ -134,13 +137,18 @@ final class LockRequest {
     lease.ensure().onComplete(opened -> {
       if (opened.failed()) {
         retry(opened.cause());
-      } else if (!over()) {
-        claim(opened.result());
+      } else {
+        access.turnstile().claim(() -> over() ? Future.succeededFuture() : claim(opened.result()));
       }
     });
   }
 
-  private void claim(LeaseKeeper.HeldLease held) {
+  private Future<?> claim(LeaseKeeper.HeldLease held) {
+    if (!held.valid()) {
+      // it has expired while the request waited for its turn
+      access.later(1, this::attempt);
+      return Future.succeededFuture();
+    }
     Runnable onLost = () -> {
       current = Optional.empty();
       access.later(1, this::attempt);
@@ -150,7 +158,7 @@ final class LockRequest {
     current = Optional.of(attempt);
     queued = false;
     held.addUser(onLost);
-    access.command(attempt.command).onComplete(answer -> {
+    return access.command(attempt.command).onComplete(answer -> {
       if (!isCurrent(attempt)) {
         return;
       }
@@ -214,13 +222,17 @@ final class LockRequest {
   void askLeader() {
     current.filter(attempt -> !askingLeader).ifPresent(attempt -> {
       askingLeader = true;
-      access.command(attempt.command).onComplete(answer -> {
+      access.turnstile().claim(() -> askAgain(attempt).onComplete(answer -> {
         askingLeader = false;
         if (isCurrent(attempt) && answer.succeeded()) {
           answered(attempt, answer.result());
         }
-      });
+      }));
     });
+  }
+
+  private Future<SharedReply> askAgain(Attempt attempt) {
+    return isCurrent(attempt) ? access.command(attempt.command) : Future.succeededFuture();
   }
 
   private void granted(Attempt attempt, long token) {

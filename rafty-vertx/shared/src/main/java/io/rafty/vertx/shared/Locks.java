@@ -94,6 +94,10 @@ final class Locks {
   }
 
   private Future<HeldLock> begin(LockRequest request, Supplier<Future<HeldLock>> begun) {
+    if (open.size() >= Limits.REQUESTS) {
+      return Future.failedFuture(new SharedDataException(SharedDataException.Reason.FULL, "this server has "
+        + Limits.REQUESTS + " open requests for locks and permits, which is the limit: retry when some are granted"));
+    }
     Future<HeldLock> granted = begun.get();
     open.add(request);
     return granted.onComplete(over -> open.remove(request));

@@ -37,8 +37,21 @@ final class MapWatch implements Watch {
 
   /** Called on the context of the {@link RaftSharedData}. */
   MapWatch begin() {
-    access.addCloseHook(closing);
-    pollAfter(polls);
+    if (!ended.future().isComplete()) {
+      access.watches().add(this);
+      access.addCloseHook(closing);
+      pollAfter(polls);
+    }
+    return this;
+  }
+
+  /** Begins a watch of the application, or ends it at once if there are too many. */
+  MapWatch beginWithinLimit() {
+    if (access.watches().size() < Limits.WATCHES) {
+      return begin();
+    }
+    end(new SharedDataException(Reason.FULL, "this server has " + Limits.WATCHES + " watches, which is the limit:"
+      + " close some, or watch a shorter prefix in place of many long ones"));
     return this;
   }
 
@@ -58,7 +71,12 @@ final class MapWatch implements Watch {
           + " are no longer kept: read the map with state(), and watch from the revision that it returns"));
       } else {
         deliver(answer.result());
-        pollAfter(number);
+        if (answer.result().changes().isEmpty() && polls == number) {
+          // it had to make room for another poll, and would do the same to the next
+          access.later(RETRY_MILLIS, () -> pollAfter(number));
+        } else {
+          pollAfter(number);
+        }
       }
     });
   }
@@ -91,6 +109,7 @@ final class MapWatch implements Watch {
   }
 
   private void end(Throwable why) {
+    access.watches().remove(this);
     access.removeCloseHook(closing);
     ended.tryFail(why);
     access.local(new Query.Forget(poller));

@@ -2,59 +2,69 @@ package io.rafty.vertx.shared;
 
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.SharedReply.Status;
-import java.util.ArrayList;
+import io.vertx.core.buffer.Buffer;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The maps. An entry expires when its time to live is over, or its lease ends. */
 final class Maps {
 
-  private record EntryKey(long number, String map, String key) {
+  private static final Comparator<Entry> ORDER = (one, other) -> one.compareTo(other.map(), other.key());
 
-    private static final Comparator<EntryKey> ORDER = Comparator.comparingLong(EntryKey::number)
-      .thenComparing(EntryKey::map).thenComparing(EntryKey::key);
+  /** The heap for a map besides its entries and the characters of its name. */
+  private static final int MAP_BYTES = 112;
+
+  /** A map that has entries. They all share this instance of its name. */
+  private static final class Named {
+
+    private final String name;
+    private int size;
+
+    private Named(String name) {
+      this.name = name;
+    }
   }
 
   private final CommonState common;
   private final History history = new History();
-  private final TreeMap<String, TreeMap<String, Entry>> maps = new TreeMap<>();
-  private final TreeSet<EntryKey> byExpiry = new TreeSet<>(EntryKey.ORDER);
-  private final TreeSet<EntryKey> byLease = new TreeSet<>(EntryKey.ORDER);
+  private final Map<String, Named> names = new HashMap<>();
+  private final TreeSet<Entry> byExpiry = new TreeSet<>(Comparator.comparingLong(Entry::expires).thenComparing(ORDER));
+  private final TreeSet<Entry> byLease = new TreeSet<>(Comparator.comparingLong(Entry::lease).thenComparing(ORDER));
+  private Tree<Entry> entries = Tree.empty(ORDER);
+  /** The size of the entries that belong to no lease. */
+  private long unleasedBytes;
+  /** The map that the current command empties. */
+  private Optional<String> clearing = Optional.empty();
 
   Maps(CommonState common) {
     this.common = common;
-  }
-
-  /** The topic of polls that wait for a change of this map. */
-  static String topic(String map) {
-    return "map " + map;
   }
 
   History history() {
     return history;
   }
 
-  Map<String, TreeMap<String, Entry>> all() {
-    return maps;
+  /** The entries of all maps, as they are now. */
+  Tree<Entry> all() {
+    return entries;
   }
 
-  Map<String, Entry> map(String name) {
-    TreeMap<String, Entry> entries = maps.get(name);
-    return entries == null ? Map.of() : entries;
+  int size(String map) {
+    Named named = names.get(map);
+    return named == null ? 0 : named.size;
   }
 
-  /** The entries of a map from a key on, in the order of their keys. */
-  Map<String, Entry> from(String map, String key) {
-    TreeMap<String, Entry> entries = maps.get(map);
-    return entries == null ? Map.of() : entries.tailMap(key, true);
+  /** Leaves out the entries of leases, which may use the room that is kept for locks. */
+  Usage usage() {
+    return new Usage(common.uncounted(), entries.size() - byLease.size(), unleasedBytes);
   }
 
   Optional<Entry> get(String map, String key) {
-    return Optional.ofNullable(map(map).get(key));
+    return entries.first(entry -> entry.compareTo(map, key) < 0).filter(entry -> entry.compareTo(map, key) == 0);
   }
 
   SharedReply put(Command.Put put, Capacity capacity) {
@@ -62,17 +72,15 @@ final class Maps {
     if (!put.condition().holds(before)) {
       return refused(before);
     }
-    long more = CommonState.size(put.key(), put.value().length())
-      - before.map(entry -> CommonState.size(put.key(), entry.value().length())).orElse(0L);
+    long more = CommonState.size(put.key(), put.value().length()) - before.map(Entry::size).orElse(0L);
     Optional<SharedReply> full = common.refusal(capacity, before.isPresent() ? 0 : 1, more);
     if (full.isPresent()) {
       return full.get();
     }
-    before.ifPresent(entry -> delete(put.map(), put.key(), entry));
+    before.ifPresent(this::unlist);
     long expires = put.ttl() == 0 ? 0 : common.time() + put.ttl();
-    Entry entry = new Entry(put.value(), common.next(), expires, put.lease());
-    add(put.map(), put.key(), entry);
-    addChange(Kind.PUT, put.map(), put.key(), entry.revision(), Optional.of(entry));
+    Entry entry = add(new Entry(put.map(), put.key(), put.value().getBytes(), common.next(), expires, put.lease()));
+    addChange(Kind.PUT, entry, entry.revision(), Optional.of(put.value()));
     return new SharedReply(Status.OK, entry.revision(), before.map(Entry::value), List.of());
   }
 
@@ -86,72 +94,98 @@ final class Maps {
     if (!remove.condition().holds(before)) {
       return refused(before);
     }
-    before.ifPresent(entry -> remove(Kind.REMOVED, remove.map(), remove.key(), entry));
+    before.ifPresent(entry -> remove(Kind.REMOVED, entry));
     return new SharedReply(Status.OK, common.revision(), before.map(Entry::value), List.of());
   }
 
+  /** Begins to empty a map, which {@link #clearOne} completes. Each removal will take one revision. */
   SharedReply clear(String map) {
-    for (Map.Entry<String, Entry> each : new ArrayList<>(map(map).entrySet())) {
-      remove(Kind.REMOVED, map, each.getKey(), each.getValue());
-    }
-    return SharedReply.of(Status.OK, common.revision());
+    clearing = Optional.of(map);
+    return SharedReply.of(Status.OK, common.revision() + size(map));
+  }
+
+  /** Removes an entry of the map that is being emptied. False if there is none. */
+  boolean clearOne() {
+    clearing = clearing.filter(names::containsKey);
+    clearing.flatMap(map -> entries.first(entry -> entry.compareTo(map, "") < 0))
+      .ifPresent(entry -> remove(Kind.REMOVED, entry));
+    return clearing.isPresent();
   }
 
   /** When the next entry expires; empty if none does. */
   Optional<Long> nextExpiry() {
-    return byExpiry.isEmpty() ? Optional.empty() : Optional.of(byExpiry.first().number());
+    return byExpiry.isEmpty() ? Optional.empty() : Optional.of(byExpiry.first().expires());
   }
 
-  /** Removes the entries whose time to live is over. */
-  void expire() {
-    while (!byExpiry.isEmpty() && byExpiry.first().number() <= common.time()) {
-      expire(byExpiry.first());
+  /** Removes an entry whose time to live is over. False if there is none. */
+  boolean expireOne() {
+    if (byExpiry.isEmpty() || byExpiry.first().expires() > common.time()) {
+      return false;
     }
+    remove(Kind.EXPIRED, byExpiry.first());
+    return true;
   }
 
-  /** Removes the entries of a lease that has ended. */
-  void ended(long lease) {
-    EntryKey first = new EntryKey(lease, "", "");
-    for (EntryKey next = byLease.ceiling(first); next != null && next.number() == lease;
-         next = byLease.ceiling(first)) {
-      expire(next);
+  /** Removes an entry of a lease that has ended. False if there is none. */
+  boolean endOne(long lease) {
+    Entry next = byLease.ceiling(new Entry("", "", new byte[0], 0, 0, lease));
+    if (next == null || next.lease() != lease) {
+      return false;
     }
+    remove(Kind.EXPIRED, next);
+    return true;
   }
 
-  private void expire(EntryKey place) {
-    remove(Kind.EXPIRED, place.map(), place.key(), map(place.map()).get(place.key()));
+  private void remove(Kind kind, Entry entry) {
+    entries = entries.without(entry);
+    unlist(entry);
+    addChange(kind, entry, common.next(), Optional.empty());
   }
 
-  private void remove(Kind kind, String map, String key, Entry entry) {
-    delete(map, key, entry);
-    addChange(kind, map, key, common.next(), Optional.empty());
+  private void addChange(Kind kind, Entry entry, long revision, Optional<Buffer> value) {
+    history.add(new Change(kind, entry.map(), entry.key(), revision, value));
+    common.observer().entryChanged(entry.map(), entry.key());
   }
 
-  private void addChange(Kind kind, String map, String key, long revision, Optional<Entry> entry) {
-    history.add(new Change(kind, map, key, revision, entry.map(Entry::value)));
-    common.touch(topic(map));
-  }
-
-  /** Adds an entry whose key is not in the map yet. */
-  void add(String map, String key, Entry entry) {
-    maps.computeIfAbsent(map, name -> new TreeMap<>()).put(key, entry);
-    common.reserve(CommonState.size(key, entry.value().length()));
+  /** Adds an entry whose key is new, or whose predecessor was unlisted. Returns it as it is kept. */
+  Entry add(Entry given) {
+    Named map = names.computeIfAbsent(given.map(), Named::new);
+    Entry entry = new Entry(map.name, given.key(), given.bytes(), given.revision(), given.expires(), given.lease());
+    entries = entries.with(entry);
+    if (map.size++ == 0) {
+      common.takeHeap(heapBytes(map));
+    }
+    common.reserve(entry);
     if (entry.expires() > 0) {
-      byExpiry.add(new EntryKey(entry.expires(), map, key));
+      byExpiry.add(entry);
     }
     if (entry.lease() > 0) {
-      byLease.add(new EntryKey(entry.lease(), map, key));
+      byLease.add(entry);
+    } else {
+      unleasedBytes += entry.size();
+    }
+    return entry;
+  }
+
+  /** Takes an entry out of the indexes and the counts. */
+  private void unlist(Entry entry) {
+    Named map = names.get(entry.map());
+    if (--map.size == 0) {
+      names.remove(map.name);
+      common.takeHeap(-heapBytes(map));
+    }
+    common.free(entry);
+    if (entry.expires() > 0) {
+      byExpiry.remove(entry);
+    }
+    if (entry.lease() > 0) {
+      byLease.remove(entry);
+    } else {
+      unleasedBytes -= entry.size();
     }
   }
 
-  private void delete(String map, String key, Entry entry) {
-    TreeMap<String, Entry> entries = maps.get(map);
-    entries.remove(key);
-    if (entries.isEmpty()) {
-      maps.remove(map);
-    }
-    common.free(CommonState.size(key, entry.value().length()));
-    byExpiry.remove(new EntryKey(entry.expires(), map, key));
-    byLease.remove(new EntryKey(entry.lease(), map, key));
+  private static long heapBytes(Named map) {
+    return MAP_BYTES + 2L * map.name.length();
   }
 }

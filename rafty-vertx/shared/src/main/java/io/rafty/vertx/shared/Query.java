@@ -16,12 +16,20 @@ sealed interface Query {
   record Size(String map) implements Query {
   }
 
-  /** The entries of a map whose keys have this prefix, and the revision of the state. */
+  /** The first of the {@link Pages} with the entries whose keys have this prefix, and the revision of the state. */
   record Entries(String map, String prefix) implements Query {
   }
 
-  /** The keys of a map, without its values. */
+  /** The same for the keys of a map, without its values. */
   record Keys(String map) implements Query {
+  }
+
+  /** The page after the one that has named this cursor or, if it is not {@code wanted}, the end of the cursor. */
+  record More(long cursor, boolean wanted) implements Query {
+  }
+
+  /** The {@link Usage} of the state, as the value. */
+  record Measure() implements Query {
   }
 
   /** The value of a counter. */
@@ -82,6 +90,10 @@ sealed interface Query {
       out.appendByte((byte) 9);
     } else if (this instanceof Keys it) {
       Bytes.text(out.appendByte((byte) 10), it.map);
+    } else if (this instanceof More it) {
+      out.appendByte((byte) 11).appendLong(it.cursor).appendByte((byte) (it.wanted ? 1 : 0));
+    } else if (this instanceof Measure) {
+      out.appendByte((byte) 12);
     }
     return out;
   }
@@ -110,6 +122,8 @@ sealed interface Query {
       case 8 -> new Clock();
       case 9 -> new Revision();
       case 10 -> new Keys(in.text());
+      case 11 -> new More(in.number(), in.octet() != 0);
+      case 12 -> new Measure();
       default -> throw new IllegalArgumentException("there is no query with the number " + kind);
     };
     in.end();

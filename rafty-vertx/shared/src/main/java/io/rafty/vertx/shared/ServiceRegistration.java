@@ -6,6 +6,7 @@ import io.rafty.vertx.shared.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -91,10 +92,15 @@ final class ServiceRegistration implements Registration {
     return access.command(new Command.Put(map, key, condition, 0, held.id(), value)).compose(answer ->
       switch (answer.status()) {
         case OK -> Future.succeededFuture(entry(answer.number(), Optional.of(value)));
-        case CONDITION_FAILED -> access.read(new Query.Entries(map, key)).map(now -> entry(now.number(),
-          now.changes().stream().filter(each -> each.key().equals(key)).findFirst().flatMap(Change::value)));
+        case CONDITION_FAILED -> read();
         default -> Future.succeededFuture(answer);
       });
+  }
+
+  private Future<SharedReply> read() {
+    List<Change> found = new ArrayList<>();
+    return access.list(new Query.Entries(map, key), found::add).map(revision -> entry(revision,
+      found.stream().filter(each -> each.key().equals(key)).findFirst().flatMap(Change::value)));
   }
 
   private static SharedReply entry(long revision, Optional<Buffer> value) {

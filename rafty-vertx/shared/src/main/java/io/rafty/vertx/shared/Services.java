@@ -34,7 +34,7 @@ final class Services implements ServiceRegistry {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> {
       OptionBounds.range("ttlMillis", ttlMillis, SharedDataOptions.SHORTEST_LEASE, Limits.MILLIS);
-      Buffer value = access.value(metadata.toBuffer());
+      Buffer value = access.value(MAP, metadata.toBuffer());
       LeaseKeeper lease = new LeaseKeeper(access, ttlMillis, options.getMaxClockDrift());
       String key = Bytes.toKey(Buffer.buffer(StateAccess.name(prefix(service), id)));
       return new ServiceRegistration(access, lease, MAP, key, value).begin(caller);

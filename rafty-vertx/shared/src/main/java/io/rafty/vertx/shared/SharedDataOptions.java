@@ -35,6 +35,9 @@ public final class SharedDataOptions {
   /** Default of {@link #getMaxBytes()}. */
   public static final long DEFAULT_MAX_BYTES = 64L << 20;
 
+  /** Default of {@link #getMaxHeapShare()}. */
+  public static final double DEFAULT_MAX_HEAP_SHARE = 0.25;
+
   /** Default of {@link #getMaxKeyBytes()}. */
   public static final int DEFAULT_MAX_KEY_BYTES = 4 << 10;
 
@@ -46,10 +49,12 @@ public final class SharedDataOptions {
 
   static final long SHORTEST_LEASE = 100;
 
-  static final KnownOptions KNOWN = KnownOptions.of("", Map.of("leaseMillis", OptionKind.MILLIS,
-    "maxClockDrift", OptionKind.SHARE, "lockTimeout", OptionKind.MILLIS, "tickMillis", OptionKind.MILLIS,
-    "maxItems", OptionKind.INTEGER, "maxBytes", OptionKind.BYTES, "maxKeyBytes", OptionKind.INT_BYTES,
-    "maxValueBytes", OptionKind.INT_BYTES, "maxWaiting", OptionKind.INTEGER, "holderName", OptionKind.TEXT));
+  static final KnownOptions KNOWN = KnownOptions.of("", Map.ofEntries(Map.entry("leaseMillis", OptionKind.MILLIS),
+    Map.entry("maxClockDrift", OptionKind.SHARE), Map.entry("lockTimeout", OptionKind.MILLIS),
+    Map.entry("tickMillis", OptionKind.MILLIS), Map.entry("maxItems", OptionKind.INTEGER),
+    Map.entry("maxBytes", OptionKind.BYTES), Map.entry("maxHeapShare", OptionKind.SHARE),
+    Map.entry("maxKeyBytes", OptionKind.INT_BYTES), Map.entry("maxValueBytes", OptionKind.INT_BYTES),
+    Map.entry("maxWaiting", OptionKind.INTEGER), Map.entry("holderName", OptionKind.TEXT)));
 
   private long leaseMillis = DEFAULT_LEASE_MILLIS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
@@ -57,6 +62,7 @@ public final class SharedDataOptions {
   private long tickMillis = DEFAULT_TICK_MILLIS;
   private int maxItems = DEFAULT_MAX_ITEMS;
   private long maxBytes = DEFAULT_MAX_BYTES;
+  private double maxHeapShare = DEFAULT_MAX_HEAP_SHARE;
   private int maxKeyBytes = DEFAULT_MAX_KEY_BYTES;
   private int maxValueBytes = DEFAULT_MAX_VALUE_BYTES;
   private int maxWaiting = DEFAULT_MAX_WAITING;
@@ -102,6 +108,7 @@ public final class SharedDataOptions {
     require(Bytes.length(holderName) <= Limits.NAME_BYTES, "holderName", holderName,
       "up to " + Limits.NAME_BYTES + " bytes");
     share("maxClockDrift", maxClockDrift, "1");
+    share("maxHeapShare", maxHeapShare, "1");
     return this;
   }
 
@@ -158,7 +165,7 @@ public final class SharedDataOptions {
 
   /**
    * The most entries of maps, counters, leases and places in queues, all together. Like the other limits, it applies to
-   * what this server writes. Each server keeps all items in memory.
+   * what this server writes. Locks and services have an eighth more, and counters half of that.
    */
   public int getMaxItems() {
     return maxItems;
@@ -178,6 +185,20 @@ public final class SharedDataOptions {
   /** Sets {@link #getMaxBytes()}. */
   public SharedDataOptions setMaxBytes(long maxBytes) {
     this.maxBytes = maxBytes;
+    return this;
+  }
+
+  /**
+   * The most that all items may take of this server's heap, as a fraction: 0.25 is a quarter. It counts their real
+   * cost, and applies beside {@code maxBytes}. A server needs as much again while it receives a snapshot in memory.
+   */
+  public double getMaxHeapShare() {
+    return maxHeapShare;
+  }
+
+  /** Sets {@link #getMaxHeapShare()}. */
+  public SharedDataOptions setMaxHeapShare(double maxHeapShare) {
+    this.maxHeapShare = maxHeapShare;
     return this;
   }
 

@@ -42,8 +42,8 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
       if (ttl < 0 || ttl > Limits.MILLIS) {
         throw new IllegalArgumentException("a time to live must be 1 to " + Limits.MILLIS + " ms");
       }
-      return access.command(new Command.Put(name, access.key(keys.encode(key)), condition.get(), ttl, 0,
-        access.value(bytes(value)))).map(answer);
+      return access.command(new Command.Put(name, access.key(name, keys.encode(key)), condition.get(), ttl, 0,
+        access.value(name, bytes(value)))).map(answer);
     });
   }
 
@@ -158,18 +158,20 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
 
   @Override
   public Future<Set<K>> keys() {
-    return access.enter(() -> access.read(new Query.Keys(name))
-      .map(reply -> new LinkedHashSet<>(reply.changes().stream().map(this::key).toList())));
+    Set<K> found = new LinkedHashSet<>();
+    return access.enter(() -> access.list(new Query.Keys(name), entry -> found.add(key(entry))).map(found));
   }
 
   @Override
   public Future<List<V>> values() {
-    return entries().map(entries -> new ArrayList<>(entries.values()));
+    List<V> found = new ArrayList<>();
+    return access.enter(() -> access.list(new Query.Entries(name, ""), entry -> found.add(value(entry))).map(found));
   }
 
   @Override
   public Future<Map<K, V>> entries() {
-    return state().map(MapState::entries);
+    Map<K, V> found = new LinkedHashMap<>();
+    return access.enter(() -> readInto(found, "").map(found));
   }
 
   @Override
@@ -183,18 +185,26 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
   }
 
   private Future<MapState<K, V>> read(String prefix) {
-    return access.read(new Query.Entries(name, prefix)).map(reply -> {
-      Map<K, V> entries = new LinkedHashMap<>();
-      reply.changes().forEach(entry -> entries.put(key(entry), codec.decode(entry.value().orElseThrow())));
-      return new MapState<>(reply.number(), Collections.unmodifiableMap(entries));
-    });
+    Map<K, V> found = new LinkedHashMap<>();
+    return readInto(found, prefix).map(revision -> new MapState<>(revision, Collections.unmodifiableMap(found)));
+  }
+
+  private Future<Long> readInto(Map<K, V> found, String prefix) {
+    return access.list(new Query.Entries(name, prefix), entry -> found.put(key(entry), value(entry)));
+  }
+
+  private V value(Change entry) {
+    return codec.decode(entry.value().orElseThrow());
   }
 
   @Override
   public Future<Watch> watch(K prefix, Handler<MapChange<K, V>> handler) {
     Caller caller = Caller.current(access.env());
-    return access.enter(() -> access.read(new Query.Revision()).map(latest -> caller.closing(
-      newWatch(sought(prefix, Limits.NAME_BYTES), latest.number(), handler).begin())));
+    return access.enter(() -> access.read(new Query.Revision()).compose(latest -> {
+      MapWatch watch = newWatch(sought(prefix, Limits.NAME_BYTES), latest.number(), handler).beginWithinLimit();
+      return watch.ended().failed() ? Future.failedFuture(watch.ended().cause())
+        : Future.succeededFuture(caller.closing(watch));
+    }));
   }
 
   @Override
@@ -212,7 +222,7 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
   }
 
   private Watch begin(MapWatch watch) {
-    access.env().execute(watch::begin);
+    access.env().execute(watch::beginWithinLimit);
     return Caller.current(access.env()).closing(watch);
   }
 

@@ -17,7 +17,10 @@ record SharedReply(Status status, long number, Optional<Buffer> value, List<Chan
   enum Status {
     /** The request succeeded. */
     OK,
-    /** The request waits for a permit; {@code number} is its number, {@code value} a {@link Contention}. */
+    /**
+     * The request waits for a permit; {@code number} is its number, {@code value} a {@link Contention}. Or there are
+     * more {@link Pages}.
+     */
     WAITING,
     /** The condition of the command does not hold: nothing was changed. */
     CONDITION_FAILED,

@@ -1,13 +1,18 @@
 package io.rafty.vertx.shared;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.log.InMemorySnapshots;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /**
  * Writes and reads snapshots: a byte for the format; then parts, each with its length in 4 bytes and its kind in one;
@@ -29,69 +34,143 @@ final class SharedSnapshot {
   private SharedSnapshot() {
   }
 
-  /** Writes the current state. Later commands do not change the snapshot, because its parts are immutable. */
-  static ChunkSource of(State state) {
-    List<Consumer<Buffer>> parts = parts(state);
-    Iterator<Consumer<Buffer>> rest = parts.iterator();
-    return new ChunkSource() {
-
-      private Buffer chunk = Buffer.buffer().appendByte(FORMAT);
-      private boolean ended;
-
-      @Override
-      public Future<Optional<Buffer>> next() {
-        if (ended) {
-          return Future.succeededFuture(Optional.empty());
-        }
-        while (rest.hasNext() && chunk.length() < FULL_BYTES) {
-          int at = chunk.length();
-          rest.next().accept(chunk.appendInt(0));
-          chunk.setInt(at, chunk.length() - at - Integer.BYTES);
-        }
-        if (!rest.hasNext()) {
-          ended = true;
-          chunk.appendInt(END).appendInt(parts.size());
-        }
-        Buffer full = chunk;
-        chunk = Buffer.buffer();
-        return Future.succeededFuture(Optional.of(full));
-      }
-    };
-  }
-
-  private static List<Consumer<Buffer>> parts(State state) {
-    List<Consumer<Buffer>> parts = new ArrayList<>();
+  /**
+   * Writes the state as it is now, whatever later commands do. The chunks can be made again from the items, which they
+   * share with the state: so a store in memory needs no copy.
+   */
+  static ChunkSource of(State state, Pace pace) {
+    Writer writer = new Writer(pace);
     long time = state.common().time();
     long revision = state.common().revision();
     long dropped = state.maps().history().dropped();
-    parts.add(out -> out.appendByte(HEAD).appendLong(time).appendLong(revision).appendLong(dropped));
-    state.leases().all().forEach((id, lease) -> parts.add(out -> out.appendByte(LEASE).appendLong(id)
-      .appendLong(lease.ttl()).appendLong(lease.deadline()).appendLong(lease.released())));
-    state.counters().forEach((name, value) -> parts.add(out -> Bytes.text(out.appendByte(COUNTER), name)
-      .appendLong(value)));
-    state.semaphores().all().forEach((name, semaphore) -> semaphore.claims().forEach(claim -> parts.add(out ->
-      claim.append(Bytes.text(out.appendByte(CLAIM), name).appendInt(semaphore.permits())))));
-    state.maps().all().forEach((map, entries) -> entries.forEach((key, entry) -> parts.add(out ->
-      entry.append(Bytes.key(Bytes.text(out.appendByte(ENTRY), map), key)))));
-    state.maps().history().changes().forEach(change -> parts.add(out -> change.append(out.appendByte(CHANGE))));
-    return parts;
+    writer.add(HEAD, List.of(time), 1, head -> 0,
+      (head, out) -> out.appendLong(head).appendLong(revision).appendLong(dropped));
+    writer.add(LEASE, state.leases().all(), (lease, out) -> out.appendLong(lease.id()).appendLong(lease.ttl())
+      .appendLong(lease.deadline()).appendLong(lease.released()));
+    writer.add(COUNTER, state.counters(),
+      (counter, out) -> Bytes.text(out, counter.name()).appendLong(counter.value()));
+    writer.add(CLAIM, state.semaphores().all(), Semaphores.Claim::append);
+    writer.add(ENTRY, state.maps().all(), Entry::append);
+    List<Change> changes = new ArrayList<>(state.maps().history().changes());
+    writer.add(CHANGE, changes, changes.size(), Change::size, Change::append);
+    return writer;
   }
 
-  /** Reads a state. Fails with {@link IllegalArgumentException} if the snapshot is incomplete or damaged. */
-  static Future<State> read(ChunkSource chunks) {
-    Parser parser = new Parser();
-    return chunks.forEach(parser::take).map(done -> parser.whole()).recover(failure -> Future.failedFuture(
+  /** The parts of one kind that are still to be written. */
+  private record Section<T>(byte kind, Iterator<T> rest, ToLongFunction<T> size, BiConsumer<T, Buffer> fields) {
+
+    private void moveTo(Chunk chunk) {
+      ArrayList<T> items = new ArrayList<>();
+      while (rest.hasNext() && chunk.size < FULL_BYTES) {
+        T item = rest.next();
+        items.add(item);
+        chunk.size += size.applyAsLong(item);
+      }
+      items.trimToSize();
+      chunk.items += items.size();
+      chunk.runs.add(run(kind, items, fields));
+    }
+
+    /** Static, because a chunk must not keep the rest of the section in memory. */
+    private static <T> Consumer<Buffer> run(byte kind, List<T> items, BiConsumer<T, Buffer> fields) {
+      return out -> items.forEach(item -> {
+        int at = out.length();
+        fields.accept(item, out.appendInt(0).appendByte(kind));
+        out.setInt(at, out.length() - at - Integer.BYTES);
+      });
+    }
+  }
+
+  /** How to write a chunk. */
+  private static final class Chunk {
+
+    private final List<Consumer<Buffer>> runs = new ArrayList<>(1);
+    private int items;
+    private long size;
+
+    private byte[] bytes() {
+      Buffer out = Buffer.buffer((int) size);
+      runs.forEach(run -> run.accept(out));
+      return out.getBytes();
+    }
+  }
+
+  private static final class Writer implements ChunkSource {
+
+    private final Pace pace;
+    private final Deque<Section<?>> sections = new ArrayDeque<>();
+    private int parts;
+    private boolean begun;
+
+    private Writer(Pace pace) {
+      this.pace = pace;
+    }
+
+    private <T extends Item> void add(byte kind, Tree<T> items, BiConsumer<T, Buffer> fields) {
+      add(kind, items, items.size(), Item::size, fields);
+    }
+
+    private <T> void add(byte kind, Iterable<T> items, int count, ToLongFunction<T> size,
+                         BiConsumer<T, Buffer> fields) {
+      sections.add(new Section<>(kind, items.iterator(), size, fields));
+      parts += count;
+    }
+
+    @Override
+    public Future<Optional<Buffer>> next() {
+      if (sections.isEmpty()) {
+        return Future.succeededFuture(Optional.empty());
+      }
+      Chunk chunk = new Chunk();
+      if (!begun) {
+        begun = true;
+        chunk.runs.add(out -> out.appendByte(FORMAT));
+      }
+      while (!sections.isEmpty() && chunk.size < FULL_BYTES) {
+        sections.peek().moveTo(chunk);
+        if (!sections.peek().rest.hasNext()) {
+          sections.remove();
+        }
+      }
+      if (sections.isEmpty()) {
+        int all = parts;
+        chunk.runs.add(out -> out.appendInt(END).appendInt(all));
+      }
+      Buffer bytes = InMemorySnapshots.reproducible(chunk::bytes);
+      return pace.spend(Pace.units(chunk.items, bytes.length())).map(Optional.of(bytes));
+    }
+  }
+
+  /**
+   * Reads a snapshot into an empty state. Fails with {@link IllegalArgumentException} if it is incomplete or damaged.
+   */
+  static Future<State> read(ChunkSource chunks, State empty, Pace pace) {
+    Parser parser = new Parser(empty);
+    ChunkSource paced = () -> pace.spend(parser.takeWork()).compose(rested -> chunks.next());
+    return paced.forEach(parser::take).map(done -> parser.whole()).recover(failure -> Future.failedFuture(
       failure instanceof IllegalArgumentException
         ? new IllegalArgumentException("not a snapshot of shared data: " + failure.getMessage(), failure) : failure));
   }
 
   private static final class Parser {
 
-    private final State state = new State();
+    private final State state;
     private Buffer rest = Buffer.buffer();
     private boolean begun;
     private boolean ended;
     private int parts;
+    private int work;
+
+    private Parser(State state) {
+      this.state = state;
+    }
+
+    /** The units of work since the last call. */
+    private int takeWork() {
+      int units = work;
+      work = 0;
+      return units;
+    }
 
     /** The state, when all chunks were read. */
     private State whole() {
@@ -123,6 +202,7 @@ final class SharedSnapshot {
         } else if (bytes.length() - at >= length) {
           part(new Bytes.In(bytes.slice(at, at + length)));
           at += length;
+          work += Pace.units(2, length);
         } else {
           at -= Integer.BYTES;
           break;
@@ -149,14 +229,10 @@ final class SharedSnapshot {
           state.common().restore(in.number(), in.number());
           state.maps().history().droppedUpTo(in.number());
         }
-        case LEASE -> state.leases().add(in.number(), new Leases.Lease(in.number(), in.number(),
-          in.number()));
-        case COUNTER -> state.add(in.text(), in.number());
-        case CLAIM -> {
-          String name = in.text();
-          state.semaphores().add(in.count(), Semaphores.Claim.read(name, in));
-        }
-        case ENTRY -> state.maps().add(in.text(), in.key(), Entry.read(in));
+        case LEASE -> state.leases().add(new Leases.Lease(in.number(), in.number(), in.number(), in.number()));
+        case COUNTER -> state.add(new State.Count(in.text(), in.number()));
+        case CLAIM -> state.semaphores().add(Semaphores.Claim.read(in));
+        case ENTRY -> state.maps().add(Entry.read(in));
         case CHANGE -> state.maps().history().add(Change.read(in));
         default -> throw new IllegalArgumentException("there is no part with the number " + kind);
       }

@@ -2,13 +2,12 @@ package io.rafty.vertx.shared;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -18,18 +17,42 @@ import java.util.Optional;
  *
  * <p>Leases and map entries expire by the cluster's time, which is part of the log: at the same command on every
  * server, and only when a command is applied. A command that cannot be decoded changes nothing, and its answer says so.
+ *
+ * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
+ * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
 public final class SharedStateMachine implements StateMachine {
 
-  private final LongPolls polls = new LongPolls();
-  private State state = new State();
+  /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
+  private static final long NEGLIGIBLE_BYTES = 4 << 20;
 
-  private SharedStateMachine() {
+  /**
+   * A snapshot writes this many bytes without a pause for each byte of the commands that are applied meanwhile. The log
+   * is cut only when the snapshot is complete, so it must not grow as fast.
+   */
+  private static final int SNAPSHOT_SPEED = 16;
+
+  private final LongPolls polls = new LongPolls();
+  private final Pages pages = new Pages();
+  private final Pace pace;
+  private Pace snapshotPace;
+  private State state;
+  /** The most heap that the latest snapshot and the state may have taken together since that snapshot. */
+  private long peakBytes;
+
+  private SharedStateMachine(Pace pace) {
+    this.pace = pace;
+    this.snapshotPace = pace.another();
+    this.state = new State(pace, polls);
   }
 
   /** Creates a state machine with an empty state. */
   public static SharedStateMachine create() {
-    return new SharedStateMachine();
+    return create(Pace.ofCurrentContext());
+  }
+
+  static SharedStateMachine create(Pace pace) {
+    return new SharedStateMachine(pace);
   }
 
   @Override
@@ -45,13 +68,18 @@ public final class SharedStateMachine implements StateMachine {
 
   @Override
   public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
-    long before = state.common().revision();
-    Buffer reply = decode(command).map(readable -> state.apply(clusterMillis, readable)).orElseGet(() -> {
-      state.advance(clusterMillis);
-      return SharedReply.of(Status.BAD_COMMAND);
-    }).encode();
-    polls.touched(state, before, new ArrayList<>(state.common().touched()));
-    return Future.succeededFuture(reply);
+    snapshotPace.hurry(Pace.units(0, SNAPSHOT_SPEED * Math.min(command.length(), Limits.VALUE_BYTES)));
+    polls.begin(state);
+    return decode(command).map(readable -> state.apply(clusterMillis, readable))
+      .orElseGet(() -> state.advance(clusterMillis).map(SharedReply.of(Status.BAD_COMMAND)))
+      .compose(reply -> {
+        peakBytes = Math.max(peakBytes, state.common().heapBytes());
+        return answerPolls().map(reply.encode());
+      });
+  }
+
+  private Future<Void> answerPolls() {
+    return pace.repeat(() -> polls.answerOne(state));
   }
 
   /** Renewals and releases are urgent: a server must not lose its locks because it is busy with other commands. */
@@ -90,11 +118,15 @@ public final class SharedStateMachine implements StateMachine {
       Optional<Entry> entry = state.maps().get(get.map(), get.key());
       return new SharedReply(Status.OK, entry.map(Entry::revision).orElse(0L), entry.map(Entry::value), List.of());
     } else if (query instanceof Query.Size size) {
-      return SharedReply.of(Status.OK, state.maps().map(size.map()).size());
+      return SharedReply.of(Status.OK, state.maps().size(size.map()));
     } else if (query instanceof Query.Entries entries) {
-      return entries(entries.map(), entries.prefix());
+      return pages.first(state, entries.map(), entries.prefix(), true);
     } else if (query instanceof Query.Keys keys) {
-      return keys(keys.map());
+      return pages.first(state, keys.map(), "", false);
+    } else if (query instanceof Query.More more) {
+      return pages.next(more);
+    } else if (query instanceof Query.Measure) {
+      return new SharedReply(Status.OK, 0, Optional.of(state.maps().usage().encode()), List.of());
     } else if (query instanceof Query.Count count) {
       return SharedReply.of(Status.OK, state.counter(count.counter()));
     } else if (query instanceof Query.Holders holders) {
@@ -109,42 +141,44 @@ public final class SharedStateMachine implements StateMachine {
       state.nextDue().map(due -> Buffer.buffer().appendLong(due)), List.of());
   }
 
-  private SharedReply entries(String map, String prefix) {
-    List<Change> found = new ArrayList<>();
-    for (Map.Entry<String, Entry> each : state.maps().from(map, prefix).entrySet()) {
-      if (!each.getKey().startsWith(prefix)) {
-        break;
-      }
-      found.add(new Change(Kind.PUT, map, each.getKey(), each.getValue().revision(),
-        Optional.of(each.getValue().value())));
-    }
-    return new SharedReply(Status.OK, state.common().revision(), Optional.empty(), found);
-  }
-
-  private SharedReply keys(String map) {
-    return new SharedReply(Status.OK, state.common().revision(), Optional.empty(), state.maps().map(map).keySet()
-      .stream().map(key -> new Change(Kind.PUT, "", key, 0, Optional.empty())).toList());
-  }
-
   private SharedReply holders(String name) {
-    List<Change> holders = state.semaphores().claims(name).stream().filter(Semaphores.Claim::isGranted)
+    List<Change> holders = state.semaphores().holders(name).stream()
       .map(claim -> new Change(Kind.PUT, "", "", claim.token(), Optional.of(claim.data()))).toList();
     return new SharedReply(Status.OK, state.common().revision(), Optional.empty(), holders);
   }
 
-  /** Taken immediately: its parts are immutable, and their number is limited. */
-  @Override
-  public Future<Optional<ChunkSource>> snapshot() {
-    return Future.succeededFuture(Optional.of(SharedSnapshot.of(state)));
+  /**
+   * Whether a new snapshot would give much memory back, if snapshots are kept in {@link InMemorySnapshots}: because the
+   * state has shrunk since the last one, or was restored from one that it shares nothing with. The node itself takes a
+   * snapshot only after many commands; {@link io.rafty.vertx.RaftNode#snapshot()} takes one now. Must be called on the
+   * node's context.
+   */
+  public boolean snapshotWouldFreeMemory() {
+    long now = state.common().heapBytes();
+    return peakBytes - now > Math.max(NEGLIGIBLE_BYTES, now / 4);
   }
 
+  /** Taken immediately, without a copy: the state consists of trees that never change. */
+  @Override
+  public Future<Optional<ChunkSource>> snapshot() {
+    peakBytes = state.common().heapBytes();
+    snapshotPace = pace.another();
+    return Future.succeededFuture(Optional.of(SharedSnapshot.of(state, snapshotPace)));
+  }
+
+  /**
+   * Drops the old state first, since the heap may have no room for both. The node asks nothing during a restore, and
+   * stops if it fails.
+   */
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
-    return SharedSnapshot.read(chunks).map(restored -> {
-      long before = state.common().revision();
+    polls.begin(state);
+    state = new State(pace, polls);
+    return SharedSnapshot.read(chunks, new State(pace, polls), pace).compose(restored -> {
       state = restored;
-      polls.replaced(state, before);
-      return null;
+      peakBytes = 2 * state.common().heapBytes();
+      polls.wakeAll();
+      return answerPolls();
     });
   }
 }

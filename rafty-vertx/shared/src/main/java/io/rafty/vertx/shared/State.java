@@ -1,22 +1,52 @@
 package io.rafty.vertx.shared;
 
 import io.rafty.vertx.shared.SharedReply.Status;
-import java.util.Map;
+import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The replicated state. It depends only on the commands, their order and their times. All collections are sorted, so
- * that every server does the same in the same order, whether it has applied all commands or restored a snapshot.
+ * The replicated state. It depends only on the commands, their order and their times. Whatever is visited in order is
+ * sorted, so that every server does the same, whether it has applied all commands or restored a snapshot.
+ *
+ * <p>One command may remove any number of items: those that have expired, or belong to a lease or a map. They go one at
+ * a time, with pauses, and the command is applied when the last has gone.
  */
 final class State {
 
-  private final CommonState common = new CommonState();
-  private final Leases leases = new Leases(common);
-  private final Semaphores semaphores = new Semaphores(common);
-  private final Maps maps = new Maps(common);
-  private final TreeMap<String, Long> counters = new TreeMap<>();
+  /** A counter that is not 0. */
+  record Count(String name, long value) implements Item {
+
+    @Override
+    public long size() {
+      return CommonState.size(name, Long.BYTES);
+    }
+
+    @Override
+    public long heapBytes() {
+      return 104 + 2L * name.length();
+    }
+  }
+
+  private static final int REMOVAL_UNITS = 2;
+
+  private final Pace pace;
+  private final CommonState common;
+  private final Leases leases;
+  private final Semaphores semaphores;
+  private final Maps maps;
+  private Tree<Count> counters = Tree.empty(Comparator.comparing(Count::name));
+  /** The lease whose claims and entries are being removed; 0 for none. */
+  private long ending;
+
+  State(Pace pace, CommonState.Observer observer) {
+    this.pace = pace;
+    this.common = new CommonState(observer);
+    this.leases = new Leases(common);
+    this.semaphores = new Semaphores(common);
+    this.maps = new Maps(common);
+  }
 
   CommonState common() {
     return common;
@@ -34,15 +64,18 @@ final class State {
     return maps;
   }
 
-  Map<String, Long> counters() {
+  /** The counters as they are now. */
+  Tree<Count> counters() {
     return counters;
   }
 
-  /** Advances the cluster's time, then applies a command. */
-  SharedReply apply(long time, Command command) {
-    advance(time);
-    return command instanceof Command.Limited limited ? apply(limited.command(), limited.capacity())
-      : apply(command, Capacity.IMPLIED);
+  /** Advances the cluster's time, then applies a command. Nobody may use the state until the result is complete. */
+  Future<SharedReply> apply(long time, Command command) {
+    return advance(time).compose(current -> {
+      SharedReply reply = command instanceof Command.Limited limited ? apply(limited.command(), limited.capacity())
+        : apply(command, Capacity.IMPLIED);
+      return removeAll().map(reply);
+    });
   }
 
   private SharedReply apply(Command command, Capacity capacity) {
@@ -51,7 +84,7 @@ final class State {
     } else if (command instanceof Command.Keep keep) {
       return leases.keep(keep.lease());
     } else if (command instanceof Command.End end) {
-      end(end.lease());
+      leases.get(end.lease()).ifPresent(this::end);
     } else if (command instanceof Command.Acquire acquire) {
       return acquire(acquire, capacity);
     } else if (command instanceof Command.Release release) {
@@ -87,50 +120,59 @@ final class State {
   /**
    * Advances the cluster's time, and removes what has expired. This also happens for a command that cannot be decoded.
    */
-  void advance(long time) {
-    common.touched().clear();
+  Future<Void> advance(long time) {
     common.advance(time);
-    leases.expired().forEach(this::end);
-    maps.expire();
+    return removeAll();
   }
 
-  private void end(long lease) {
-    if (leases.has(lease)) {
-      leases.remove(lease);
-      semaphores.ended(lease);
-      maps.ended(lease);
+  private Future<Void> removeAll() {
+    return pace.repeat(() -> removeOne() ? REMOVAL_UNITS : 0);
+  }
+
+  /** The order decides revisions and tokens: lease by lease, first its claims, then its entries; then all others. */
+  private boolean removeOne() {
+    if (ending != 0 && (semaphores.endOne(ending) || maps.endOne(ending))) {
+      return true;
     }
+    ending = 0;
+    leases.firstExpired().ifPresent(this::end);
+    return ending != 0 || maps.expireOne() || maps.clearOne();
+  }
+
+  private void end(Leases.Lease lease) {
+    leases.remove(lease);
+    ending = lease.id();
+  }
+
+  private Optional<Count> find(String counter) {
+    return counters.first(each -> each.name().compareTo(counter) < 0).filter(each -> each.name().equals(counter));
   }
 
   /** The value of a counter. A counter that is 0 is not stored. */
   long counter(String name) {
-    return counters.getOrDefault(name, 0L);
+    return find(name).map(Count::value).orElse(0L);
   }
 
   private SharedReply set(String name, long value, Capacity capacity) {
-    boolean there = counters.containsKey(name);
-    long size = CommonState.size(name, Long.BYTES);
-    Optional<SharedReply> full = common.refusal(capacity, 1, size);
-    if (!there && value != 0 && full.isPresent()) {
+    Optional<Count> before = find(name);
+    Count counter = new Count(name, value);
+    Optional<SharedReply> full = common.refusal(capacity, 1, counter.size());
+    if (before.isEmpty() && value != 0 && full.isPresent()) {
       return full.get();
     }
+    before.ifPresent(common::free);
     if (value == 0) {
-      counters.remove(name);
+      counters = counters.without(counter);
     } else {
-      counters.put(name, value);
-    }
-    if (there && value == 0) {
-      common.free(size);
-    } else if (!there && value != 0) {
-      common.reserve(size);
+      add(counter);
     }
     return SharedReply.of(Status.OK, value);
   }
 
-  /** Restores a counter from a snapshot, to which no limit applies. */
-  void add(String name, long value) {
-    counters.put(name, value);
-    common.reserve(CommonState.size(name, Long.BYTES));
+  /** Adds a counter, whatever the limits are. */
+  void add(Count counter) {
+    counters = counters.with(counter);
+    common.reserve(counter);
   }
 
   /** When the next lease or entry expires. */

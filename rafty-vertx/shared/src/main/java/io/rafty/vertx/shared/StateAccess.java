@@ -1,5 +1,6 @@
 package io.rafty.vertx.shared;
 
+import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
@@ -11,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -19,19 +21,32 @@ import java.util.function.Supplier;
  */
 final class StateAccess {
 
+  /** While this server writes, it measures the usage of the state this often. */
+  private static final long MEASURE_MILLIS = 100;
+
   private final Env env;
   private final ReplicatedMachine machine;
   private final SharedDataOptions options;
-  private final Capacity capacity;
+  private final Room room;
+  private final Refusals tooLarge;
+  private final Refusals full;
+  private final Listings listings;
+  private final Turnstile turnstile = new Turnstile();
+  private final Set<MapWatch> watches = new LinkedHashSet<>();
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
   private long tickets;
+  private long measuredAt;
   private volatile boolean closed;
 
   StateAccess(Env env, ReplicatedMachine machine, SharedDataOptions options) {
     this.env = env;
     this.machine = machine;
     this.options = options;
-    this.capacity = new Capacity(options.getMaxItems(), options.getMaxBytes(), options.getMaxWaiting());
+    this.room = new Room(options, Runtime.getRuntime().maxMemory());
+    this.tooLarge = new Refusals(env);
+    this.full = new Refusals(env);
+    this.listings = new Listings(this);
+    this.measuredAt = env.now() - MEASURE_MILLIS;
   }
 
   Env env() {
@@ -58,6 +73,16 @@ final class StateAccess {
     closed = true;
     new ArrayList<>(closeHooks).forEach(Runnable::run);
     closeHooks.clear();
+    listings.close();
+  }
+
+  Turnstile turnstile() {
+    return turnstile;
+  }
+
+  /** The watches that have begun and not ended. */
+  Set<MapWatch> watches() {
+    return watches;
   }
 
   void addCloseHook(Runnable task) {
@@ -106,7 +131,32 @@ final class StateAccess {
   }
 
   Future<SharedReply> command(Command command) {
-    return machine.request(capacity.attachTo(command).encode()).map(StateAccess::readable);
+    if (command.grows() && env.now() - measuredAt >= MEASURE_MILLIS) {
+      measure();
+    }
+    return machine.request(room.capacityFor(command).attachTo(command).encode()).map(bytes -> {
+      SharedReply reply = readable(bytes);
+      if (reply.status() == Status.FULL) {
+        throw full.logged(command instanceof Command.Put put ? writeTo(put.map()) : "a lock, counter or service",
+          new SharedDataException(Reason.FULL, room.explain(reply)));
+      }
+      return reply;
+    });
+  }
+
+  private static String writeTo(String map) {
+    return "a write to '" + Printable.of(map) + "'";
+  }
+
+  /** Looks at how full the state is, for the limits of later commands. */
+  void measure() {
+    measuredAt = env.now();
+    local(new Query.Measure()).onSuccess(reply -> reply.value().map(Usage::decode).ifPresent(room::measured));
+  }
+
+  /** As {@link #read} for {@link Query.Entries} or {@link Query.Keys}. Completes with the revision of what it found. */
+  Future<Long> list(Query query, Consumer<Change> taker) {
+    return listings.read(query, taker);
   }
 
   /** Reads from a state that contains everything acknowledged before the call. */
@@ -129,10 +179,6 @@ final class StateAccess {
     if (reply.status() == Status.BAD_COMMAND) {
       throw unreadable();
     }
-    if (reply.status() == Status.FULL) {
-      throw new SharedDataException(Reason.FULL, "the shared data is full: option '"
-        + reply.value().orElseGet(Buffer::buffer) + "' is " + reply.number() + "; raise it, or use less");
-    }
     return reply;
   }
 
@@ -151,14 +197,27 @@ final class StateAccess {
     return full;
   }
 
-  /** Checks the size of a key that is written, and returns it as the state keeps it. */
-  String key(Buffer bytes) {
-    return Bytes.toKey(checked("key", bytes, "maxKeyBytes", options.getMaxKeyBytes()));
+  /** Checks the size of a key that is written to a map, and returns it as the state keeps it. */
+  String key(String map, Buffer bytes) {
+    return Bytes.toKey(logging(map, () -> checked("key", bytes, "maxKeyBytes", options.getMaxKeyBytes())));
   }
 
-  /** Checks the size of a value that is written. */
+  /** Checks the size of a value that is written to a map. */
+  Buffer value(String map, Buffer bytes) {
+    return logging(map, () -> value(bytes));
+  }
+
+  /** Checks the size of a value. May be called from any thread. */
   Buffer value(Buffer bytes) {
     return checked("value", bytes, "maxValueBytes", options.getMaxValueBytes());
+  }
+
+  private Buffer logging(String map, Supplier<Buffer> check) {
+    try {
+      return check.get();
+    } catch (IllegalArgumentException e) {
+      throw tooLarge.logged(writeTo(map), e);
+    }
   }
 
   private static Buffer checked(String what, Buffer bytes, String option, int most) {

@@ -28,6 +28,7 @@ final class Ticker {
 
   void begin() {
     looked = access.env().now();
+    access.measure();
     next();
   }
 
@@ -50,6 +51,7 @@ final class Ticker {
     if (clock.number() != time) {
       time = clock.number();
       since = looked;
+      access.measure();
     }
     looked = now;
     Optional<Long> due = clock.value().map(bytes -> bytes.getLong(0));

@@ -384,7 +384,7 @@ class RaftSharedDataTest {
     assertEquals(json, new SharedDataOptions(json).toJson());
     assertEquals(2000, new SharedDataOptions(new JsonObject().put("leaseMillis", "2s")).getLeaseMillis());
     assertEquals("unknown option 'lease'; known: holderName, leaseMillis, lockTimeout, maxBytes, maxClockDrift,"
-      + " maxItems, maxKeyBytes, maxValueBytes, maxWaiting, tickMillis",
+      + " maxHeapShare, maxItems, maxKeyBytes, maxValueBytes, maxWaiting, tickMillis",
       assertThrows(IllegalArgumentException.class, () -> new SharedDataOptions(new JsonObject().put("lease", 1)))
         .getMessage());
     for (SharedDataOptions wrong : List.of(new SharedDataOptions().setLeaseMillis(99),

@@ -111,7 +111,7 @@ class RenewalTest {
     PassingTime clock = new PassingTime();
     AtomicInteger asked = new AtomicInteger();
     RaftNode busy = (RaftNode) Proxy.newProxyInstance(RaftNode.class.getClassLoader(), new Class<?>[] {RaftNode.class},
-      (proxy, method, arguments) -> asked.getAndIncrement() % 8 == 0
+      (proxy, method, arguments) -> method.getName().equals("readLocal") || asked.getAndIncrement() % 8 == 0
         ? Future.succeededFuture(SharedReply.of(Status.OK, 1).encode())
         : Future.failedFuture(new RejectedException(Reason.OVERLOADED, "busy")));
     LeaseKeeper lease = new LeaseKeeper(access(clock, busy), 10_000, 0);

@@ -7,13 +7,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The expected state after each command, and its invariants. The first server that applies a command updates it. */
 public final class SharedReference {
 
-  private final State state = new State();
+  private final Pace pace = new Pace(Optional::empty);
+  private final State state = new State(pace, new LongPolls());
   private final List<Change> changes = new ArrayList<>();
   private final Map<Long, SharedReply> replies = new HashMap<>();
   private final Set<Long> holding = new HashSet<>();
@@ -26,11 +29,14 @@ public final class SharedReference {
       return;
     }
     index = at;
-    replies.put(at, state.apply(time, Command.decode(command)));
+    replies.put(at, state.apply(time, Command.decode(command)).result());
     long seen = changes.isEmpty() ? 0 : changes.get(changes.size() - 1).revision();
     changes.addAll(state.maps().history().since(seen));
     long newest = newestToken;
-    state.semaphores().all().forEach((name, semaphore) -> check(name, semaphore, newest));
+    Map<String, List<Semaphores.Claim>> semaphores = new TreeMap<>();
+    state.semaphores().all()
+      .forEach(claim -> semaphores.computeIfAbsent(claim.id().name(), name -> new ArrayList<>()).add(claim));
+    semaphores.forEach((name, claims) -> check(name, claims, newest));
   }
 
   /** A server has applied a command, and answers this. */
@@ -42,14 +48,14 @@ public final class SharedReference {
     }
   }
 
-  private void check(String name, Semaphores.Semaphore semaphore, long newest) {
-    List<Semaphores.Claim> holders = semaphore.claims().stream().filter(Semaphores.Claim::isGranted).toList();
-    if (holders.size() > semaphore.permits() || semaphore.permits() > holders.size()
-      && semaphore.claims().size() > holders.size()) {
-      throw new Violation("one holder", name + " has " + holders.size() + " holders of " + semaphore);
+  private void check(String name, List<Semaphores.Claim> claims, long newest) {
+    int permits = claims.get(0).permits();
+    List<Semaphores.Claim> holders = claims.stream().filter(Semaphores.Claim::isGranted).toList();
+    if (holders.size() > permits || permits > holders.size() && claims.size() > holders.size()) {
+      throw new Violation("one holder", name + " has " + holders.size() + " holders of " + claims);
     }
-    for (Semaphores.Claim claim : semaphore.claims()) {
-      Leases.Lease lease = state.leases().all().get(claim.id().lease());
+    for (Semaphores.Claim claim : claims) {
+      Leases.Lease lease = state.leases().get(claim.id().lease()).orElse(null);
       if (lease == null || lease.deadline() <= state.common().time()) {
         throw new Violation("one holder", name + " has " + claim + " without a lease");
       }
@@ -66,7 +72,7 @@ public final class SharedReference {
 
   /** The bytes of a snapshot of the expected state. */
   public Buffer snapshot() {
-    return Shared.all(SharedSnapshot.of(state));
+    return Shared.all(SharedSnapshot.of(state, pace));
   }
 
   /** Checks the keys that a map had at a revision. */

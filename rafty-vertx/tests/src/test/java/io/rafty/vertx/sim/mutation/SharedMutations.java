@@ -37,13 +37,13 @@ final class SharedMutations {
       seen("Tokens begin anew at a snapshot", "Tokens", "CommonState", "revision = atRevision;", "revision = 0;",
         "fencing", "one holder", "linearizability", "reasons"),
       seen("A lease is over before its holder says so", "Leases", "Leases",
-        "add(id, new Lease(lease.ttl(), common.time() + lease.ttl(),",
-        "add(id, new Lease(lease.ttl(), common.time() + lease.ttl() / 4,", "fencing", "one holder",
+        "add(new Lease(id, lease.ttl(), common.time() + lease.ttl(),",
+        "add(new Lease(id, lease.ttl(), common.time() + lease.ttl() / 4,", "fencing", "one holder",
         "discovery"),
       seen("A holder takes its lease for longer than it is", "Leases", "LeaseKeeper",
         "Math.max(held.validUntil, sent + valid)", "access.env().now() + valid + valid / 4", "fencing", "one holder"),
       seen("Who waits is served while others hold", "One holder", "Semaphores",
-        "(int) (semaphore.permits() - semaphore.held())", "semaphore.permits()", "fencing", "one holder"),
+        " || semaphore.held() >= semaphore.permits()", "", "fencing", "one holder"),
       seen("An election has two leaders", "One leader", "Locks", "lease, fullName, 1,", "lease, fullName, 2,",
         "one holder", "linearizability"),
       seen("Nobody is told that a lock or leadership was lost", "Lost signal", "LeaseKeeper",
@@ -54,8 +54,8 @@ final class SharedMutations {
 
   private static List<Mutation> reasons() {
     return List.of(
-      seen("A timeout blames a server that only waits", "Reasons", "Contention",
-        "oldest.data().getString(", "waiting.data().getString(", "reasons"),
+      seen("A timeout blames a server that only waits", "Reasons", "Semaphores",
+        "Contention.of(queues.at(first),", "Contention.of(claim.granted(queues.at(first).token()),", "reasons"),
       seen("A timeout does not wait for the leader's answer", "Reasons", "LockRequest",
         "awaitLastAnswer(LAST_ANSWER_MILLIS);", "awaitLastAnswer(0);", "reasons"));
   }
@@ -69,8 +69,7 @@ final class SharedMutations {
       seen("A write that needs no room is refused", "Limits", "CommonState",
         "moreItems > 0 && ", "", "limits"),
       edit("Entries from a snapshot do not count", "Equal replicas", "shared/SharedSnapshot",
-        "state.maps().add(in.text(), in.key(), Entry.read(in));",
-        "{ state.maps().add(in.text(), in.key(), Entry.read(in)); state.common().free(0); }", "equal replicas")
+        "state.maps().add(Entry.read(in));", "state.common().free(state.maps().add(Entry.read(in)));", "equal replicas")
         .by(REPLICAS));
   }
 
@@ -78,8 +77,8 @@ final class SharedMutations {
     return List.of(
       seen("A map is read from a server that may be behind", "Linearizable reads", "SharedMap",
         "access.read(new Query.Get(", "access.local(new Query.Get(", "linearizability"),
-      seen("All of a map is read from a server that may be behind", "Linearizable reads", "SharedMap",
-        "access.read(new Query.Entries(", "access.local(new Query.Entries(", "linearizability",
+      seen("All of a map is read from a server that may be behind", "Linearizable reads", "Listings",
+        "access.read(listing.query)", "access.local(listing.query)", "linearizability",
         "discovery"),
       seen("A write does not ask for the value that it expects", "Conditional writes", "Condition",
         "entry.isPresent() && entry.get().value().equals(value)", "entry.isPresent()", "linearizability"),
@@ -94,7 +93,7 @@ final class SharedMutations {
   private static List<Mutation> times() {
     return List.of(
       seen("An entry stays for ever", "Time to live", "Maps",
-        "if (entry.expires() > 0)", "if (entry.expires() < 0)", "time to live"),
+        "byExpiry.add(entry);", "", "time to live"),
       seen("An entry goes after half its time", "Time to live", "Maps",
         "common.time() + put.ttl();", "common.time() + put.ttl() / 2;", "time to live"),
       seen("Time is counted from when somebody has looked", "Found here", "Ticker",
@@ -104,18 +103,18 @@ final class SharedMutations {
   private static List<Mutation> watches() {
     return List.of(
       seen("Watchers do not hear of what has expired", "Watches", "Maps",
-        "addChange(kind, map, key, common.next(), Optional.empty());",
-        "if (kind == Kind.REMOVED) addChange(kind, map, key, common.next(), Optional.empty());", "watching",
+        "addChange(kind, entry, common.next(), Optional.empty());",
+        "if (kind == Kind.REMOVED) addChange(kind, entry, common.next(), Optional.empty());", "watching",
         "discovery"),
-      seen("Watchers do not hear of what a snapshot has brought", "Watches", "LongPolls",
-        "haveSeen(revisionBefore, polls.values())", "haveSeen(state.common().revision(), polls.values())", "watching",
+      seen("Watchers do not hear of what a snapshot has brought", "Watches", "SharedStateMachine",
+        "polls.wakeAll();", "polls.begin(state);\n      polls.wakeAll();", "watching",
         "discovery", "time to live").by(from(5)));
   }
 
   private static List<Mutation> discovery() {
     return List.of(
       seen("An instance is listed after its server is gone", "Discovery", "State",
-        "maps.ended(lease);", "", "discovery"),
+        " || maps.endOne(ending)", "", "discovery"),
       seen("A registration that was lost does not come back", "Discovery", "ServiceRegistration",
         "unlist();\n      access.later(1, this::attempt);", "unlist();", "liveness")
         .by(from(2)),
@@ -128,8 +127,8 @@ final class SharedMutations {
 
   private static List<Mutation> replicas() {
     return List.of(edits("Leases end by each server's own count of time", "Equal replicas", List.of(
-      new MutatedSources.Edit("shared/SharedStateMachine", "private State state = new State();",
-        "private State state = new State();\n  private long own;"),
+      new MutatedSources.Edit("shared/SharedStateMachine", "private State state;",
+        "private State state;\n  private long own;"),
       new MutatedSources.Edit("shared/SharedStateMachine", "state.apply(clusterMillis, readable)",
         "state.apply(clusterMillis + own++, readable)")), "equal replicas", "discovery", "time to live")
       .by(REPLICAS));

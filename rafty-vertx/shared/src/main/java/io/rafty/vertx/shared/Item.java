@@ -1,0 +1,11 @@
+package io.rafty.vertx.shared;
+
+/** Something in the state that counts against its limits. Items never change, so snapshots share them. */
+interface Item {
+
+  /** The bytes that count against a {@link Capacity}. Logs rely on these numbers, so they must stay as they are. */
+  long size();
+
+  /** The bytes that it takes of a heap below 32 GiB, with its place in each index. They decide no result. */
+  long heapBytes();
+}

@@ -1,0 +1,64 @@
+package io.rafty.vertx.shared;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.node.PassingTime;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Shared data on one state machine without Raft, in a time that passes only when a test says so. */
+final class Solo {
+
+  final List<String> logged = new ArrayList<>();
+  final PassingTime clock = new PassingTime() {
+    @Override
+    public void log(Level level, String line, Optional<Throwable> cause) {
+      logged.add(level + " " + line);
+    }
+  };
+  final Shared state = new Shared();
+  /** The failure of linearizable reads, if they fail. */
+  Optional<Throwable> outage = Optional.empty();
+  int mostOpenCommands;
+  private int openCommands;
+
+  private final RaftNode node = (RaftNode) Proxy.newProxyInstance(RaftNode.class.getClassLoader(),
+    new Class<?>[] {RaftNode.class}, (proxy, method, arguments) -> switch (method.getName()) {
+      case "request" -> request((Buffer) arguments[0]);
+      case "readLocal" -> soon(() -> state.machine.query((Buffer) arguments[0]));
+      case "read" -> soon(() -> outage.map(Future::<Buffer>failedFuture)
+        .orElseGet(() -> state.machine.query((Buffer) arguments[0])));
+      default -> throw new UnsupportedOperationException(method.getName());
+    });
+
+  private Future<Buffer> request(Buffer command) {
+    mostOpenCommands = Math.max(mostOpenCommands, ++openCommands);
+    return soon(() -> {
+      openCommands--;
+      return state.machine.apply(0, clock.now(), command);
+    });
+  }
+
+  private Future<Buffer> soon(Supplier<Future<Buffer>> answer) {
+    return Future.future(promise -> clock.execute(() -> answer.get().onComplete(promise)));
+  }
+
+  StateAccess access(SharedDataOptions options) {
+    return new StateAccess(clock, node, options);
+  }
+
+  /** Lets time pass until a call has ended. */
+  <T> Future<T> ended(Future<T> call) {
+    for (int millis = 0; !call.isComplete(); millis++) {
+      assertTrue(millis < 1_000, "the call does not end");
+      clock.pass(millis == 0 ? 0 : 1);
+    }
+    return call;
+  }
+}
