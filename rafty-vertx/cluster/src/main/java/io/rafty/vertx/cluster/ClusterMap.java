@@ -1,12 +1,13 @@
 package io.rafty.vertx.cluster;
 
-import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -143,17 +144,27 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     return store.call(0, AsyncMap::keys).map(keys -> keys.stream().map(Serialization::<K>decode).collect(toSet()));
   }
 
+  /** Drops the bytes of each value once it is decoded: the heap may have no room for two more copies of a map. */
   @Override
   public Future<List<V>> values() {
-    return store.call(0, AsyncMap::values)
-      .map(values -> values.stream().map(Serialization::<V>decode).collect(toList()));
+    return store.call(0, AsyncMap::values).map(stored -> {
+      List<V> values = new ArrayList<>(stored.size());
+      for (int i = 0; i < stored.size(); i++) {
+        values.add(Serialization.decode(stored.set(i, null)));
+      }
+      return values;
+    });
   }
 
+  /** Drops the bytes as {@link #values} does. */
   @Override
   public Future<Map<K, V>> entries() {
     return store.call(0, AsyncMap::entries).map(stored -> {
       Map<K, V> entries = new HashMap<>();
-      stored.forEach((key, value) -> entries.put(Serialization.decode(key), Serialization.decode(value)));
+      for (Iterator<Map.Entry<Buffer, Buffer>> rest = stored.entrySet().iterator(); rest.hasNext(); rest.remove()) {
+        Map.Entry<Buffer, Buffer> next = rest.next();
+        entries.put(Serialization.decode(next.getKey()), Serialization.decode(next.getValue()));
+      }
       return entries;
     });
   }

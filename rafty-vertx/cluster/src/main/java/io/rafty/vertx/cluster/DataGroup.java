@@ -50,6 +50,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
+  private final SnapshotRefresh refresh = new SnapshotRefresh();
   private final Deque<Caller> waiting = new ArrayDeque<>();
   /** The nodes without a replica that have answered when this one began to close. */
   private final Set<String> alive = new HashSet<>();
@@ -164,6 +165,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       group.tick();
     }
     group.replica().filter(own -> !durable).ifPresent(own -> reaper.tick(own, List::of));
+    group.replica().filter(own -> !durable).ifPresent(refresh::tick);
     while (!waiting.isEmpty() && waiting.peek().deadline <= host.env().now()) {
       waiting.remove().promise.fail(unavailable());
     }
@@ -313,10 +315,10 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       + " of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
   }
 
-  /** Each snapshot copies all maps, so larger ones call for fewer. */
   @Override
   public void tune(RaftOptions options) {
-    long logBytes = Math.max(options.getSnapshots().getLogBytes(), self.options().getSharedData().getMaxBytes() / 4);
+    long logBytes = Math.max(options.getSnapshots().getLogBytes(),
+      SnapshotRefresh.logBytes(self.options().getSharedData()));
     options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes));
   }
 
