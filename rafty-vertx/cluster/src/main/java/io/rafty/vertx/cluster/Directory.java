@@ -225,15 +225,15 @@ final class Directory implements StateMachine {
         lines.add(() -> listed.put("changes", Fields.array(some, each -> new Change.Register(each, true).toJson())));
       }
     }
-    return Future.succeededFuture(Optional.of(() -> Future.succeededFuture(
-      Optional.ofNullable(lines.poll()).map(line -> line.get().toBuffer().appendString("\n")))));
+    return Future.succeededFuture(Optional.of(PacedChunks.of(() -> Future.succeededFuture(
+      Optional.ofNullable(lines.poll()).map(line -> line.get().toBuffer().appendString("\n"))))));
   }
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
     Directory read = new Directory();
     RecordParser lines = RecordParser.newDelimited("\n", line -> read.restoreLine(Fields.of(line)));
-    return chunks.forEach(lines::handle).map(all -> {
+    return PacedChunks.of(chunks).forEach(lines::handle).map(all -> {
       Stream.concat(nodes().stream(), read.nodes().stream()).forEach(node -> watcher.accept(node.registrations));
       nodes = read.nodes;
       removed = read.removed;
@@ -253,7 +253,9 @@ final class Directory implements StateMachine {
     } else {
       dataPlan = DataPlan.of(line.object("data"));
       removed.addAll(line.list("removed", Remove::of));
-      line.list("maps", Change::of).forEach(entry -> put((Change.Put) entry));
+      maps = new TreeMap<>();
+      line.list("maps", entry -> (Change.Put) Change.of(entry)).forEach(put -> put.value()
+        .ifPresent(text -> maps.computeIfAbsent(put.map(), name -> new TreeMap<>()).put(put.key(), text)));
       events.addAll(line.list("events",
         event -> new Event(event.number("number"), event.text("node"), event.flag("added"))));
     }
