@@ -20,7 +20,7 @@ final class Intake {
 
   /** So many calls on maps and counters are with Raft at a time, with at most so many bytes. */
   static final int OPEN_CALLS = 2_048;
-  static final int OPEN_BYTES = 4 << 20;
+  static final int OPEN_BYTES = 2 << 20;
 
   /** What a call takes of the heap besides its key and values. */
   static final int CALL_BYTES = 512;
