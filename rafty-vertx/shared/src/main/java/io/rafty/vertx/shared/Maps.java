@@ -35,7 +35,6 @@ final class Maps {
   private final TreeSet<Entry> byExpiry = new TreeSet<>(Comparator.comparingLong(Entry::expires).thenComparing(ORDER));
   private final TreeSet<Entry> byLease = new TreeSet<>(Comparator.comparingLong(Entry::lease).thenComparing(ORDER));
   private Tree<Entry> entries = Tree.empty(ORDER);
-  /** The size of the entries that belong to no lease. */
   private long unleasedBytes;
   /** The map that the current command empties. */
   private Optional<String> clearing = Optional.empty();
@@ -58,9 +57,14 @@ final class Maps {
     return named == null ? 0 : named.size;
   }
 
-  /** Leaves out the entries of leases, which may use the room that is kept for locks. */
-  Usage usage() {
-    return new Usage(common.uncounted(), entries.size() - byLease.size(), unleasedBytes);
+  /** The number of entries that belong to no lease. */
+  int unleased() {
+    return entries.size() - byLease.size();
+  }
+
+  /** Their size. */
+  long unleasedBytes() {
+    return unleasedBytes;
   }
 
   Optional<Entry> get(String map, String key) {

@@ -29,7 +29,8 @@ public interface RaftMap<K, V> extends AsyncMap<K, V> {
   /**
    * Reports each change that is made after this call has succeeded, as {@link #watch(Object, long, Handler)} does.
    *
-   * @return the watch, when it is active. Fails as {@link io.rafty.vertx.RaftNode#read}
+   * @return the watch, when it is active. Fails as {@link io.rafty.vertx.RaftNode#read}, or with {@code FULL} if there
+   *     are too many watches
    */
   Future<Watch> watch(K prefix, Handler<MapChange<K, V>> handler);
 

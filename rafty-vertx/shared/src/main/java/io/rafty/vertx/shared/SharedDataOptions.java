@@ -190,7 +190,8 @@ public final class SharedDataOptions {
 
   /**
    * The most that all items may take of this server's heap, as a fraction: 0.25 is a quarter. It counts their real
-   * cost, and applies beside {@code maxBytes}. A server needs as much again while it receives a snapshot in memory.
+   * cost, and applies beside {@code maxBytes}. The smallest share among the servers limits them all. A server needs as
+   * much again while it receives a snapshot in memory.
    */
   public double getMaxHeapShare() {
     return maxHeapShare;

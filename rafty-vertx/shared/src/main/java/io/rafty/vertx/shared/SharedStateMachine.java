@@ -126,7 +126,7 @@ public final class SharedStateMachine implements StateMachine {
     } else if (query instanceof Query.More more) {
       return pages.next(more);
     } else if (query instanceof Query.Measure) {
-      return new SharedReply(Status.OK, 0, Optional.of(state.maps().usage().encode()), List.of());
+      return new SharedReply(Status.OK, 0, Optional.of(Usage.of(state).encode()), List.of());
     } else if (query instanceof Query.Count count) {
       return SharedReply.of(Status.OK, state.counter(count.counter()));
     } else if (query instanceof Query.Holders holders) {

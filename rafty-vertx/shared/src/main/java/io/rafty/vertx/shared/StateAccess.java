@@ -36,6 +36,7 @@ final class StateAccess {
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
   private long tickets;
   private long measuredAt;
+  private boolean noticing;
   private volatile boolean closed;
 
   StateAccess(Env env, ReplicatedMachine machine, SharedDataOptions options) {
@@ -148,10 +149,16 @@ final class StateAccess {
     return "a write to '" + Printable.of(map) + "'";
   }
 
-  /** Looks at how full the state is, for the limits of later commands. */
+  /** Looks at how full the state is, for the limits of later commands here and on other servers. */
   void measure() {
     measuredAt = env.now();
-    local(new Query.Measure()).onSuccess(reply -> reply.value().map(Usage::decode).ifPresent(room::measured));
+    local(new Query.Measure()).onSuccess(reply -> {
+      reply.value().map(Usage::decode).ifPresent(room::measured);
+      room.notice().filter(due -> !noticing && !closed).ifPresent(notice -> {
+        noticing = true;
+        command(notice).onComplete(over -> noticing = false);
+      });
+    });
   }
 
   /** As {@link #read} for {@link Query.Entries} or {@link Query.Keys}. Completes with the revision of what it found. */

@@ -45,7 +45,7 @@ class RoomTest {
     for (int done = 0; ; done++) {
       Future<?> last = solo.ended(call.apply(done));
       if (last.failed()) {
-        assertFull("option '" + option + "' is ", last);
+        assertFull("option '" + option + "' ", last);
         return done;
       }
       solo.clock.pass(1);
@@ -79,6 +79,27 @@ class RoomTest {
 
     assertEquals(Usage.NONE, Usage.decode(solo.state.ask(new Query.Measure()).result().value().orElseThrow()));
     assertEquals(maps, fill("maxHeapShare", mapOfItsOwn), 100);
+  }
+
+  @Test
+  void theSmallestHeapLimitsAllServersForAsLongAsItIsThere() {
+    StateAccess large = solo.access(options());
+    StateAccess small = solo.access(smallHeap());
+    Function<Integer, Future<?>> put = i -> map(large, "m").put("k" + i, "v".repeat(1_000));
+
+    int entries = fill("maxHeapShare", put.andThen(written -> written.onSuccess(seen -> small.measure())));
+    assertEquals(1_153, SHARE_BYTES / entries, 10);
+    for (int second = 0; second < 3 * Room.NOTICE_MILLIS / 1_000; second++) {
+      solo.clock.pass(1_000);
+      assertFull("on another server", solo.ended(put.apply(entries)));
+      small.measure();
+    }
+
+    solo.clock.pass(Room.NOTICE_MILLIS);
+    solo.ended(large.command(new Command.Tick()));
+    large.measure();
+    solo.clock.pass(0);
+    assertTrue(solo.ended(put.apply(entries)).succeeded());
   }
 
   @Test

@@ -73,8 +73,12 @@ class SharedLimitsTrial {
   }
 
   private void start(int heapMib) throws IOException {
+    start(heapMib, heapMib);
+  }
+
+  private void start(int heapMib, int lastHeapMib) throws IOException {
     ports = FreePorts.take(3);
-    ports.forEach(port -> nodes.add(new Node(port, heapMib)));
+    ports.forEach(port -> nodes.add(new Node(port, nodes.size() == 2 ? lastHeapMib : heapMib)));
     all("hold 1 1", "ok");
   }
 
@@ -113,7 +117,8 @@ class SharedLimitsTrial {
   @Test
   void theMostItemsLeaveRoomForCountersAndThoseForLocks() throws IOException {
     start(256);
-    assertEquals(100_000, all("put 35000 64 0 1 " + HOUR, "ok", "FULL").get("ok"), 6);
+    // three leases, three locks and the entry that names the smallest heap are items too
+    assertEquals(100_000, all("put 35000 64 0 1 " + HOUR, "ok", "FULL").get("ok"), 7);
     all("count 3000 64", "ok", "FULL");
     all("heap 0", "ok");
     assertUnharmed();
@@ -146,6 +151,14 @@ class SharedLimitsTrial {
     all("put 1000 1000 0 262000 " + HOUR, "ok", "FULL", "OVERLOADED");
     all("get 1000 1000", "ok");
     all("heap 0", "ok");
+    assertUnharmed();
+  }
+
+  @Test
+  void aNodeWithALargeHeapDoesNotFillASmallOne() throws IOException {
+    start(512, 96);
+    int entries = outcomes(nodes.subList(0, 1), "put 50000 64 0 700 " + HOUR, "ok", "FULL").get("ok");
+    assertTrue(entries * 700L < 24 << 20);
     assertUnharmed();
   }
 
