@@ -227,8 +227,16 @@ final class ClusterNode implements Group.Owner<Directory> {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
         + " is '" + options.getDataFolder() + "', unlike in the cluster"));
     } else if (group.vacant() && founds()) {
-      founding.obstacle(roll).ifPresentOrElse(why -> obstacle = why, () -> group.found(ClusterId.newOrigin(host)));
+      founding.obstacle(roll, listedSince.isPresent()).ifPresentOrElse(why -> obstacle = why, () -> found(roll));
     }
+  }
+
+  private void found(RollCall roll) {
+    if (!roll.silent().isEmpty()) {
+      host.log(Env.Level.WARNING, "this node founds a cluster without " + roll.silent() + ", from where no answer has"
+        + " come. If a cluster runs there, each has its own locks and maps until they meet");
+    }
+    group.found(ClusterId.newOrigin(host));
   }
 
   /**
@@ -241,6 +249,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   }
 
   Presence presence(String callerHost) {
+    founding.heardFrom(callerHost);
     return new Presence(options.getClusterName(), options.getDns(), self.id(), callerHost, founds(),
       !options.getDataFolder().isEmpty(), Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }

@@ -3,11 +3,18 @@ package io.rafty.vertx.cluster;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
-/** Decides whether a node that has found no cluster founds one: only the new node with the smallest address does. */
+/**
+ * Decides whether a node that has found no cluster founds one: only the new node with the smallest address does, once
+ * all addresses have answered that they are in none. Behind a silent one may be a cluster, so it is awaited for long.
+ */
 final class Founding {
 
   private final Self self;
+  /** By address: since when nothing has been heard from there. */
+  private final Map<String, Long> silentSince = new TreeMap<>();
+  private Set<String> answering = Set.of();
   private Set<String> present = Set.of();
   private long unchangedSince;
 
@@ -15,14 +22,29 @@ final class Founding {
     this.self = self;
   }
 
-  /** Why this node must not found a cluster now, in words for an operator; empty if it should. */
-  Optional<String> obstacle(RollCall roll) {
+  /** A node has called from this host. It is alive, even if a firewall keeps this one from calling back. */
+  void heardFrom(String callerHost) {
+    String prefix = Self.address(callerHost, 0).replaceFirst("0$", "");
+    if (answering.stream().noneMatch(address -> address.startsWith(prefix))) {
+      silentSince.keySet().removeIf(address -> address.startsWith(prefix));
+    }
+  }
+
+  /**
+   * Why this node must not found a cluster now, in words for an operator; empty if it should.
+   *
+   * @param wasMember true if the node was in a cluster before, and so knows more than discovery tells
+   */
+  Optional<String> obstacle(RollCall roll, boolean wasMember) {
     RaftClusterOptions options = self.options();
     long now = self.host().env().now();
     if (!present.equals(roll.present())) {
       present = roll.present();
       unchangedSince = now;
     }
+    answering = roll.answers().keySet();
+    silentSince.keySet().retainAll(roll.silent());
+    roll.silent().forEach(address -> silentSince.putIfAbsent(address, now));
     if (roll.seats(Directory.GROUP).findAny().isPresent()) {
       return Optional.of("the cluster at " + roll.answers().keySet() + " has no majority: see the logs of its nodes");
     }
@@ -39,18 +61,27 @@ final class Founding {
       return Optional.of("only the nodes at " + roll.answers().keySet() + " answer, and option 'expectedNodes' is "
         + options.getExpectedNodes());
     }
+    long wait = waitForSilent(wasMember);
+    if (silentSince.values().stream().anyMatch(since -> now - since < wait)) {
+      return Optional.of("it waits for " + roll.silent() + ", where a cluster may be: check the firewall or network"
+        + " policy. An address counts as dead when it has been silent for " + wait + " ms");
+    }
     Optional<String> smaller = roll.answers().entrySet().stream().filter(answer -> answer.getValue().founds())
       .findFirst().filter(answer -> !answer.getValue().nodeId().equals(self.id())).map(Map.Entry::getKey);
     return smaller.map(address -> "the node at " + address + " has not founded the cluster: see its log")
       .or(() -> Optional.of("nodes keep coming and going").filter(why -> now - unchangedSince < patience(roll)));
   }
 
-  /** How long to wait for more nodes. A slow node may be a member; with DNS, a member may not be listed yet. */
+  /** The other half of the join timeout is for founding the cluster, and for nodes that have started earlier. */
+  private long waitForSilent(boolean wasMember) {
+    RaftClusterOptions options = self.options();
+    boolean brief = wasMember || options.getOnLostMajority() == OnLostMajority.CONTINUE;
+    return Math.min(options.getJoinTimeout() / 2, brief ? options.getNodeTimeout() : Long.MAX_VALUE);
+  }
+
+  /** How long to wait for more nodes: with DNS, a member may not be listed yet. */
   private long patience(RollCall roll) {
     RaftClusterOptions options = self.options();
-    if (!roll.late().isEmpty()) {
-      return options.getNodeTimeout();
-    }
     boolean allThere = options.getExpectedNodes() > 0 || options.onLoopback()
       || options.getDns().isEmpty() && roll.answers().size() == roll.asked().size();
     return allThere ? 0 : options.timing().founding();

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,9 +20,12 @@ import java.util.stream.Stream;
  *
  * @param answers  by address; only those of nodes of the same application
  * @param refusals why nodes have denied access
- * @param late     the addresses at which a node may be, but has not answered in time
+ * @param silent   the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
+ *                 only on the loopback does a failure prove that no node is there
  */
-record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> refusals, Set<String> late) {
+record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> refusals, Set<String> silent) {
+
+  private static final Pattern LOOPBACK = Pattern.compile("(127(\\.\\d+){3}|localhost|\\[::1]):\\d+");
 
   /**
    * Asks all addresses at once.
@@ -34,7 +38,9 @@ record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> r
     RollCall roll = new RollCall(addresses, new TreeMap<>(), new ArrayList<>(), new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
-      roll.late.remove(address);
+      if (failure == null || failure instanceof RejectedException || LOOPBACK.matcher(address).matches()) {
+        roll.silent.remove(address);
+      }
       if (failure instanceof RejectedException) {
         roll.refusals.add(failure.getMessage());
       } else if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
@@ -46,7 +52,7 @@ record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> r
     })).toList()).onComplete(end -> decided.tryComplete());
     return host.atMost(timing.answer(), decided.future().compose(soon -> host.atMost(timing.tick(), all)))
       .map(over -> new RollCall(addresses, new TreeMap<>(roll.answers), List.copyOf(roll.refusals),
-        new TreeSet<>(roll.late)));
+        new TreeSet<>(roll.silent)));
   }
 
   Stream<Seat> seats(String group) {

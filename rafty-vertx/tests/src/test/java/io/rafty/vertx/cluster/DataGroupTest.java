@@ -101,7 +101,7 @@ class DataGroupTest {
   void anEmptyFolderThatStartsFirstWaitsForTheOthers() {
     eachSeed(() -> {
       List<String> peers = List.of("a:7700", "b:7700", "c:7700");
-      fleet.options.setDataFolder("data").setDns("").setPeers(peers);
+      fleet.options.setDataFolder("data").setDns("").setPeers(peers).setJoinTimeout(4 * Fleet.NODE_TIMEOUT);
       peers.forEach(fleet::startAt);
       fleet.awaitJoins();
       counts(1, fleet.any(fleet.nodes()));

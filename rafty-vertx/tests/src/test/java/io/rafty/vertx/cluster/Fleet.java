@@ -44,6 +44,7 @@ final class Fleet {
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
   private final Set<String> used = new HashSet<>();
   private final Set<String> switchedOff = new HashSet<>();
+  private final Set<List<String>> rejected = new HashSet<>();
   private final Map<String, Storage> folders = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
   private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
@@ -166,6 +167,15 @@ final class Fleet {
     network.cut(from.address, to.address);
   }
 
+  /** As some network policies do: refuses the connections in one direction, as if no process were there. */
+  void reject(SimNode from, SimNode to) {
+    rejected.add(List.of(from.address, to.address));
+  }
+
+  boolean rejects(String from, String to) {
+    return rejected.contains(List.of(from, to));
+  }
+
   void dns(long delay, Function<SimNode, Future<List<String>>> answers) {
     dnsDelay = delay;
     wrongDns = Optional.of(answers);
@@ -186,6 +196,7 @@ final class Fleet {
   void heal() {
     world.tell("network and DNS are well");
     network.heal();
+    rejected.clear();
     network.weather(CLEAR);
     wrongDns = Optional.empty();
     dnsDelay = 1;

@@ -8,7 +8,7 @@ enum Guarantee {
   NO_STALE_CONSUMER,
   /** Once a registration has succeeded, first sends find it; selectors have it a round trip later. */
   CONSUMER_FOUND,
-  /** A lock has one holder, with a growing token; a counter counts each success once. */
+  /** A lock has one holder, with a growing token; a counter counts each success once; a map keeps each write. */
   LOCKS_AND_COUNTERS,
   /** The registrations of a node come and go in the order in which it has made them. */
   OWN_ORDER,

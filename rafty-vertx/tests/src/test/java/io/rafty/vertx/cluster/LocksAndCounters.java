@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.shared.FencedLock;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Uses one counter and one lock on all nodes, and judges the results.
+ * Uses one counter, one map and one lock on all nodes, and judges the results.
  *
  * <p>One allowance: clusters that were founded apart, or anew under {@code CONTINUE}, each have their own data.
  * When they merge, that of any one may stay; {@link MergeTest} checks which.
@@ -29,6 +30,8 @@ final class LocksAndCounters {
   private static final class Ledger {
     private final NavigableSet<Long> counts = new TreeSet<>(Set.of(0L));
     private final NavigableMap<Long, Holder> holders = new TreeMap<>();
+    /** Those whose write was acknowledged. */
+    private final Set<String> keys = new TreeSet<>();
   }
 
   private final Fleet fleet;
@@ -41,7 +44,9 @@ final class LocksAndCounters {
   private final Map<String, String> origins = new HashMap<>();
   private long firstUse;
   private long increments;
+  private long writes;
   private boolean apart;
+  private boolean together;
 
   LocksAndCounters(Fleet fleet) {
     this.fleet = fleet;
@@ -56,6 +61,11 @@ final class LocksAndCounters {
     apart = true;
   }
 
+  /** Withdraws the allowance: all results must fit one history. */
+  void neverApart() {
+    together = true;
+  }
+
   boolean inUse() {
     return fleet.now() >= firstUse;
   }
@@ -64,6 +74,7 @@ final class LocksAndCounters {
     if (inUse() && fleet.random.nextInt(3) > 0) {
       mustWork(node, count(node));
       mustWork(node, read(node));
+      mustWork(node, fleet.random.nextInt(4) > 0 ? put(node) : findKeys(node));
     } else if (inUse()) {
       lock(node, 1000).onSuccess(held -> node.host.env().schedule(fleet.random.nextInt(800), held::release));
     }
@@ -80,6 +91,27 @@ final class LocksAndCounters {
       long before = ledger(node).counts.last();
       return counter.get().onSuccess(count -> fleet.check(count >= before, Guarantee.LOCKS_AND_COUNTERS,
         () -> node + " reads " + count + " after " + before));
+    });
+  }
+
+  Future<Void> put(SimNode node) {
+    String key = "key " + ++writes;
+    return node.manager.sharedData().compose(data -> data.getAsyncMap("map")).compose(map -> {
+      Ledger ledger = ledger(node);
+      return map.put(key, Buffer.buffer(node.id)).onSuccess(written -> {
+        fleet.coverage.count("written");
+        ledger.keys.add(key);
+      });
+    });
+  }
+
+  Future<Set<String>> findKeys(SimNode node) {
+    return node.manager.sharedData().compose(data -> data.getAsyncMap("map")).compose(map -> {
+      Set<String> missing = new TreeSet<>(ledger(node).keys);
+      return map.keys().onSuccess(keys -> {
+        missing.removeAll(keys);
+        fleet.check(missing.isEmpty(), Guarantee.LOCKS_AND_COUNTERS, () -> node + " does not find " + missing);
+      });
     });
   }
 
@@ -131,6 +163,7 @@ final class LocksAndCounters {
       fleet.check(!birth.replaces && origins.get(birth.directory).equals(data.origin()), Guarantee.LOCKS_AND_COUNTERS,
         () -> "the cluster of " + node + " has lost its data");
     }
-    return ledgers.computeIfAbsent(waits ? data.origin() : data.text(), first -> new Ledger());
+    String history = waits ? data.origin() : data.text();
+    return ledgers.computeIfAbsent(together ? "the only one" : history, first -> new Ledger());
   }
 }

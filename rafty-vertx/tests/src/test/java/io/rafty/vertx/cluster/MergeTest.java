@@ -86,9 +86,7 @@ class MergeTest {
     fleet.heal();
     fleet.kill(two.get(0));
     fleet.run(NODE_TIMEOUT);
-    SimNode restarted = fleet.startAt(two.get(0).address);
-    fleet.isolate(List.of(restarted));
-    fleet.awaitJoins();
+    SimNode restarted = restartApart(two.get(0));
 
     fleet.settle();
     assertEquals(4, count(restarted));
@@ -100,9 +98,7 @@ class MergeTest {
     fleet.heal();
     fleet.kill(two.get(0));
     fleet.run(NODE_TIMEOUT);
-    SimNode restarted = fleet.startAt(two.get(0).address);
-    fleet.isolate(List.of(restarted));
-    fleet.awaitJoins();
+    SimNode restarted = restartApart(two.get(0));
     assertEquals(1, count(restarted));
 
     fleet.heal();
@@ -387,6 +383,15 @@ class MergeTest {
     }
     fleet.run(NODE_TIMEOUT);
     return nodes;
+  }
+
+  /** The new process gives up waiting for the others, and founds a cluster. */
+  private SimNode restartApart(SimNode killed) {
+    fleet.options.setJoinTimeout(4 * NODE_TIMEOUT);
+    SimNode restarted = fleet.startAt(killed.address);
+    fleet.isolate(List.of(restarted));
+    fleet.awaitJoins();
+    return restarted;
   }
 
   private void meet() {

@@ -7,6 +7,7 @@ import io.rafty.vertx.sim.Network.Weather;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -84,6 +85,23 @@ enum Ordeal {
         fleet.start(Math.min(9 - fleet.nodes().size(), fleet.random.nextInt(1, 4)));
       }
       new Storm(fleet, fleet.voters::canSpare).rage(fleet.random.nextInt(8));
+    }
+  },
+
+  /** With default options, a cluster grows and shrinks by any factor. Network policies admit its new nodes late. */
+  AUTOSCALING {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.options.setJoinTimeout(RaftClusterOptions.DEFAULT_JOIN_TIMEOUT);
+      fleet.data.neverApart();
+      begin(fleet, fleet.random.nextInt(1, 4));
+      for (int round = 0; round < 2; round++) {
+        List<SimNode> old = fleet.staying();
+        admitLate(fleet, old, fleet.start(fleet.random.nextInt(1, fleet.any(List.of(3, 6, 12)))));
+        begin(fleet, 0);
+        fleet.some(fleet.random.nextInt(fleet.nodes().size())).forEach(SimNode::leave);
+        fleet.run(moment(fleet, 3000));
+      }
     }
   },
 
@@ -196,6 +214,22 @@ enum Ordeal {
     fleet.start(nodes);
     fleet.settle();
     fleet.work();
+  }
+
+  /** New nodes take an address for dead after 30 seconds, unless they hear from it; they give up after 60. */
+  private static void admitLate(Fleet fleet, List<SimNode> old, List<SimNode> fresh) {
+    BiConsumer<SimNode, SimNode> policy = fleet.random.nextBoolean() ? fleet::reject : fleet::block;
+    String directions = fleet.any(List.of("in", "out", "in and out"));
+    fleet.happens("admitted late: " + directions, fresh);
+    for (SimNode newcomer : fresh) {
+      if (directions.startsWith("in")) {
+        old.forEach(node -> policy.accept(newcomer, node));
+      }
+      if (directions.endsWith("out")) {
+        old.forEach(node -> policy.accept(node, newcomer));
+      }
+    }
+    fleet.run(fleet.random.nextInt(directions.equals("in and out") ? 28_000 : 45_000));
   }
 
   /** Races need short pauses, timeouts long ones. */

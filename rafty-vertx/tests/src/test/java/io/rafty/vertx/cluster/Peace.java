@@ -33,6 +33,7 @@ final class Peace {
         () -> node + " has a wrong address of " + other);
       if (fleet.data.inUse()) {
         succeeds(node, fleet.data::count);
+        succeeds(node, fleet.data::findKeys);
         succeeds(node, asker -> fleet.data.lock(asker, 4 * Fleet.NODE_TIMEOUT).compose(FencedLock::unlock));
       }
     }

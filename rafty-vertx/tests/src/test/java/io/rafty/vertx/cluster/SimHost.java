@@ -26,6 +26,7 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import java.net.ConnectException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,10 +93,11 @@ final class SimHost implements Host {
     Promise<A> answer = Promise.promise();
     Handler<AsyncResult<A>> reply = result -> fleet.network.sendOnce(address, owner.answersAt,
       () -> env.run(() -> answer.handle(result)));
-    fleet.network.sendOnce(owner.address, address, () -> fleet.at(address).ifPresentOrElse(
-      there -> there.run(() -> handler.apply(there).onComplete(reply)), () -> {
+    fleet.network.sendOnce(owner.address, address, () -> fleet.at(address)
+      .filter(there -> !fleet.rejects(owner.address, address)).ifPresentOrElse(there ->
+        there.run(() -> handler.apply(there).onComplete(reply)), () -> {
         if (fleet.refuses(address)) {
-          reply.handle(Future.failedFuture("connection refused by " + address));
+          reply.handle(Future.failedFuture(new ConnectException("Connection refused: " + address)));
         }
       }));
     return answer.future();

@@ -1,0 +1,114 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static io.rafty.vertx.cluster.RaftClusterOptions.DEFAULT_JOIN_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When simulated nodes that find no cluster found one. */
+class FoundingTest {
+
+  private final Fleet fleet = new Fleet(1);
+
+  @BeforeEach
+  void useTheDefaultJoinTimeout() {
+    fleet.options.setJoinTimeout(DEFAULT_JOIN_TIMEOUT);
+  }
+
+  @ParameterizedTest(name = "with expectedNodes {0}")
+  @ValueSource(ints = {0, 2})
+  void newNodesWaitForOneThatRefusesThemAndNameIt(int expectedNodes) {
+    SimNode old = fleet.start(1).get(0);
+    fleet.settle();
+    fleet.options.setExpectedNodes(expectedNodes);
+    List<SimNode> fresh = fleet.start(2);
+    fresh.forEach(node -> fleet.reject(node, old));
+    fresh.forEach(node -> fleet.reject(old, node));
+
+    fleet.run(5 * NODE_TIMEOUT);
+
+    for (SimNode node : fresh) {
+      String trouble = node.manager.overview().trouble();
+      assertTrue(trouble.contains("waits for [" + old.address + "]"), trouble);
+    }
+    fleet.settle();
+    assertEquals(1, fleet.rosters.founded());
+  }
+
+  @Test
+  void aNodeThatCallsIsNotAbsentThoughItCannotBeCalled() {
+    SimNode old = fleet.start(1).get(0);
+    fleet.settle();
+    SimNode fresh = fleet.start(1).get(0);
+    fleet.block(fresh, old);
+
+    fleet.run(DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
+
+    assertFalse(fresh.joined());
+    fleet.settle();
+    assertEquals(1, fleet.rosters.founded());
+  }
+
+  @Test
+  void aColdStartWithADeadAddressSucceedsAfterHalfOfTheJoinTimeout() {
+    List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700");
+
+    fleet.run(DEFAULT_JOIN_TIMEOUT / 2 - 1000);
+    assertTrue(two.stream().noneMatch(SimNode::joined));
+    fleet.run(NODE_TIMEOUT);
+
+    assertTrue(two.stream().allMatch(SimNode::joined));
+    assertTrue(fleet.world.story(100).contains("founds a cluster without [c:7700]"));
+  }
+
+  @Test
+  void aCallFromAnotherPortOfItsHostDoesNotKeepADeadAddressAlive() {
+    List<SimNode> two = startTwoOf("a:7700", "b:7700", "b:7701");
+
+    fleet.run(DEFAULT_JOIN_TIMEOUT / 2 + NODE_TIMEOUT);
+
+    assertTrue(two.stream().allMatch(SimNode::joined));
+  }
+
+  @Test
+  void theWaitEndsWhenTheLastAddressAnswers() {
+    startTwoOf("a:7700", "b:7700", "c:7700");
+    fleet.run(NODE_TIMEOUT);
+
+    fleet.startAt("c:7700");
+    fleet.run(NODE_TIMEOUT / 5);
+
+    assertTrue(fleet.nodes().stream().allMatch(SimNode::joined));
+  }
+
+  @Test
+  void onTheLoopbackARefusedConnectionProvesThatNoNodeIsThere() {
+    List<SimNode> two = startTwoOf("127.0.0.1:7700", "127.0.0.2:7700", "127.0.0.3:7700");
+
+    fleet.run(NODE_TIMEOUT);
+
+    assertTrue(two.stream().allMatch(SimNode::joined));
+  }
+
+  @Test
+  void nodesThatPreferAvailabilityWaitOnlyForTheNodeTimeout() {
+    fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+    List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700");
+
+    fleet.run(NODE_TIMEOUT + 1000);
+
+    assertTrue(two.stream().allMatch(SimNode::joined));
+  }
+
+  private List<SimNode> startTwoOf(String... peers) {
+    fleet.options.setDns("").setPeers(List.of(peers));
+    return List.of(fleet.startAt(peers[0]), fleet.startAt(peers[1]));
+  }
+}
