@@ -16,7 +16,9 @@ public final class ClusterException extends RaftException {
     /** No node of the cluster has that id. */
     UNKNOWN_NODE,
     /** This node has left the cluster. */
-    LEFT
+    LEFT,
+    /** Two clusters with shared data have merged. This node keeps its data unused, until a person chooses. */
+    DATA_SET_ASIDE
   }
 
   private final Reason reason;

@@ -134,7 +134,9 @@ final class ClusterNode implements Group.Owner<Directory> {
       enrollment.listedAt().ifPresentOrElse(this::connect, this::disconnect);
     }
     data.changed();
-    data.foreignFolder().ifPresent(joined::tryFail);
+    if (data.state() == DataGroup.State.SET_ASIDE && !options.getDataFolder().isEmpty()) {
+      joined.tryFail(data.unavailable());
+    }
     // A rolling restart stops the next old node when this one is up, so it should have the shared data by then.
     if (view.connected() && (data.ready() || host.env().now() - listedSince.get() > options.getNodeTimeout())) {
       joined.tryComplete();
@@ -251,7 +253,8 @@ final class ClusterNode implements Group.Owner<Directory> {
   Presence presence(String callerHost) {
     founding.heardFrom(callerHost);
     return new Presence(options.getClusterName(), options.getDns(), self.id(), callerHost, founds(),
-      !options.getDataFolder().isEmpty(), Stream.concat(group.seat().stream(), data.seat().stream()).toList());
+      !options.getDataFolder().isEmpty(), data.holdsOtherData(),
+      Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }
 
   Future<Void> addRegistration(String address, RegistrationInfo info) {

@@ -14,17 +14,36 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * The Raft group of maps, counters and locks. It has a log and connections of its own, so that large maps do not hold
  * up the event bus. The first node that needs it founds it; then every node keeps a replica.
+ *
+ * <p>The directory's {@link DataPlan} says which data is the cluster's. After a merger, a node may hold other data. It
+ * never discards that by itself, except under {@link OnLostMajority#CONTINUE}.
  */
 final class DataGroup implements Group.Owner<SharedStateMachine> {
+
+  /** How this node stands to the cluster's data. */
+  enum State {
+    /** The cluster has no shared data, and this node has none. */
+    UNUSED,
+    /** The cluster's data has too few voters to be opened. */
+    FORMING,
+    /** The cluster's data is open, but this node lacks an up-to-date copy, or a majority. */
+    WAITING,
+    /** Calls go through. */
+    SERVING,
+    /** This node holds data that is to become the cluster's, which has none or younger. */
+    OFFERING,
+    /** This node holds data, but the cluster goes on with other. A person must choose. */
+    SET_ASIDE,
+    /** This node is leaving. */
+    CLOSED
+  }
 
   static final String NAME = "data";
 
@@ -52,22 +71,22 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final boolean durable;
   private final SnapshotRefresh refresh = new SnapshotRefresh();
   private final Deque<Caller> waiting = new ArrayDeque<>();
-  /** The nodes without a replica that have answered when this one began to close. */
-  private final Set<String> alive = new HashSet<>();
+  private final Handover handover;
   private Optional<Access> access = Optional.empty();
   /** The origin of the data in the folder. */
   private Optional<String> stored = Optional.empty();
   private long nextResume;
   private DataPlan plan = DataPlan.NONE;
-  /** The cluster from whose directory the plan is. */
-  private Optional<ClusterId> plannedBy = Optional.empty();
+  /** The origin of the last plan that was open while this node held no other data: writes to it may be acknowledged. */
+  private String used = "";
   private long plannedAt;
   private int nodesAtPlan;
-  /** This node founds the group if the plan has this origin, and only once. */
-  private String ownOrigin;
+  /** This node founds the group if the plan has this mark, and only once. */
+  private String mark;
   private Future<?> proposal = Future.succeededFuture();
   /** Why no node founds the group, although none has a replica; may be empty. */
   private String obstacle = "";
+  private String warnedOf = "";
   private boolean closed;
 
   /** {@code directory} is empty while the node is not listed. {@code opened} is called when a replica is usable. */
@@ -79,7 +98,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     this.durable = !self.options().getDataFolder().isEmpty();
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
-    this.ownOrigin = ClusterId.newOrigin(host);
+    this.handover = new Handover(self, group, directory);
+    this.mark = ClusterId.newOrigin(host);
     this.nextResume = host.env().now();
   }
 
@@ -99,9 +119,44 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       stored = Optional.of(ClusterId.parse(hard.clusterId()).origin()).filter(origin -> !hard.fresh()));
   }
 
+  State state() {
+    if (closed) {
+      return State.CLOSED;
+    }
+    Optional<String> other = otherData();
+    if (other.isPresent()) {
+      return plan.equals(DataPlan.NONE) || other.get().equals(used) && plan.yieldsTo(used, host.wallClock())
+        ? State.OFFERING : State.SET_ASIDE;
+    }
+    if (!plan.open()) {
+      return plan.equals(DataPlan.NONE) ? State.UNUSED : State.FORMING;
+    }
+    return access.filter(open -> open.raised.succeeded() && open.replica.hasMajority()).isPresent() ? State.SERVING
+      : State.WAITING;
+  }
+
+  /** The origin of the data that this node holds. */
+  private Optional<String> held() {
+    return stored.or(() -> group.replica().filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
+      .map(own -> own.cluster().origin()));
+  }
+
+  /** The same, if that data is not the cluster's, and must be kept. */
+  private Optional<String> otherData() {
+    return held().filter(origin -> !origin.equals(plan.origin()) && (durable || origin.equals(used)));
+  }
+
+  boolean holdsOtherData() {
+    return otherData().isPresent();
+  }
+
   /** True if the cluster has no shared data, or this node has an up-to-date copy. */
   boolean ready() {
-    return !plan.open() && stored.isEmpty() || usable().isPresent();
+    return switch (state()) {
+      case UNUSED, FORMING -> stored.isEmpty();
+      case SERVING -> true;
+      case WAITING, OFFERING, SET_ASIDE, CLOSED -> false;
+    };
   }
 
   /** The shared data for one operation. Callers are served in order. */
@@ -110,7 +165,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       return Future.succeededFuture(usable().get());
     }
     boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || access.isPresent() && plan.open());
-    if (closed || cutOff || foreignFolder().isPresent()) {
+    if (closed || cutOff || state() == State.SET_ASIDE) {
       return Future.failedFuture(unavailable());
     }
     if (waiting.size() >= MOST_WAITING) {
@@ -124,21 +179,28 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   private Optional<RaftSharedData> usable() {
-    return access.filter(open -> !closed && plan.open() && open.raised.succeeded() && open.replica.hasMajority())
-      .map(Access::data);
-  }
-
-  /** The failure of a node whose folder belongs to another cluster. Only an operator can tell which data to keep. */
-  Optional<ClusterException> foreignFolder() {
-    return stored.filter(origin -> !plan.equals(DataPlan.NONE) && !origin.equals(plan.origin()))
-      .map(origin -> new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " has other shared data"
-        + " than the cluster. To keep the cluster's, move this folder away; to keep this, stop all nodes and move the"
-        + " folders with the other data away"));
+    return access.filter(open -> state() == State.SERVING).map(Access::data);
   }
 
   ClusterException unavailable() {
-    return closed ? ClusterException.left() : foreignFolder().orElseGet(() -> new ClusterException(Reason.NO_MAJORITY,
-      "the shared data is not available: " + trouble() + (group.note().isEmpty() ? "" : " (" + group.note() + ")")));
+    return switch (state()) {
+      case CLOSED -> ClusterException.left();
+      case SET_ASIDE -> setAside();
+      default -> new ClusterException(Reason.NO_MAJORITY, "the shared data is not available: " + trouble()
+        + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
+    };
+  }
+
+  /** Only a person can tell which data to keep. */
+  private ClusterException setAside() {
+    if (durable) {
+      return new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " has other shared data"
+        + " than the cluster. To keep the cluster's, move this folder away; to keep this, stop all nodes and move the"
+        + " folders with the other data away");
+    }
+    return new ClusterException(Reason.DATA_SET_ASIDE, "two clusters with shared data have merged, and this node keeps"
+      + " its own unused. To discard it, restart the nodes that say this; to discard the other data instead, stop the"
+      + " nodes that are ready. Let each node close, and do not kill it");
   }
 
   private String trouble() {
@@ -176,15 +238,9 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (closed) {
       return;
     }
-    directory.get().ifPresent(nodes -> {
-      if (bringsDataInto(nodes)) {
-        offerData();
-      } else {
-        follow(nodes);
-      }
-    });
+    directory.get().ifPresent(this::follow);
     Optional<Replica<SharedStateMachine>> own = group.replica()
-      .filter(replica -> replica.established() && accepts(replica.cluster()));
+      .filter(replica -> replica.established() && accepts(replica.cluster()) && state() != State.SET_ASIDE);
     if (!access.map(Access::replica).equals(own)) {
       // When a replica stops, its data closes by itself, and the holders of locks have the rest of the lease to stop.
       access.filter(old -> group.replica().equals(Optional.of(old.replica))).ifPresent(old -> old.data.close());
@@ -192,6 +248,15 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     while (!waiting.isEmpty() && usable().isPresent()) {
       waiting.remove().promise.complete(usable().get());
+    }
+    if (state() == State.SET_ASIDE) {
+      failWaiting();
+    }
+  }
+
+  private void failWaiting() {
+    while (!waiting.isEmpty()) {
+      waiting.remove().promise.fail(unavailable());
     }
   }
 
@@ -209,52 +274,59 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       .onSuccess(raised -> host.env().execute(opened)));
   }
 
-  /** When clusters merge, the data of the one that stays is kept. Only if it has none, that of the other one is. */
-  private boolean bringsDataInto(Replica<Directory> nodes) {
-    return !plannedBy.equals(Optional.of(nodes.cluster())) && nodes.machine().dataPlan().equals(DataPlan.NONE)
-      && group.replica().filter(own -> own.counts() && accepts(own.cluster())).isPresent();
-  }
-
-  /**
-   * The cluster must not come to wait for a few nodes that may be gone. So data in memory is opened only when it has
-   * enough voters, like new data; and data on disks, which is never replaced, is offered only with a majority.
-   */
-  private void offerData() {
-    if (!durable || group.hasMajority()) {
-      propose(DataPlan.NONE, new DataPlan(plan.origin(), durable));
-    }
-  }
-
   private void follow(Replica<Directory> nodes) {
-    plannedBy = Optional.of(nodes.cluster());
     boolean news = !plan.equals(nodes.machine().dataPlan());
     if (news) {
       plan = nodes.machine().dataPlan();
       plannedAt = host.env().now();
       nodesAtPlan = addresses().size();
-      // A node that is starting fails with this message instead.
-      foreignFolder().filter(foreign -> access.isPresent())
-        .ifPresent(foreign -> host.log(Env.Level.WARNING, foreign.getMessage()));
     }
-    Optional<String> held = stored.or(() -> group.seat().map(seat -> seat.cluster().origin()));
-    stored = held.filter(origin -> durable);
+    stored = held().filter(origin -> durable);
+    used = plan.open() && held().orElse(plan.origin()).equals(plan.origin()) ? plan.origin() : used;
     // also after a failure of the disk: the others may be unable to elect a leader without this replica
     if (stored.isPresent() && group.vacant() && host.env().now() >= nextResume) {
       nextResume = host.env().now() + self.options().getNodeTimeout();
       group.resume(addresses());
     }
-    if (plan.equals(DataPlan.NONE) && stored.isPresent()) {
-      propose(plan, new DataPlan(stored.get(), true));
-    } else if (held.filter(origin -> !origin.equals(plan.origin())).isPresent()) {
-      group.abandon("the cluster has other shared data, which replaces that of this node");
-    } else if (plan.origin().equals(ownOrigin) && group.vacant()) {
-      ownOrigin = ClusterId.newOrigin(host);
+    switch (state()) {
+      case OFFERING -> offer(otherData().orElseThrow());
+      case SET_ASIDE -> keepAside();
+      default -> takePart(nodes, news);
+    }
+  }
+
+  /**
+   * The cluster must not come to wait for a few nodes that may be gone. So data is offered only with a majority, unless
+   * its folders have just been opened; and data in memory, like new data, is opened only when it has enough voters.
+   */
+  private void offer(String origin) {
+    if (group.hasMajority() || !origin.equals(used)) {
+      propose(plan, new DataPlan(origin, durable || !plan.equals(DataPlan.NONE)));
+    }
+  }
+
+  private void keepAside() {
+    if (!durable && self.options().getOnLostMajority() == OnLostMajority.CONTINUE) {
+      group.abandon("the cluster has other shared data, and option 'onLostMajority' is CONTINUE: this node discards"
+        + " its own");
+    } else if (!used.isEmpty() && !warnedOf.equals(plan.origin())) {
+      // A node that is starting fails with this message instead.
+      warnedOf = plan.origin();
+      host.log(Env.Level.WARNING, setAside().getMessage());
+    }
+  }
+
+  private void takePart(Replica<Directory> nodes, boolean news) {
+    if (held().filter(origin -> !origin.equals(plan.origin())).isPresent()) {
+      group.abandon("the cluster has other shared data, and that of this node was never in use");
+    } else if (plan.wasBegunBy(mark) && group.vacant()) {
+      mark = ClusterId.newOrigin(host);
       group.found(plan.origin());
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
       // Until its configuration is committed, the group would still die with its founder.
       proposeAfter(group.replica().get()::commitConfiguration, plan, new DataPlan(plan.origin(), true));
     } else if (!durable && (needsNewData() || stalled() && group.replica().isPresent())) {
-      propose(plan, new DataPlan(ownOrigin, false));
+      propose(plan, DataPlan.begin(nodes.cluster(), mark));
     } else if (news) {
       group.tick();
     }
@@ -272,7 +344,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   private boolean isSafe(Replica<SharedStateMachine> own, Replica<Directory> nodes) {
     return own.hasMajority() && !own.configuration().joint() && own.configuration().voters().size()
-      >= Math.min(Math.min(SAFE_VOTERS, self.options().getMaxVoters()), nodes.machine().nodes().size());
+      >= Math.min(Math.min(SAFE_VOTERS, self.options().getMaxVoters()), handover.takers(nodes));
   }
 
   private void propose(DataPlan expected, DataPlan next) {
@@ -283,6 +355,11 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     directory.get().filter(nodes -> proposal.isComplete()).ifPresent(nodes -> proposal = first.get()
       .compose(done -> nodes.node().request(new Command.Plan(expected, next).toJson().toBuffer()))
       .compose(decided -> nodes.confirm()));
+  }
+
+  @Override
+  public void surveyed(RollCall roll) {
+    roll.answers().values().forEach(handover::heard);
   }
 
   /** Begins with empty data only if every node has answered that it has none. */
@@ -299,7 +376,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
       }
-      propose(plan, new DataPlan(ownOrigin, false));
+      propose(plan, DataPlan.begin(directory.get().orElseThrow().cluster(), mark));
     }
   }
 
@@ -337,44 +414,28 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       .map(node -> node.enrolled().address()).toList();
   }
 
+  /** Replicas that hold other data than the cluster keep to each other. */
   @Override
   public boolean accepts(ClusterId cluster) {
-    return cluster.origin().equals(plan.origin());
+    return cluster.origin().equals(otherData().orElse(plan.origin()));
   }
 
   /** Waits for the nodes that are joining to enter this group: all others may be about to leave, too. */
   void whenShared(long deadline, Runnable leave) {
-    Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
-    host.atMost(self.options().timing().tick(), Future.join(addresses().stream()
-      .filter(address -> !durable && !holders.isEmpty() && !holders.contains(address))
-      .map(address -> host.ask(address).onSuccess(there -> alive.add(there.nodeId()))).toList()))
-      .onComplete(asked -> awaitCopies(deadline, leave));
-  }
-
-  private void awaitCopies(long deadline, Runnable leave) {
-    long rest = deadline - host.env().now();
-    if (rest > 0 && directory.get().filter(this::lacksCopies).isPresent()) {
-      host.env().schedule(Math.min(rest, self.options().timing().tick() / 10), () -> awaitCopies(deadline, leave));
-    } else {
+    if (durable || holdsOtherData()) {
       leave.run();
+    } else {
+      handover.await(deadline, leave);
     }
-  }
-
-  /** A node that this group has removed is dead or leaving, unless it answers: then it may be on its way back. */
-  private boolean lacksCopies(Replica<Directory> nodes) {
-    return !durable && group.replica().filter(own -> own.counts() && own.inContact())
-      .filter(own -> !nodes.nodesWithAddress().stream()
-        .allMatch(id -> (alive.contains(id) ? own.nodesWithAddress() : own.nodesEver()).contains(id))).isPresent();
   }
 
   /** Releases this node's locks, then its vote. */
   Future<Void> leave(long millis) {
-    Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !lacksCopies(nodes));
+    Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !holdsOtherData()
+      && !handover.lacksCopies(nodes));
     Future<Void> released = usable().map(RaftSharedData::close).orElse(Future.succeededFuture());
     closed = true;
-    while (!waiting.isEmpty()) {
-      waiting.remove().promise.fail(unavailable());
-    }
+    failWaiting();
     return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3))
       .compose(gone -> served.filter(nodes -> wasLast()).map(this::endPlan).orElse(Future.succeededFuture()));
   }
@@ -384,7 +445,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       && own.configuration().everybody().stream().allMatch(member -> member.id().equals(own.id()))).isPresent();
   }
 
-  /** All nodes have stopped. One that starts in this moment may inherit the directory, and must not wait for them. */
+  /** All nodes with this data have stopped. Those that start in this moment, or hold other data, must not wait. */
   private Future<Void> endPlan(Replica<Directory> nodes) {
     return nodes.node().request(new Command.Plan(plan, DataPlan.NONE).toJson().toBuffer()).mapEmpty();
   }

@@ -1,6 +1,8 @@
 package io.rafty.vertx.cluster;
 
 import io.vertx.core.json.JsonObject;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Which data group is the cluster's. The directory decides this, so that there are never two.
@@ -11,6 +13,30 @@ import io.vertx.core.json.JsonObject;
 record DataPlan(String origin, boolean open) {
 
   static final DataPlan NONE = new DataPlan("", false);
+
+  /** A cluster of this age, in milliseconds, keeps its data in service even if older data arrives. */
+  private static final long ESTABLISHED = 600_000;
+  private static final Pattern DATED = Pattern.compile("(\\d{1,18})_\\w+");
+
+  /** For new data. Its origin tells when its cluster was founded, and ends with the mark of the founding node. */
+  static DataPlan begin(ClusterId cluster, String mark) {
+    return new DataPlan(cluster.foundedAt() + "_" + mark, false);
+  }
+
+  boolean wasBegunBy(String mark) {
+    return origin.endsWith("_" + mark);
+  }
+
+  /** Whether data of that origin, which has been in use, takes the place of this. */
+  boolean yieldsTo(String other, long wallClock) {
+    return !open || foundedAt(other) < foundedAt(origin) && wallClock - foundedAt(origin) < ESTABLISHED;
+  }
+
+  /** An origin without a date is from release 2da5714d or from {@code rafty recover}, and counts as old. */
+  private static long foundedAt(String origin) {
+    Matcher dated = DATED.matcher(origin);
+    return dated.matches() ? Long.parseLong(dated.group(1)) : 0;
+  }
 
   JsonObject toJson() {
     return JsonObject.of("origin", origin, "open", open);

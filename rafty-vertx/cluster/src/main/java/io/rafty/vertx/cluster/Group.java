@@ -39,7 +39,11 @@ final class Group<M extends StateMachine> {
     /** Whether this node may join that cluster. */
     boolean accepts(ClusterId cluster);
 
-    /** A roll call is over. The owner may found a cluster now; otherwise the group decides what to do. */
+    /** Any roll call is over. With a majority, it has asked only the nodes that are not members. */
+    default void surveyed(RollCall roll) {
+    }
+
+    /** A roll call without a majority is over. The owner may found a cluster now; otherwise the group decides. */
     void called(RollCall roll);
 
     /** The replica has proved a majority, has other members, or is gone. */
@@ -173,6 +177,7 @@ final class Group<M extends StateMachine> {
 
   private void decide(RollCall whole, boolean lost) {
     Optional<Replica<M>> before = replica;
+    owner.surveyed(whole);
     if (lost) {
       owner.called(whole);
     }

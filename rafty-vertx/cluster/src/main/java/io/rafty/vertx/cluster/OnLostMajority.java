@@ -13,8 +13,8 @@ public enum OnLostMajority {
   /**
    * Found the cluster anew from what the survivors have. <b>If the missing nodes are alive behind a cut network, there
    * are two clusters</b>: a lock may have two holders, counters repeat, and HA verticles run twice.
-   * When they meet again, the changes of the smaller cluster are lost. This suits applications that only use the event
-   * bus, or maps as caches.
+   * When they meet again, the changes of the smaller cluster are lost; so is the data that would otherwise be set aside
+   * when unrelated clusters merge. This suits applications that only use the event bus, or maps as caches.
    */
   CONTINUE
 }

@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param callerHost the IP address from which the question came
  * @param founds     whether the node would found a cluster if it finds none
  * @param durable    whether the node has a data folder
+ * @param aside      whether the node keeps other shared data than its cluster, and so takes no copy of that
  */
 record Presence(String clusterName, String dns, String nodeId, String callerHost, boolean founds, boolean durable,
-                List<Seat> seats) {
+                boolean aside, List<Seat> seats) {
 
   /**
    * The node's replica in a group.
@@ -71,12 +72,14 @@ record Presence(String clusterName, String dns, String nodeId, String callerHost
   }
 
   JsonObject toJson() {
-    return JsonObject.of("clusterName", clusterName, "dns", dns, "nodeId", nodeId, "callerHost", callerHost,
+    JsonObject json = JsonObject.of("clusterName", clusterName, "dns", dns, "nodeId", nodeId, "callerHost", callerHost,
       "founds", founds, "durable", durable, "seats", Fields.array(seats, Seat::toJson));
+    return aside ? json.put("aside", true) : json;
   }
 
   static Presence of(Fields json) {
     return new Presence(json.text("clusterName"), json.text("dns"), json.text("nodeId"), json.text("callerHost"),
-      json.flag("founds"), json.flag("durable"), json.list("seats", Seat::of));
+      json.flag("founds"), json.flag("durable"), json.has("aside") && json.flag("aside"),
+      json.list("seats", Seat::of));
   }
 }

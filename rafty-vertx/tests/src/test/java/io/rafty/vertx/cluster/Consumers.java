@@ -108,7 +108,8 @@ final class Consumers {
   /** Another node sends at once, when its replica is most likely behind. */
   private void acknowledged(Consumer consumer) {
     consumer.acknowledged = ++clock;
-    consumer.removalsOfNode = fleet.rosters.removals(consumer.node);
+    consumer.removalsOfNode = fleet.rosters.removals(consumer.node)
+      - (consumer.node.replica().missesItsRemoval() ? 1 : 0);
     consumer.cluster = consumer.node.replica().cluster();
     consumer.memberId = consumer.node.host.state(Directory.GROUP).map(NodeState::id).orElse("");
     SimNode sender = fleet.any(fleet.nodes());

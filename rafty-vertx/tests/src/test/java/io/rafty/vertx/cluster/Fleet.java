@@ -50,6 +50,7 @@ final class Fleet {
   private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
   private long dnsDelay = 1;
   private long delaysUntil;
+  private long skipped;
   private boolean shortLogs;
   private boolean gentle;
   private boolean busy;
@@ -64,6 +65,15 @@ final class Fleet {
 
   long now() {
     return world.millis();
+  }
+
+  long wallClock() {
+    return now() + skipped;
+  }
+
+  /** Makes all that exists an hour older, without the cost of simulating that hour. */
+  void skipAnHour() {
+    skipped += 3_600_000;
   }
 
   List<SimNode> nodes() {

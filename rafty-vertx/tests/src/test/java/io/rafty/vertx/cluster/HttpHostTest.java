@@ -102,18 +102,20 @@ class HttpHostTest {
   }
 
   @Test
-  void twoClustersMergeAndKeepTheDataOfTheLargerOne() throws IOException {
-    Vertx older = merged(node -> "").get(0);
-    until("its data", () -> await(older.sharedData().getCounter("visits").compose(Counter::get).otherwise(0L)) == 1000);
+  void twoClustersMergeAndTheYoungerSetsItsDataAside() throws IOException {
+    assertOlderGoesOn(merged(node -> ""), "two clusters with shared data have merged");
   }
 
   @Test
-  void withFoldersTheLargerClusterKeepsItsDataAndTheStrayNodeSaysWhatToDo() throws IOException {
-    List<Vertx> both = merged(node -> folder.resolve("data" + node).toString());
-    String advice = folder.resolve("data0") + " has other shared data than the cluster";
-    until("the stray node is not ready", () -> overview(both.get(0)).trouble().contains(advice));
-    until("the larger cluster is", () -> overview(both.get(1)).ready());
-    assertEquals(1000, await(both.get(1).sharedData().getCounter("visits").compose(Counter::get)));
+  void withFoldersTheYoungerClusterNamesTheFolderToMove() throws IOException {
+    assertOlderGoesOn(merged(node -> folder.resolve("data" + node).toString()),
+      folder.resolve("data1") + " has other shared data than the cluster");
+  }
+
+  private void assertOlderGoesOn(List<Vertx> both, String advice) {
+    until("the younger node is not ready", () -> overview(both.get(1)).trouble().contains(advice));
+    until("the older node is", () -> overview(both.get(0)).ready());
+    assertEquals(1, await(both.get(0).sharedData().getCounter("visits").compose(Counter::get)));
     until("a warning", () -> !log.with("WARNING cluster manager: " + advice).isEmpty());
   }
 

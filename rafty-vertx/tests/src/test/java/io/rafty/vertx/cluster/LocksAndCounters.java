@@ -5,9 +5,11 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,7 +18,7 @@ import java.util.TreeSet;
  * Uses one counter, one map and one lock on all nodes, and judges the results.
  *
  * <p>One allowance: clusters that were founded apart, or anew under {@code CONTINUE}, each have their own data.
- * When they merge, that of any one may stay; {@link MergeTest} checks which.
+ * When they merge, that of any one may stay in service; {@link MergeTest} checks which. The rest must be kept.
  */
 final class LocksAndCounters {
 
@@ -42,6 +44,8 @@ final class LocksAndCounters {
   private final Map<String, Birth> births = new HashMap<>();
   /** The origin of the first used data, by that of the directory under which it began. */
   private final Map<String, String> origins = new HashMap<>();
+  /** The origins of the data that an operator has given up. */
+  private final Set<String> discarded = new HashSet<>();
   private long firstUse;
   private long increments;
   private long writes;
@@ -141,6 +145,24 @@ final class LocksAndCounters {
             () -> earlier.node + " still holds the lock that " + node + " gets"));
       });
     });
+  }
+
+  void discard(SimNode holder) {
+    origin(holder).ifPresent(discarded::add);
+  }
+
+  /** Unless availability is preferred, some node has each data to which a write was acknowledged. */
+  void checkKept() {
+    if (!together && fleet.options.getOnLostMajority() == OnLostMajority.WAIT) {
+      List<String> held = fleet.nodes().stream().flatMap(node -> origin(node).stream()).toList();
+      ledgers.forEach((origin, ledger) -> fleet.check(ledger.keys.isEmpty() && ledger.counts.last() == 0
+        || held.contains(origin) || discarded.contains(origin), Guarantee.LOCKS_AND_COUNTERS,
+        () -> "no node has kept the data of origin " + origin));
+    }
+  }
+
+  private static Optional<String> origin(SimNode node) {
+    return node.host.state(DataGroup.NAME).map(state -> ClusterId.parse(state.configuration().clusterId()).origin());
   }
 
   void held(SimNode node, ClusterId data) {

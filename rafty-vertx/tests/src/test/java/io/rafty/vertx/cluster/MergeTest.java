@@ -2,9 +2,11 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.sim.Network.Weather;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,16 +25,81 @@ class MergeTest {
   private final Map<SimNode, List<SimNode>> sides = new HashMap<>();
 
   @ParameterizedTest(name = "{0} older nodes at {1} and {2} younger ones at {3} continue from {4}")
-  @CsvSource({"1, 2, 1, 7, 2", "3, 2, 3, 7, 2", "3, 2, 2, 7, 2", "1, 2, 2, 7, 7", "1, 2, 7, 7, 7", "3, 2, 4, 7, 7",
-    "5, 0, 1, 7, 7", "1, 2, 5, 0, 2"})
-  void theDataOfTheLargerClusterStaysOrElseThatOfTheOlder(int older, int oldCount, int younger, int newCount,
-                                                         long kept) {
+  @CsvSource({"5, 0, 1, 7, 7", "1, 2, 5, 0, 2", "1, 0, 2, 7, 7", "3, 2, 3, 0, 2"})
+  void aSideWithoutDataTakesThatOfTheOther(int older, int oldCount, int younger, int newCount, long kept) {
     SimNode old = clusterOf(older, oldCount).get(0);
     SimNode young = clusterOf(younger, newCount).get(0);
 
     meet();
+
     assertEquals(List.of(kept + 1, kept + 2), List.of(count(old), count(young)));
     fleet.settle();
+  }
+
+  @ParameterizedTest(name = "{0} older nodes and {1} younger ones")
+  @CsvSource({"1, 1", "3, 2", "1, 2", "1, 7", "3, 4"})
+  void aYoungClusterSetsItsDataAsideWhateverItsSize(int older, int younger) {
+    List<SimNode> old = clusterOf(older, 2);
+    fleet.skipAnHour();
+    List<SimNode> young = clusterOf(younger, 7);
+    FencedLock kept = old.get(0).await(node -> fleet.data.lock(node, 0)).await();
+    FencedLock lost = young.get(0).await(node -> fleet.data.lock(node, 0)).await();
+
+    meet();
+
+    assertEquals(3, count(old.get(0)));
+    young.forEach(this::assertSetAside);
+    fleet.nodes().forEach(node -> assertEquals(older + younger, node.told.size()));
+    assertEquals(List.of(true, false), List.of(kept.isHeld(), lost.isHeld()));
+  }
+
+  @Test
+  void ofTwoEstablishedClustersTheLargerGoesOn() {
+    SimNode stray = clusterOf(1, 2).get(0);
+    SimNode larger = clusterOf(3, 7).get(0);
+    fleet.skipAnHour();
+
+    meet();
+
+    assertEquals(8, count(larger));
+    assertSetAside(stray);
+  }
+
+  @Test
+  void dataThatIsSetAsideReturnsToServiceWhenTheOtherNodesAreStopped() {
+    List<SimNode> old = clusterOf(2, 2);
+    List<SimNode> young = clusterOf(3, 7);
+    meet();
+    fleet.run(12 * NODE_TIMEOUT);
+
+    old.forEach(SimNode::leave);
+    fleet.run(NODE_TIMEOUT);
+
+    assertEquals(8, count(young.get(0)));
+  }
+
+  @Test
+  void nodesThatHaveSetTheirDataAsideTakeTheOtherAfterARestart() {
+    clusterOf(1, 2);
+    List<SimNode> young = clusterOf(2, 7);
+    meet();
+
+    young.forEach(SimNode::leave);
+    SimNode restarted = fleet.start(2).get(0);
+    fleet.awaitJoins();
+
+    assertEquals(3, count(restarted));
+  }
+
+  @Test
+  void nodesThatPreferAvailabilityDiscardTheYoungerData() {
+    fleet.options.setOnLostMajority(OnLostMajority.CONTINUE);
+    clusterOf(1, 2);
+    SimNode young = clusterOf(2, 7).get(0);
+
+    meet();
+
+    assertEquals(3, count(young));
   }
 
   @Test
@@ -103,7 +170,8 @@ class MergeTest {
 
     fleet.heal();
     fleet.run(4 * NODE_TIMEOUT);
-    assertEquals(6, count(restarted));
+    assertEquals(6, count(two.get(1)));
+    assertSetAside(restarted);
   }
 
   @Test
@@ -163,12 +231,14 @@ class MergeTest {
   void theDataOfTheLargerClusterStaysIfTheyMeetWhenAnOutageEnds() {
     for (int seed = 0; seed < 25; seed++) {
       fleet = new Fleet(seed);
-      SimNode stray = clusterOf(1, 2).get(0);
-      clusterOf(5, 7).forEach(node -> fleet.isolate(List.of(node)));
+      clusterOf(1, 2);
+      List<SimNode> five = clusterOf(5, 7);
+      fleet.skipAnHour();
+      five.forEach(node -> fleet.isolate(List.of(node)));
       fleet.run(fleet.random.nextInt(3000, 8001));
 
       meet();
-      assertEquals(8, count(stray), "seed " + seed);
+      assertEquals(8, count(five.get(0)), "seed " + seed);
     }
   }
 
@@ -214,6 +284,7 @@ class MergeTest {
       fleet.network.weather(new Weather(0, 0, 5000, 5000, 0));
       fleet.runUntil(2 * NODE_TIMEOUT, () -> !stray.connected());
       fleet.run(millis);
+      fleet.data.discard(stray);
       fleet.kill(stray);
 
       fleet.settle();
@@ -254,6 +325,7 @@ class MergeTest {
     fleet.data.foundedApart();
     clusterOf(1, 2);
     List<SimNode> larger = clusterOf(3, 7);
+    fleet.skipAnHour();
     meet();
     assertEquals(8, count(larger.get(0)));
 
@@ -269,6 +341,7 @@ class MergeTest {
     fleet.data.foundedApart();
     SimNode larger = clusterOf(4, 2).get(0);
     clusterOf(5, 7).subList(0, 2).forEach(SimNode::leave);
+    fleet.skipAnHour();
     fleet.run(2 * NODE_TIMEOUT);
 
     meet();
@@ -329,6 +402,7 @@ class MergeTest {
     fleet = new Fleet(0);
     SimNode stray = clusterOf(3, 2).get(0);
     List<SimNode> three = clusterOf(3, 7);
+    fleet.skipAnHour();
     List<SimNode> behind = those(three, Directory.GROUP, state -> !state.isLeader()).subList(0, 1);
     List<SimNode> others = new ArrayList<>(fleet.start(4));
     others.forEach(node -> sides.put(node, three));
@@ -347,7 +421,8 @@ class MergeTest {
     fleet.run(2 * NODE_TIMEOUT);
 
     meet();
-    assertEquals(8, count(stray));
+    assertEquals(8, count(three.get(0)));
+    assertSetAside(stray);
   }
 
   @ParameterizedTest(name = "as cluster {0}, a node of {1} lists {3} after it has met one of {2}")
@@ -392,6 +467,12 @@ class MergeTest {
     fleet.isolate(List.of(restarted));
     fleet.awaitJoins();
     return restarted;
+  }
+
+  private void assertSetAside(SimNode node) {
+    ClusterException refusal = assertInstanceOf(ClusterException.class, node.await(fleet.data::count).cause());
+    assertEquals(ClusterException.Reason.DATA_SET_ASIDE, refusal.reason());
+    assertEquals(refusal.getMessage(), node.manager.overview().trouble());
   }
 
   private void meet() {

@@ -59,6 +59,7 @@ enum Ordeal {
         });
       }
       fleet.settle();
+      fleet.nodes().forEach(fleet.data::discard);
       fleet.nodes().forEach(SimNode::leave);
       fleet.await(Guarantee.IN_TIME, 1000, () -> fleet.nodes().stream().findAny().map(node -> node + " has not left"));
     }

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.shared.FencedLock;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,9 +16,11 @@ final class Peace {
   private static final long PATIENCE = 12 * Fleet.NODE_TIMEOUT;
 
   private final Fleet fleet;
+  private long calmSince;
 
   Peace(Fleet fleet) {
     this.fleet = fleet;
+    this.calmSince = fleet.now();
   }
 
   void demand() {
@@ -38,7 +41,26 @@ final class Peace {
       }
     }
     fleet.await(Guarantee.HEALS, Fleet.NODE_TIMEOUT, this::complaint);
+    fleet.data.checkKept();
     fleet.run(0);
+  }
+
+  /** Once all nodes are in one cluster, an operator follows either advice of those that have set their data aside. */
+  private void choose() {
+    Set<String> ids = fleet.nodes().stream().map(node -> node.id).collect(Collectors.toSet());
+    Map<Boolean, List<SimNode>> aside = fleet.nodes().stream().collect(Collectors.partitioningBy(SimNode::setAside));
+    boolean calm = !aside.get(true).isEmpty() && first(node -> complaint(node, ids)).isEmpty()
+      && aside.get(false).stream().allMatch(node -> node.manager.overview().ready());
+    calmSince = calm ? calmSince : fleet.now();
+    if (fleet.now() - calmSince > 2 * Fleet.NODE_TIMEOUT) {
+      fleet.data.checkKept();
+      boolean restart = fleet.random.nextBoolean();
+      fleet.happens(restart ? "discards the data set aside" : "discards the data in service", "the operator");
+      aside.get(restart).forEach(fleet.data::discard);
+      aside.get(restart).forEach(SimNode::leave);
+      fleet.start(restart ? aside.get(true).size() : 0);
+      calmSince = fleet.now();
+    }
   }
 
   private <T> T succeeds(SimNode node, Function<SimNode, Future<T>> work) {
@@ -50,6 +72,7 @@ final class Peace {
   }
 
   private Optional<String> complaint() {
+    choose();
     Set<SimNode> live = Set.copyOf(fleet.nodes());
     Set<String> ids = live.stream().map(node -> node.id).collect(Collectors.toCollection(TreeSet::new));
     return first(node -> complaint(node, ids))

@@ -92,6 +92,11 @@ final class Rosters {
       return history().byIndex.floorEntry(applied).getValue();
     }
 
+    /** True if the log has taken this node out. One that has stood still may get older answers first. */
+    boolean missesItsRemoval() {
+      return !history().byIndex.lastEntry().getValue().contains(node.id);
+    }
+
     void connected() {
       reported = applied;
       fleet.check(node.told.equals(Set.copyOf(listed())), Guarantee.SAME_EVENTS,

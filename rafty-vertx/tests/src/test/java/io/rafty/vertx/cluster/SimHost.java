@@ -60,7 +60,7 @@ final class SimHost implements Host {
 
   @Override
   public long wallClock() {
-    return fleet.now() + clockError;
+    return fleet.wallClock() + clockError;
   }
 
   @Override

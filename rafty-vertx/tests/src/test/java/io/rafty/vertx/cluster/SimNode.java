@@ -136,6 +136,11 @@ final class SimNode implements View.Observer {
     return fleet.at(address).equals(Optional.of(this));
   }
 
+  /** True if the node tells its operator to choose between its data and the cluster's. */
+  boolean setAside() {
+    return manager.overview().trouble().contains("keeps its own unused");
+  }
+
   boolean joined() {
     return joined;
   }

@@ -70,7 +70,7 @@ final class FleetMutations {
       bug("a lookup does not wait for an election", "Lookups", "!own.confirmedAfter(question.time)",
         "!own.confirmedAfter(question.time) && own.node().state().leaderId().isPresent()", "STORM",
         "CONSUMER_FOUND|OWN_ORDER"),
-      bug("nodes leave before a newcomer has their data", "DataGroup", "rest > 0 &&", "false &&", "RUSH", "HEALS"),
+      bug("nodes leave before a newcomer has their data", "Handover", "rest > 0 &&", "false &&", "RUSH", "HEALS"),
       bug("any node that leaves ends the data", "DataGroup", "nodes -> wasLast()", "nodes -> true", "CHURN",
         "LOCKS_AND_COUNTERS|MAJORITY"),
       bug("the survivor of two waits for a displaced voter", "LostMajority", "other.address().isEmpty() || ", "",
