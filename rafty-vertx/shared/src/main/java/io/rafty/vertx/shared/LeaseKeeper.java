@@ -16,10 +16,13 @@ import java.util.Set;
  */
 final class LeaseKeeper {
 
+  /** How often a lease is renewed within its duration. */
+  static final int RENEWALS = 4;
+  static final int FREQUENT_RENEWALS = 20;
+
   /** Allows for rounding: clocks are read in whole milliseconds, and again at each change of leader. */
   private static final long SLACK_MILLIS = 10;
 
-  private static final int RENEWALS = 4;
 
   /** A failed renewal is repeated after this fraction of the lease: little of the lease may be left by then. */
   private static final int RETRIES = 32;
@@ -75,13 +78,19 @@ final class LeaseKeeper {
   private final StateAccess access;
   private final long ttl;
   private final long valid;
+  private final long interval;
   private Optional<HeldLease> current = Optional.empty();
   private Optional<Future<HeldLease>> opening = Optional.empty();
 
   LeaseKeeper(StateAccess access, long ttl, double maxClockDrift) {
+    this(access, ttl, maxClockDrift, RENEWALS);
+  }
+
+  LeaseKeeper(StateAccess access, long ttl, double maxClockDrift, int renewals) {
     this.access = access;
     this.ttl = ttl;
     this.valid = (long) (ttl / (1 + maxClockDrift)) - SLACK_MILLIS;
+    this.interval = valid / renewals;
   }
 
   /** The current lease, or a new one if that has expired or is about to. */
@@ -136,7 +145,7 @@ final class LeaseKeeper {
 
   private void watch(HeldLease held) {
     long left = held.validUntil - access.env().now();
-    access.later(Math.min(left, valid / RENEWALS), () -> {
+    access.later(Math.min(left, interval), () -> {
       if (!held.valid()) {
         held.lost();
       } else {

@@ -29,9 +29,13 @@ final class Locks {
   private long upToDate;
 
   Locks(StateAccess access, SharedDataOptions options) {
+    this(access, options, LeaseKeeper.RENEWALS);
+  }
+
+  Locks(StateAccess access, SharedDataOptions options, int renewals) {
     this.access = access;
     this.options = options;
-    this.lease = new LeaseKeeper(access, options.getLeaseMillis(), options.getMaxClockDrift());
+    this.lease = new LeaseKeeper(access, options.getLeaseMillis(), options.getMaxClockDrift(), renewals);
     this.upToDate = access.env().now();
   }
 

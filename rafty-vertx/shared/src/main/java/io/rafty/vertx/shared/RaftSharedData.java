@@ -39,14 +39,16 @@ public final class RaftSharedData {
   private final Locks locks;
   private final NodeStopHook stopHook = new NodeStopHook();
 
-  private RaftSharedData(Env env, ReplicatedMachine machine, SharedDataOptions options) {
+  private RaftSharedData(Env env, ReplicatedMachine machine, SharedDataOptions options, boolean acrossNodes) {
     this.access = new StateAccess(env, machine, options);
     this.options = options;
-    this.locks = new Locks(access, options);
+    this.locks = new Locks(access, options, acrossNodes ? LeaseKeeper.FREQUENT_RENEWALS : LeaseKeeper.RENEWALS);
     env.execute(() -> {
       new Ticker(access, options.getTickMillis()).begin();
       locks.watchCopy();
-      stopHook.begin(env, machine.node(), this::abandon);
+      if (!acrossNodes) {
+        stopHook.begin(env, machine.node(), this::abandon);
+      }
     });
   }
 
@@ -71,7 +73,16 @@ public final class RaftSharedData {
 
   /** Creates one with another environment, such as that of a simulator. */
   public static RaftSharedData create(Env env, ReplicatedMachine machine, SharedDataOptions options) {
-    return new RaftSharedData(env, machine, new SharedDataOptions(options).validate());
+    return new RaftSharedData(env, machine, new SharedDataOptions(options).validate(), false);
+  }
+
+  /**
+   * Creates one that ends only by {@link #close()}, for a machine that passes from one node of a cluster to the next,
+   * as that of the cluster manager does. It renews the lease of its locks more often, so that most of the lease is left
+   * for such a change.
+   */
+  public static RaftSharedData acrossNodes(Env env, ReplicatedMachine machine, SharedDataOptions options) {
+    return new RaftSharedData(env, machine, new SharedDataOptions(options).validate(), true);
   }
 
   /** As {@link #create(Vertx, ReplicatedMachine)}, for the state machine without a name. */
