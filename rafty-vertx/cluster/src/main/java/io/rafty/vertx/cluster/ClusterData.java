@@ -29,13 +29,15 @@ final class ClusterData {
 
   private final Vertx application;
   private final Intake intake;
+  private final ClusterNode node;
   private final Supplier<Future<RaftSharedData>> current;
 
-  /** Asks {@code current} at each call, on Raft's thread, since the replica may be replaced. */
-  ClusterData(Vertx application, Env env, Supplier<Future<RaftSharedData>> current) {
+  /** Asks the node at each call, on Raft's thread, since the replica may be replaced. */
+  ClusterData(Vertx application, Env env, ClusterNode node) {
     this.application = application;
     this.intake = new Intake(env, WAITING_BYTES);
-    this.current = current;
+    this.node = node;
+    this.current = node::sharedData;
   }
 
   <K, V> AsyncMap<K, V> map(String name) {
@@ -55,9 +57,7 @@ final class ClusterData {
   /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
   Future<Lock> lock(String name, long timeoutMillis) {
     Promise<Void> lost = Env.of(application).promise();
-    Supplier<Future<FencedLock>> ask =
-      () -> current.get().compose(data -> data.getLockWithTimeout(name, timeoutMillis));
-    return onRaft(Intake.Kind.LOCK, 0, () -> ask.get().map(held -> {
+    return onRaft(Intake.Kind.LOCK, 0, () -> node.lock(name, timeoutMillis).map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
       return new ClusterLock(held, lost.future());
     }), Lock::release);

@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -30,6 +31,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private final Lookups lookups;
   private final Reaper reaper;
   private final DataGroup data;
+  private final NodeLocks locks;
   private final Promise<Void> joined = Promise.promise();
   private Optional<Future<Void>> leaving = Optional.empty();
   private boolean left;
@@ -54,6 +56,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     this.lookups = new Lookups(self, enrollment::listedAt);
     this.reaper = new Reaper(self, this::expel);
     this.data = new DataGroup(self, enrollment::listedAt, this::changed);
+    this.locks = new NodeLocks(host, data::current);
   }
 
   Self self() {
@@ -324,6 +327,10 @@ final class ClusterNode implements Group.Owner<Directory> {
     return data.current();
   }
 
+  Future<FencedLock> lock(String name, long timeoutMillis) {
+    return locks.lock(name, timeoutMillis);
+  }
+
   /** The Raft nodes of this moment, by the names of their groups. */
   Map<String, RaftNode> raftNodes() {
     Map<String, RaftNode> nodes = new TreeMap<>();
@@ -348,8 +355,8 @@ final class ClusterNode implements Group.Owner<Directory> {
       leaving = Optional.of(done.future());
       long now = host.env().now();
       long millis = options.getLeaveTimeout();
-      data.whenShared(now + millis / 2,
-        () -> depart(Math.max(millis / 3, now + millis - host.env().now())).onComplete(done));
+      locks.close(millis / 5).onComplete(released -> data.whenShared(now + millis / 2,
+        () -> depart(Math.max(millis / 3, now + millis - host.env().now())).onComplete(done)));
     }
     return leaving.get();
   }

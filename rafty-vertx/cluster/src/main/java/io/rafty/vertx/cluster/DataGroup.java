@@ -8,7 +8,6 @@ import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.Presence.Seat;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.RaftSharedData;
-import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -52,14 +51,8 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   private static final int MOST_WAITING = 65_536;
 
-  /** More than a cluster can use, and few enough that tokens stay exact in JavaScript. */
-  private static final long TOKENS_PER_MILLI = 1000;
 
   private record Caller(long deadline, Promise<RaftSharedData> promise) {
-  }
-
-  /** Usable once the tokens are {@code raised}. */
-  private record Access(Replica<SharedStateMachine> replica, RaftSharedData data, Future<Void> raised) {
   }
 
   private final Self self;
@@ -72,7 +65,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final SnapshotRefresh refresh = new SnapshotRefresh();
   private final Deque<Caller> waiting = new ArrayDeque<>();
   private final Handover handover;
-  private Optional<Access> access = Optional.empty();
+  private Optional<DataAccess> access = Optional.empty();
   /** The origin of the data in the folder. */
   private Optional<String> stored = Optional.empty();
   private long nextResume;
@@ -131,8 +124,13 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (!plan.open()) {
       return plan.equals(DataPlan.NONE) ? State.UNUSED : State.FORMING;
     }
-    return access.filter(open -> open.raised.succeeded() && open.replica.hasMajority()).isPresent() ? State.SERVING
-      : State.WAITING;
+    return access.filter(DataAccess::usable).isPresent() && isInUse() ? State.SERVING : State.WAITING;
+  }
+
+  /** True if the present replica has been up to date, and calls go to it. */
+  private boolean isInUse() {
+    return group.replica().filter(own -> own.established() && access.filter(open -> open.isAt(own)).isPresent())
+      .isPresent();
   }
 
   /** The origin of the data that this node holds. */
@@ -164,7 +162,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (waiting.isEmpty() && usable().isPresent()) {
       return Future.succeededFuture(usable().get());
     }
-    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || access.isPresent() && plan.open());
+    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || isInUse() && plan.open());
     if (closed || cutOff || state() == State.SET_ASIDE) {
       return Future.failedFuture(unavailable());
     }
@@ -179,7 +177,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   private Optional<RaftSharedData> usable() {
-    return access.filter(open -> state() == State.SERVING).map(Access::data);
+    return access.filter(open -> state() == State.SERVING).map(DataAccess::data);
   }
 
   ClusterException unavailable() {
@@ -221,7 +219,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   void tick() {
     // No plan can be opened during an outage, so that time does not count.
     plannedAt = directory.get().isEmpty() ? host.env().now() : plannedAt;
-    access = access.map(open -> open.raised.failed() ? raiseTokens(open.replica, open.data) : open);
+    access.ifPresent(DataAccess::tick);
     changed();
     if (!plan.equals(DataPlan.NONE) || !waiting.isEmpty() || group.replica().isPresent()) {
       group.tick();
@@ -239,13 +237,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
       return;
     }
     directory.get().ifPresent(this::follow);
-    Optional<Replica<SharedStateMachine>> own = group.replica()
-      .filter(replica -> replica.established() && accepts(replica.cluster()) && state() != State.SET_ASIDE);
-    if (!access.map(Access::replica).equals(own)) {
-      // When a replica stops, its data closes by itself, and the holders of locks have the rest of the lease to stop.
-      access.filter(old -> group.replica().equals(Optional.of(old.replica))).ifPresent(old -> old.data.close());
-      access = own.map(replica -> raiseTokens(replica, RaftSharedData.create(host.env(), replica.node(), options())));
-    }
+    updateAccess();
     while (!waiting.isEmpty() && usable().isPresent()) {
       waiting.remove().promise.complete(usable().get());
     }
@@ -260,18 +252,17 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
   }
 
-  private SharedDataOptions options() {
-    SharedDataOptions options = new SharedDataOptions(self.options().getSharedData());
-    return options.getHolderName().isEmpty() ? options.setHolderName(self.id() + " at " + self.address()) : options;
-  }
-
-  /**
-   * A database remembers the tokens of earlier clusters: from before a full stop, or from the other side of a cut. It
-   * would refuse all holders of this one, unless tokens follow the wall clock.
-   */
-  private Access raiseTokens(Replica<SharedStateMachine> replica, RaftSharedData data) {
-    return new Access(replica, data, data.raiseTokens(host.wallClock() * TOKENS_PER_MILLI)
-      .onSuccess(raised -> host.env().execute(opened)));
+  /** Between two replicas, the access stays open: its locks last as long as their lease. */
+  private void updateAccess() {
+    boolean aside = state() == State.SET_ASIDE;
+    Optional<Replica<SharedStateMachine>> own = group.replica();
+    if (access.filter(open -> aside || !accepts(open.cluster())
+      || own.filter(next -> !open.moveTo(next) && next.established()).isPresent()).isPresent()) {
+      access.get().data().close();
+      access = Optional.empty();
+    }
+    access = access.or(() -> own.filter(first -> first.established() && accepts(first.cluster()) && !aside)
+      .map(first -> new DataAccess(self, first, opened)));
   }
 
   private void follow(Replica<Directory> nodes) {
@@ -433,7 +424,9 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
   Future<Void> leave(long millis) {
     Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !holdsOtherData()
       && !handover.lacksCopies(nodes));
-    Future<Void> released = usable().map(RaftSharedData::close).orElse(Future.succeededFuture());
+    boolean serving = state() == State.SERVING;
+    Future<Void> released = access.map(open -> open.data().close()).filter(answer -> serving)
+      .orElse(Future.succeededFuture());
     closed = true;
     failWaiting();
     return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3))

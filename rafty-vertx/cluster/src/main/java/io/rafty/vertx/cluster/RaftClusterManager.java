@@ -174,7 +174,7 @@ public final class RaftClusterManager implements ClusterManager {
       Listeners listeners = new Listeners(sidecar, events, () -> registrationListener);
       ClusterNode node = new ClusterNode(nodeId, host, options, listeners);
       host.answerFor(node);
-      running = Optional.of(new Running(sidecar, node, new ClusterData(vertx, host.env(), node::sharedData),
+      running = Optional.of(new Running(sidecar, node, new ClusterData(vertx, host.env(), node),
         listeners, new HaBridge(vertx, sidecar, node)));
       return joined();
     });

@@ -81,7 +81,7 @@ public final class InProcessManagers implements AutoCloseable {
     private Node(RaftClusterOptions options) {
       Machine machine = new Machine(options);
       this.manager = new ClusterNode(ClusterId.newOrigin(machine), machine, options, new Unobserved());
-      this.data = new ClusterData(vertx, machine.env(), manager::sharedData);
+      this.data = new ClusterData(vertx, machine.env(), manager);
     }
 
     public AsyncMap<Object, Object> map(String name) {

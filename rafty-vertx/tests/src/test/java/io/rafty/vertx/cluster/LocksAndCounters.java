@@ -136,7 +136,7 @@ final class LocksAndCounters {
     return node.manager.sharedData().compose(data -> {
       Ledger ledger = ledger(node);
       long before = ledger.holders.isEmpty() ? 0 : ledger.holders.lastKey();
-      return data.getLockWithTimeout("lock", timeout).onSuccess(lock -> {
+      return node.manager.lock("lock", timeout).onSuccess(lock -> {
         fleet.coverage.count("locked");
         fleet.check(lock.token() > before && ledger.holders.put(lock.token(), new Holder(node, lock)) == null,
           Guarantee.LOCKS_AND_COUNTERS, () -> node + " gets token " + lock.token() + " after " + before);
