@@ -29,6 +29,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   private final Enrollment enrollment;
   private final View view;
   private final Lookups lookups;
+  private final Lookout lookout;
   private final Reaper reaper;
   private final DataGroup data;
   private final NodeLocks locks;
@@ -54,6 +55,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     this.enrollment = new Enrollment(self, this::changed);
     this.view = new View(self, enrollment.registrations(), observer, this::changed);
     this.lookups = new Lookups(self, enrollment::listedAt);
+    this.lookout = new Lookout(self, view);
     this.reaper = new Reaper(self, this::expel);
     this.data = new DataGroup(self, enrollment::listedAt, this::changed);
     this.locks = new NodeLocks(host, data::current);
@@ -105,6 +107,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     group.tick();
     changed();
     lookups.tick();
+    lookout.tick();
     data.tick();
     group.replica().ifPresent(own -> reaper.tick(own,
       () -> own.machine().nodes().stream().map(node -> node.enrolled().memberId()).toList()));

@@ -8,6 +8,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,6 +36,14 @@ interface Host {
    * @return need not complete. Fails with {@link RejectedException} if a node is there, but denies access
    */
   Future<Presence> ask(String address);
+
+  /**
+   * As {@link #ask}, but if the node there has this id, it may answer late.
+   *
+   * @return need not complete, but fails soon when that process ends. Fails with {@link ConnectException} if the
+   *     connection is refused
+   */
+  Future<Presence> watch(String address, String nodeId);
 
   /** Has the node at {@code relay} {@link #ask} an address. The Future need not complete. */
   Future<Presence> askThrough(String relay, String address);

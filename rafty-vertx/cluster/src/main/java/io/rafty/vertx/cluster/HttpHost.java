@@ -46,6 +46,7 @@ final class HttpHost implements Host {
 
   private static final String PRESENCE = "/presence";
   private static final String RELAYED_TO = "of";
+  private static final String WATCHED = "watch";
   private static final int MOST_RELAYED = 64;
   private static final int MOST_REPORTED = 100;
 
@@ -138,14 +139,23 @@ final class HttpHost implements Host {
         context.response().setStatusCode(401).end();
       } else if (context.queryParams().contains(RELAYED_TO)) {
         relay(node, context, context.queryParams().get(RELAYED_TO));
+      } else if (node.self().id().equals(context.queryParams().get(WATCHED))) {
+        // well within the time that the caller waits
+        env.schedule(options.getNodeTimeout() / 2, () -> present(node, context));
       } else {
-        context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
+        present(node, context);
       }
     });
     if (security.isClientPortOwn() || !security.getClientSecretPath().isEmpty()) {
       ports.routers().mount(router::mountPeers, ports::guard, Optional.empty(), router::mountClients);
     } else {
       router.mountPeers(ports.routers().peers());
+    }
+  }
+
+  private static void present(ClusterNode node, RoutingContext context) {
+    if (!context.response().closed()) {
+      context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
     }
   }
 
@@ -217,6 +227,12 @@ final class HttpHost implements Host {
       .andThen(answer -> mistake(address, answer)
         .filter(text -> !closed && reported.size() < MOST_REPORTED && reported.add(text))
         .ifPresent(text -> log(options.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
+  }
+
+  /** A node of release 2da5714d answers at once. */
+  @Override
+  public Future<Presence> watch(String address, String nodeId) {
+    return presence(address, "?" + WATCHED + "=" + URLEncoder.encode(nodeId, StandardCharsets.UTF_8));
   }
 
   @Override

@@ -44,6 +44,8 @@ final class View {
   private final Addresses addresses;
   private final NavigableSet<Registration> own;
   private final NavigableSet<Registration> localOnly = new TreeSet<>();
+  /** The listed nodes whose process seems to have ended. */
+  private final Set<String> gone = new HashSet<>();
   private Set<String> touched = new LinkedHashSet<>();
   private Directory directory = new Directory();
   /** The enrollments of nodes that have missed a roll call. */
@@ -85,9 +87,24 @@ final class View {
     List<RegistrationInfo> all = new ArrayList<>();
     Registration.at(address, own).forEach(each -> all.add(new RegistrationInfo(self.id(), each.seq(), false)));
     Registration.at(address, localOnly).forEach(each -> all.add(new RegistrationInfo(self.id(), each.seq(), true)));
-    reachable().filter(node -> !node.id().equals(self.id())).forEach(node -> Registration
+    reachable().filter(node -> !node.id().equals(self.id()) && !isGone(node.id())).forEach(node -> Registration
       .at(address, node.registrations()).forEach(each -> all.add(new RegistrationInfo(node.id(), each.seq(), false))));
     return all;
+  }
+
+  boolean isGone(String nodeId) {
+    return gone.contains(nodeId);
+  }
+
+  /** A node that is gone stays listed, but gets no messages. */
+  void setGone(String nodeId, boolean isGone) {
+    gone.removeIf(id -> directory.node(id).isEmpty());
+    directory.node(nodeId).filter(node -> isGone ? gone.add(nodeId) : gone.remove(nodeId))
+      .ifPresent(node -> {
+        self.host().log(Env.Level.INFO, "node " + nodeId + " at " + node.enrolled().address()
+          + (isGone ? " cannot be reached there, and gets no messages" : " answers again"));
+        touch(node.registrations());
+      });
   }
 
   private Stream<Listing> reachable() {

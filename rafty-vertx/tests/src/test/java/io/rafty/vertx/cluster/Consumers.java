@@ -130,7 +130,16 @@ final class Consumers {
   }
 
   private boolean isDue(Consumer consumer) {
-    return consumer.removing == NEVER && consumer.removalsOfNode == fleet.rosters.removals(consumer.node);
+    return consumer.removing == NEVER && consumer.removalsOfNode == fleet.rosters.removals(consumer.node)
+      && consumer.node.alive();
+  }
+
+  /** A process has ended, and its machine refuses connections. */
+  void checkAvoidedSoon(SimNode dead) {
+    List<SimNode> senders = fleet.nodes().stream().filter(node -> fleet.gentle() && node.connected()).toList();
+    fleet.after(1000, () -> senders.stream().filter(node -> node.alive() && node.connected()).forEach(node ->
+      fleet.check(node.selectors.values().stream().flatMap(List::stream).noneMatch(to -> to.nodeId().equals(dead.id)),
+        Guarantee.IN_TIME, () -> node + " still sends to " + dead)));
   }
 
   /** A node that goes to another cluster leaves its Raft group at once, and the list only after the node timeout. */
@@ -152,8 +161,8 @@ final class Consumers {
         byAddress.get(address).stream()
           .filter(each -> each.acknowledged < asked && each.cluster.equals(node.replica().cluster())).forEach(each -> {
             boolean there = found.contains(each.info);
-            fleet.check(there || !isDue(each) || hasMovedAway(each, node), Guarantee.CONSUMER_FOUND,
-              () -> node + " does not find " + each);
+            fleet.check(there || !isDue(each) || hasMovedAway(each, node) || fleet.refusedLately(node, each.node),
+              Guarantee.CONSUMER_FOUND, () -> node + " does not find " + each);
             fleet.check(!there || each.removing == NEVER, Guarantee.OWN_ORDER, () -> node + " finds removed " + each);
           });
       }

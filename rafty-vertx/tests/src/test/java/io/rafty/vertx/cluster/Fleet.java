@@ -44,7 +44,8 @@ final class Fleet {
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
   private final Set<String> used = new HashSet<>();
   private final Set<String> switchedOff = new HashSet<>();
-  private final Set<List<String>> rejected = new HashSet<>();
+  /** Until when connections from one address to another are refused. */
+  private final Map<List<String>, Long> rejected = new HashMap<>();
   private final Map<String, Storage> folders = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
   private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
@@ -124,10 +125,10 @@ final class Fleet {
     boolean joining = data.inUse()
       && node.host.state(DataGroup.NAME).flatMap(state -> state.configuration().member(state.id())).isEmpty();
     delaysUntil = Math.max(delaysUntil, now() + (joining ? 2 * NODE_TIMEOUT : 0));
-    end(node);
     if (random.nextBoolean()) {
       switchedOff.add(node.address);
     }
+    end(node);
   }
 
   /** A death may delay a node that is leaving. So may that of a newcomer, for whose copy of the data it waits. */
@@ -141,6 +142,10 @@ final class Fleet {
     folder(node.address).log().close();
     folder(node.address).snapshots().close();
     rosters.ended(node);
+    if (refuses(node.address)) {
+      node.host.resetConnections();
+      consumers.checkAvoidedSoon(node);
+    }
   }
 
   boolean refuses(String address) {
@@ -179,11 +184,16 @@ final class Fleet {
 
   /** As some network policies do: refuses the connections in one direction, as if no process were there. */
   void reject(SimNode from, SimNode to) {
-    rejected.add(List.of(from.address, to.address));
+    rejected.put(List.of(from.address, to.address), Long.MAX_VALUE);
   }
 
   boolean rejects(String from, String to) {
-    return rejected.contains(List.of(from, to));
+    return rejected.getOrDefault(List.of(from, to), Long.MIN_VALUE) > now();
+  }
+
+  /** A node needs up to a second to learn that another accepts its connections again. */
+  boolean refusedLately(SimNode from, SimNode to) {
+    return rejected.getOrDefault(List.of(from.address, to.address), Long.MIN_VALUE) > now() - 1000;
   }
 
   void dns(long delay, Function<SimNode, Future<List<String>>> answers) {
@@ -206,7 +216,7 @@ final class Fleet {
   void heal() {
     world.tell("network and DNS are well");
     network.heal();
-    rejected.clear();
+    rejected.replaceAll((link, until) -> Math.min(until, now()));
     network.weather(CLEAR);
     wrongDns = Optional.empty();
     dnsDelay = 1;

@@ -71,6 +71,22 @@ class FleetTest {
   }
 
   @Test
+  void aNodeThatRefusesConnectionsGetsNoMessagesUntilItAnswersAgain() {
+    List<SimNode> nodes = clusterOf(3);
+    SimNode sender = fleet.start(1).get(0);
+    SimNode guarded = nodes.stream().filter(node -> fleet.leader(Directory.GROUP).get() != node).findFirst().get();
+    fleet.reject(sender, guarded);
+    fleet.awaitJoins();
+    fleet.run(200);
+
+    assertFalse(receivers(sender).contains(guarded.id));
+    assertTrue(sender.told.contains(guarded.id));
+    fleet.heal();
+    fleet.run(1000);
+    assertEquals(Set.of("n1", "n2", "n3"), receivers(sender));
+  }
+
+  @Test
   void aNodeThatStoodStillReturnsWithItsConsumers() {
     List<SimNode> nodes = clusterOf(3);
     nodes.get(2).freeze(8000);
@@ -144,6 +160,7 @@ class FleetTest {
     assertTrue(newcomers.stream().noneMatch(SimNode::joined));
     assertEquals(Set.of("n1", "n2"), receivers(nodes.get(0)));
 
+    nodes.subList(0, 2).forEach(fleet.data::discard);
     nodes.subList(0, 2).forEach(SimNode::leave);
     fleet.settle();
   }

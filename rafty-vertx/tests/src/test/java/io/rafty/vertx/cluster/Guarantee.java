@@ -18,7 +18,7 @@ enum Guarantee {
   ISOLATED_FIRST,
   /** Three to five voters, and no loss of the majority, while deaths are a node timeout apart. */
   MAJORITY,
-  /** Leaving, lookups and the removal of the dead are bounded in time. */
+  /** Leaving, lookups, messages to the dead, and their removal are bounded in time. */
   IN_TIME,
   /** After the faults there is one cluster, of exactly the live nodes and their consumers. */
   HEALS,

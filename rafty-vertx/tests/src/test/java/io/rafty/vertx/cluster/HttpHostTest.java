@@ -5,6 +5,7 @@ import static io.rafty.vertx.Waiting.until;
 import static io.rafty.vertx.cluster.ManagedNodes.loopback;
 import static io.rafty.vertx.cluster.ManagedNodes.overview;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +26,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.shareddata.Counter;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,6 +142,23 @@ class HttpHostTest {
     return List.of(older, younger);
   }
 
+  @Test
+  void aWatchStaysOpenUntilTheNodeEndsAndIsThenRefused() throws IOException {
+    RaftClusterOptions options = loopback(2).setNodeTimeout(60_000);
+    Vertx watched = nodes.start(options);
+    String id = overview(watched).nodeId();
+    String address = HERE + ":" + options.getPort();
+    HttpHost host = await(HttpHost.open(plain, "watcher", options, name -> Future.succeededFuture(List.of())));
+
+    Future<Presence> watch = host.watch(address, id);
+    assertEquals(id, await(host.watch(address, "an earlier node")).nodeId());
+    assertFalse(watch.isComplete());
+    await(watched.close());
+
+    until("the connection is broken", watch::failed);
+    assertThrows(ConnectException.class, () -> await(host.watch(address, id)));
+  }
+
   /** A caller could name ever new addresses, until the process has no file descriptor left. */
   @Test
   void aRelayKeepsNoConnectionOpen() throws IOException {
@@ -204,6 +223,7 @@ class HttpHostTest {
       .listen(0, HERE)).actualPort();
     int own = options.getPort() + 1;
     await(nodes.starting(options.setClusterName("shpo").setPort(own).setNodeTimeout(1000)
+      .setOnLostMajority(OnLostMajority.CONTINUE)
       .setPeers(List.of(HERE + ":" + (own - 1), HERE + ":" + own, HERE + ":" + web, "typo:7700")), withDns()));
     for (String warning : List.of("the node at " + HERE + ":" + (own - 1) + " is ignored: its option 'clusterName'",
       "the server at " + HERE + ":" + web + " is not a cluster manager", "DNS does not know the host of typo:7700")) {

@@ -146,6 +146,11 @@ public final class InProcessManagers implements AutoCloseable {
     }
 
     @Override
+    public Future<Presence> watch(String address, String nodeId) {
+      return ask(address);
+    }
+
+    @Override
     public Future<Presence> askThrough(String relay, String address) {
       return ask(address);
     }

@@ -27,6 +27,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ final class SimHost implements Host {
   private final SimNode owner;
   private final SimEnv env;
   private final long clockError;
+  private final Promise<Presence> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
 
   SimHost(Fleet fleet, SimNode owner, Runnable afterTask) {
@@ -82,6 +84,18 @@ final class SimHost implements Host {
   @Override
   public Future<Presence> ask(String address) {
     return call(address, there -> Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
+  }
+
+  /** The real question is repeated every few seconds, which would only slow the simulation down. */
+  @Override
+  public Future<Presence> watch(String address, String nodeId) {
+    return call(address, there -> there.id.equals(nodeId) ? there.host.connections.future()
+      : Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
+  }
+
+  /** As the operating system does when the process has ended. */
+  void resetConnections() {
+    connections.tryFail(new SocketException("Connection reset"));
   }
 
   @Override
