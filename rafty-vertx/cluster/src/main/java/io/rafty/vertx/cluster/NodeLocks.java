@@ -3,6 +3,8 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedDataException;
+import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashSet;
@@ -31,7 +33,14 @@ final class NodeLocks {
         return Future.failedFuture(ClusterException.left());
       }
       return Future.succeededFuture(hold(name, lock));
-    });
+    }, failure -> Future.failedFuture(inTheWordsOfVertx(name, failure)));
+  }
+
+  /** Vert.x has no type for a busy lock, so applications know it by these words. */
+  private static Throwable inTheWordsOfVertx(String name, Throwable failure) {
+    return failure instanceof SharedDataException busy && busy.reason() == Reason.TIMEOUT
+      ? new SharedDataException(Reason.TIMEOUT, "Timed out waiting to get lock " + name + ": " + busy.getMessage())
+      : failure;
   }
 
   private FencedLock hold(String name, FencedLock lock) {

@@ -2,13 +2,12 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
@@ -17,10 +16,6 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,8 +39,6 @@ import java.util.function.Function;
  */
 public final class RaftClusterManager implements ClusterManager {
 
-  private static final String CONFIG_PROPERTY = "rafty.cluster.config";
-  private static final String CONFIG_RESOURCE = "rafty-cluster.json";
   private static final int AWAITED_REMOVALS = 1000;
 
   /** What exists once the node listens. */
@@ -69,7 +62,8 @@ public final class RaftClusterManager implements ClusterManager {
   /**
    * For the {@code ServiceLoader}. When the node joins, it reads its options as JSON from the file that the system
    * property {@code rafty.cluster.config} names, or else from {@code rafty-cluster.json} on the class path, if there is
-   * one.
+   * one. Variables of the environment such as {@code RAFTY_CLUSTER_DNS} override these, and system properties such as
+   * {@code rafty.cluster.dns} override both.
    */
   public RaftClusterManager() {
     this.given = Optional.empty();
@@ -83,9 +77,14 @@ public final class RaftClusterManager implements ClusterManager {
    * Creates a manager for one Vertx instance.
    *
    * @throws IllegalArgumentException if an option is out of range; the message names it
+   * @throws IllegalStateException    if Vert.x is too old
    */
   public static RaftClusterManager create(RaftClusterOptions options) {
-    return new RaftClusterManager(options);
+    try {
+      return new RaftClusterManager(options);
+    } catch (LinkageError missing) {
+      throw VertxVersion.onClassPath().tooOld(missing).orElseThrow(() -> missing);
+    }
   }
 
   /**
@@ -141,7 +140,7 @@ public final class RaftClusterManager implements ClusterManager {
       hasJoined = failure == null;
       (hasJoined ? Future.succeededFuture() : Future.<Void>future(this::leave))
         .onComplete(over -> open.sidecar.answer(() -> promise.complete(null, failure)));
-    }), promise::fail);
+    }), failure -> promise.fail(VertxVersion.onClassPath().tooOld(failure).map(Throwable.class::cast).orElse(failure)));
     // Starts a thread of the application, which keeps the JVM alive when main returns: the node's threads are daemons.
     vertx.runOnContext(started -> { });
     // Not on a worker: Vert.x warns when an instance is created on a context.
@@ -149,7 +148,7 @@ public final class RaftClusterManager implements ClusterManager {
       if (leaving.get()) {
         throw ClusterException.left();
       }
-      RaftClusterOptions options = given.isPresent() ? given.get() : configured(loader);
+      RaftClusterOptions options = given.isPresent() ? given.get() : configured().read(loader);
       nodeId = UUID.randomUUID().toString();
       Sidecar sidecar = new Sidecar(vertx);
       return sidecar.call(() -> open(sidecar, options)).onComplete(opened::complete,
@@ -157,16 +156,8 @@ public final class RaftClusterManager implements ClusterManager {
     }).onFailure(opened::fail), "rafty-join").start();
   }
 
-  private static RaftClusterOptions configured(ClassLoader loader) {
-    String file = System.getProperty(CONFIG_PROPERTY, "");
-    try (InputStream json = file.isEmpty() ? loader.getResourceAsStream(CONFIG_RESOURCE)
-      : Files.newInputStream(Path.of(file))) {
-      return json == null ? new RaftClusterOptions()
-        : new RaftClusterOptions(new JsonObject(Buffer.buffer(json.readAllBytes()))).validate();
-    } catch (IOException | RuntimeException e) {
-      throw new IllegalArgumentException("the options in " + (file.isEmpty() ? CONFIG_RESOURCE : file)
-        + " cannot be used: " + (e instanceof IOException ? e : e.getMessage()), e);
-    }
+  private static ConfiguredOptions configured() {
+    return new ConfiguredOptions(System.getenv(), System.getProperties());
   }
 
   private Future<Running> open(Sidecar sidecar, RaftClusterOptions options) {
@@ -174,6 +165,8 @@ public final class RaftClusterManager implements ClusterManager {
       Listeners listeners = new Listeners(sidecar, events, () -> registrationListener);
       ClusterNode node = new ClusterNode(nodeId, host, options, listeners);
       host.answerFor(node);
+      given.map(own -> configured().sources()).filter(ignored -> !ignored.isEmpty()).ifPresent(ignored -> host.log(
+        Env.Level.WARNING, ignored + " has no effect, because the program passes options to the cluster manager"));
       running = Optional.of(new Running(sidecar, node, new ClusterData(vertx, host.env(), node),
         listeners, new HaBridge(vertx, sidecar, node)));
       return joined();
@@ -218,10 +211,13 @@ public final class RaftClusterManager implements ClusterManager {
     }
   }
 
+  /** An event bus that listens on all interfaces is published under the address at which others reach this node. */
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
-    nodeInfo = info;
-    call(node -> node.describe(info), promise);
+    NodeInfo published = isActive() && info.host().matches(RaftClusterOptions.ALL_INTERFACES)
+      ? new NodeInfo(clusterPublicHost(), info.port(), info.metadata()) : info;
+    nodeInfo = published;
+    call(node -> node.describe(published), promise);
   }
 
   @Override

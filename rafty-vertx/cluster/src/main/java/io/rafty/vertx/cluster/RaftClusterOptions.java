@@ -61,9 +61,10 @@ public final class RaftClusterOptions {
     Map.entry("onLostMajority", OptionKind.TEXT), Map.entry("dataFolder", OptionKind.TEXT),
     Map.entry("sharedData", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS)));
 
+  static final String ALL_INTERFACES = "[0.:]+";
+
   private static final String NAME = "[\\w.-]*";
   private static final String IPV6 = "(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*";
-  private static final String ALL_INTERFACES = "[0.:]+";
   private static final String LOOPBACK = "127.0.0.1";
 
   private String clusterName = DEFAULT_CLUSTER_NAME;

@@ -1,0 +1,81 @@
+package io.rafty.vertx.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Options of the cluster manager from a file, the environment and system properties. */
+class ConfiguredOptionsTest {
+
+  private final Map<String, String> environment = new HashMap<>();
+  private final Properties properties = new Properties();
+
+  @Test
+  void propertiesOverrideTheEnvironmentWhichOverridesTheFile(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("cluster.json"),
+      "{\"port\": 1, \"maxVoters\": 1, \"dns\": \"file\", \"sharedData\": {\"maxItems\": 9}}");
+    environment.putAll(Map.of("RAFTY_CLUSTER_CONFIG", file.toString(), "RAFTY_CLUSTER_MAX_VOTERS", "3",
+      "RAFTY_CLUSTER_DNS", "environment", "RAFTY_CLUSTER_SHARED_DATA_LEASE_MILLIS", "20s"));
+    properties.setProperty("rafty.cluster.dns", "property");
+
+    RaftClusterOptions options = read();
+
+    assertEquals(List.of(1, 3, "property", 9, 20_000L), List.of(options.getPort(), options.getMaxVoters(),
+      options.getDns(), options.getSharedData().getMaxItems(), options.getSharedData().getLeaseMillis()));
+  }
+
+  @Test
+  void textTakesTheTypeOfItsOption() {
+    properties.putAll(Map.of("rafty.cluster.peers", "a:1, b:2", "rafty.cluster.clusterName", "17",
+      "rafty.cluster.sharedData.maxClockDrift", "0.25"));
+    environment.put("RAFTY_CLUSTER_SECURITY_VERIFY_HOSTS", "false");
+
+    RaftClusterOptions options = read();
+
+    assertEquals(List.of("a:1", "b:2"), options.getPeers());
+    assertEquals("17", options.getClusterName());
+    assertEquals(0.25, options.getSharedData().getMaxClockDrift());
+    assertFalse(options.getSecurity().isVerifyHosts());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '"', value = {"rafty.cluster.dsn | app | unknown option 'dsn'",
+    "rafty.cluster.port | high | option 'port' is 'high'", "rafty.cluster.dns.name | app | unknown option 'dns.name'",
+    "RAFTY_CLUSTER_NODES | 3 | unknown option 'nodes'", "RAFTY_CLUSTER_MAX_VOTERS | 4 | option 'maxVoters' is 4"})
+  void aWrongSettingIsRefusedByName(String name, String text, String why) {
+    if (name.startsWith("RAFTY")) {
+      environment.put(name, text);
+    } else {
+      properties.setProperty(name, text);
+    }
+
+    String message = assertThrows(IllegalArgumentException.class, this::read).getMessage();
+
+    assertTrue(message.contains(name) && message.contains(why), message);
+  }
+
+  @Test
+  void whatKubernetesSetsForAServiceIsNotAnOption() {
+    environment.putAll(Map.of("RAFTY_CLUSTER_PORT", "tcp://10.0.0.1:80", "RAFTY_CLUSTER_SERVICE_HOST", "10.0.0.1",
+      "RAFTY_CLUSTER_WEB_SERVICE_PORT_HTTP", "80", "RAFTY_CLUSTER_PORT_80_TCP_PROTO", "tcp"));
+
+    assertEquals(new RaftClusterOptions().toJson(), read().toJson());
+  }
+
+  private RaftClusterOptions read() {
+    return new ConfiguredOptions(environment, properties).read(getClass().getClassLoader());
+  }
+}
