@@ -126,9 +126,17 @@ final class HaBridge extends AbstractMap<String, String> {
 
   /** Undeploys without a report. Succeeds with false if Vert.x was first, for lack of its quorum. */
   Future<Boolean> undeploy(String deployment) {
-    return sidecar.back(Future.future(done -> sidecar.answer(() -> application.deploymentManager().undeploy(deployment)
-      .onComplete((stopped, failure) -> done.complete(failure == null
-        || !String.valueOf(failure.getMessage()).matches("Already undeployed|Unknown deployment"))))));
+    return sidecar.back(Future.future(done -> sidecar.answer(() -> {
+      boolean known = isDeployed(deployment);
+      Future<Void> stopped = application.deploymentManager().undeploy(deployment);
+      // If the verticle's own stop has failed at once, the deployment was there before, and is gone now.
+      boolean refused = stopped.failed() && (!known || isDeployed(deployment));
+      stopped.onComplete(over -> done.complete(!refused));
+    })));
+  }
+
+  private boolean isDeployed(String deployment) {
+    return application.deploymentManager().deployment(deployment) != null;
   }
 
   /** A closing node must not inherit. */

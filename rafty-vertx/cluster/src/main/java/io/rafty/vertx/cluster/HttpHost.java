@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -244,9 +245,10 @@ final class HttpHost implements Host {
     return peers(Directory.GROUP).get(address, PRESENCE + query).map(body -> Presence.of(Fields.of(body)));
   }
 
+  /** The JDK has no types for a reset connection or a broken pipe, but it has subtypes for all other failures. */
   private boolean hungUpOnNewcomer(Throwable failure) {
     return router.nodes().isEmpty() && (failure instanceof HttpClosedException
-      || String.valueOf(failure.getMessage()).matches("Connection reset.*|Broken pipe"));
+      || failure.getClass() == SocketException.class || failure.getClass() == IOException.class);
   }
 
   /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
