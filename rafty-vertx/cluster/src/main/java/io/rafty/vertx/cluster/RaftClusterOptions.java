@@ -268,7 +268,7 @@ public final class RaftClusterOptions {
 
   /**
    * How many nodes must find each other to found a cluster. With more than half of all nodes, a cut network at the
-   * start cannot lead to two clusters. With 0, any number will do once no more appear.
+   * start cannot lead to two clusters. With 0, any number will do once all addresses have answered.
    */
   public int getExpectedNodes() {
     return expectedNodes;
@@ -305,7 +305,10 @@ public final class RaftClusterOptions {
     return this;
   }
 
-  /** Milliseconds after which the start fails if the node has not joined a cluster. */
+  /**
+   * Milliseconds after which the start fails if the node has not joined a cluster. For half of this time, a discovered
+   * address that does not answer keeps the node from founding a cluster.
+   */
   public long getJoinTimeout() {
     return joinTimeout;
   }
