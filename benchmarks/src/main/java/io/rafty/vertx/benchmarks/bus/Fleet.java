@@ -40,7 +40,10 @@ public final class Fleet implements AutoCloseable {
 
     private Node(int host, String... options) throws IOException {
       this.host = host;
-      Stream<String> addresses = IntStream.concat(IntStream.of(host), IntStream.range(0, hosts))
+      // The first node starts alone, and would wait half a minute for the others in its list.
+      boolean alone = nodes.isEmpty() && !manager.equals(Manager.HAZELCAST);
+      IntStream listed = alone ? IntStream.of(host) : IntStream.range(0, hosts);
+      Stream<String> addresses = IntStream.concat(IntStream.of(host), listed)
         .mapToObj(each -> network.address(each) + ":" + (FIRST_PORT + each));
       process = Child.start(network.launcher(host), NodeProcess.class, jvm(options),
         Stream.concat(Stream.of(manager), addresses).toList(), this::heard);
