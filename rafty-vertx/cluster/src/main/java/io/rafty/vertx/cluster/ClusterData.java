@@ -81,7 +81,7 @@ final class ClusterData {
       // a context that has ended cannot pass a refusal on
       return promise.future().failed() ? Future.failedFuture(promise.future().cause()) : promise.future();
     } catch (RejectedExecutionException left) {
-      return Future.failedFuture(ClusterException.left());
+      return Future.failedFuture(Failures.left());
     }
   }
 

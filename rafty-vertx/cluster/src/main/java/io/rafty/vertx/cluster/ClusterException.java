@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.RaftException;
+import java.util.Objects;
 
 /** The cluster manager cannot do what was asked. */
 public final class ClusterException extends RaftException {
@@ -23,18 +24,10 @@ public final class ClusterException extends RaftException {
 
   private final Reason reason;
 
-  ClusterException(Reason reason, String message) {
+  /** Creates an exception with a reason for programs and a message for people. */
+  public ClusterException(Reason reason, String message) {
     super(message);
-    this.reason = reason;
-  }
-
-  static ClusterException noMajority() {
-    return new ClusterException(Reason.NO_MAJORITY, "this node does not reach a majority of the cluster's voters:"
-      + " retry later, and check the network and the other nodes");
-  }
-
-  static ClusterException left() {
-    return new ClusterException(Reason.LEFT, "this node has left the cluster");
+    this.reason = Objects.requireNonNull(reason, "reason");
   }
 
   /** The reason. */

@@ -85,7 +85,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   /** Why this node is not ready; empty if it is. */
   private String trouble() {
     if (left) {
-      return ClusterException.left().getMessage();
+      return Failures.left().getMessage();
     }
     if (view.connected()) {
       return data.ready() ? "" : data.unavailable().getMessage();
@@ -93,7 +93,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
-    return listedSince.isPresent() || group.note().isEmpty() ? ClusterException.noMajority().getMessage()
+    return listedSince.isPresent() || group.note().isEmpty() ? Failures.noMajority().getMessage()
       : "a cluster answers, but has not admitted this node: check the firewall and option 'publicHost' ("
         + group.note() + ")";
   }
@@ -102,7 +102,7 @@ final class ClusterNode implements Group.Owner<Directory> {
     if (left) {
       return;
     }
-    host.env().schedule(options.timing().tick(), this::tick);
+    host.env().schedule(self.timing().tick(), this::tick);
     ticksWithoutMajority = group.hasMajority() ? 0 : ticksWithoutMajority + 1;
     group.tick();
     changed();
@@ -118,8 +118,8 @@ final class ClusterNode implements Group.Owner<Directory> {
   /** Only after a while: most clusters have two nodes for a moment. Two on a developer's machine are fine. */
   private void adviseOnTwoNodes() {
     ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
-    if (ticksWithTwoNodes == options.getNodeTimeout() / options.timing().tick()
-      && options.getOnLostMajority() == OnLostMajority.WAIT && !options.onLoopback()) {
+    if (ticksWithTwoNodes == options.getNodeTimeout() / self.timing().tick()
+      && options.getOnLostMajority() == OnLostMajority.WAIT && !self.binding().onLoopback()) {
       host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
         + " only as a witness: a clustered Vert.x instance without verticles");
     }
@@ -202,7 +202,7 @@ final class ClusterNode implements Group.Owner<Directory> {
       discovered = failure == null ? addresses : discovered;
       discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage());
     });
-    return (listedSince.isEmpty() ? discovery : host.atMost(options.timing().tick(), discovery))
+    return (listedSince.isEmpty() ? discovery : host.atMost(self.timing().tick(), discovery))
       .map(over -> Stream.concat(Stream.concat(discovered.stream(), lastMet.stream()),
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
   }
@@ -213,7 +213,7 @@ final class ClusterNode implements Group.Owner<Directory> {
    */
   void met(String address) {
     if (host.env().now() >= nextMeeting) {
-      nextMeeting = host.env().now() + options.timing().answer();
+      nextMeeting = host.env().now() + self.timing().answer();
       lastMet = Optional.of(address);
       group.surveySoon();
     }
@@ -265,7 +265,7 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   Future<Void> addRegistration(String address, RegistrationInfo info) {
     if (left) {
-      return Future.failedFuture(ClusterException.left());
+      return Future.failedFuture(Failures.left());
     }
     Registration registration = new Registration(address, info.seq());
     view.touch(List.of(registration));
@@ -298,7 +298,7 @@ final class ClusterNode implements Group.Owner<Directory> {
   Future<Void> describe(NodeInfo info) {
     Future<Void> described = enrollment.describe(info);
     return host.atMost(options.getJoinTimeout(), described)
-      .compose(over -> described.isComplete() ? described : Future.failedFuture(ClusterException.noMajority()));
+      .compose(over -> described.isComplete() ? described : Future.failedFuture(Failures.noMajority()));
   }
 
   Future<NodeInfo> nodeInfo(String nodeId) {
@@ -366,7 +366,7 @@ final class ClusterNode implements Group.Owner<Directory> {
 
   private Future<Void> depart(long millis) {
     left = true;
-    joined.tryFail(ClusterException.left());
+    joined.tryFail(Failures.left());
     Future<Void> passedOn = data.leave(millis);
     // The last node with shared data has an entry to write before it leaves the directory's group.
     Future<Void> written = host.atMost(millis / 3, Future.join(enrollment.leave(), passedOn));

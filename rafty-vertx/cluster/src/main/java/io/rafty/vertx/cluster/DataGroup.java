@@ -182,7 +182,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   ClusterException unavailable() {
     return switch (state()) {
-      case CLOSED -> ClusterException.left();
+      case CLOSED -> Failures.left();
       case SET_ASIDE -> setAside();
       default -> new ClusterException(Reason.NO_MAJORITY, "the shared data is not available: " + trouble()
         + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
@@ -203,7 +203,7 @@ final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   private String trouble() {
     if (group.replica().isEmpty()) {
-      return obstacle.isEmpty() ? ClusterException.noMajority().getMessage() : obstacle;
+      return obstacle.isEmpty() ? Failures.noMajority().getMessage() : obstacle;
     }
     Replica<SharedStateMachine> own = group.replica().get();
     Configuration members = own.configuration();

@@ -34,6 +34,12 @@ final class Directory implements StateMachine {
 
   static final String GROUP = "nodes";
 
+  /** The map with the HA group of each node. */
+  static final String HA_GROUPS = "__rafty.ha.groups";
+
+  /** The map with the node of each HA verticle. */
+  static final String HA_OWNERS = "__rafty.ha.owners";
+
   /** How many joins and leaves, and how many removed nodes, are remembered. */
   private static final int REMEMBERED = 256;
 
@@ -174,8 +180,8 @@ final class Directory implements StateMachine {
   }
 
   private void inherit(String dead, String heir) {
-    edit(HighAvailability.GROUPS, groups -> groups.remove(dead));
-    edit(HighAvailability.OWNERS, owners -> owners.replaceAll((verticle, owner) -> owner.equals(dead) ? heir : owner));
+    edit(Directory.HA_GROUPS, groups -> groups.remove(dead));
+    edit(Directory.HA_OWNERS, owners -> owners.replaceAll((verticle, owner) -> owner.equals(dead) ? heir : owner));
   }
 
   private void put(Change.Put put) {

@@ -98,7 +98,7 @@ final class Enrollment {
     sending = false;
     List<Queued> dropped = List.copyOf(queue);
     queue.clear();
-    dropped.forEach(queued -> queued.done.fail(ClusterException.noMajority()));
+    dropped.forEach(queued -> queued.done.fail(Failures.noMajority()));
   }
 
   /** Succeeds when a majority has the registration, however long that takes, or when it is removed before. */
@@ -144,7 +144,7 @@ final class Enrollment {
       return tooLarge("an entry of a sync map");
     }
     if (!listed) {
-      return Future.failedFuture(ClusterException.noMajority());
+      return Future.failedFuture(Failures.noMajority());
     }
     Queued queued = new Queued(change, Promise.promise());
     queue.add(queued);
@@ -186,7 +186,7 @@ final class Enrollment {
   /** A batch is repeated until the epoch ends, which it does when the replica shows that this node was removed. */
   private void answered(Command.Update update, boolean applied) {
     if (!applied) {
-      env.schedule(self.options().timing().tick(), () -> send(update));
+      env.schedule(self.timing().tick(), () -> send(update));
     } else if (update.epoch() == epoch) {
       List<Queued> written = Stream.generate(queue::remove).limit(update.changes().size()).toList();
       sending = false;
@@ -199,10 +199,10 @@ final class Enrollment {
   Future<?> leave() {
     Optional<Replica<Directory>> last = target;
     suspend();
-    described.tryFail(ClusterException.left());
+    described.tryFail(Failures.left());
     List<Promise<Void>> waiting = List.copyOf(unconfirmed.values());
     unconfirmed.clear();
-    waiting.forEach(promise -> promise.fail(ClusterException.left()));
+    waiting.forEach(promise -> promise.fail(Failures.left()));
     return last.map(replica -> replica.node().request(new Command.Remove(self.id(), epoch).toJson().toBuffer()))
       .orElse(Future.succeededFuture());
   }

@@ -82,8 +82,8 @@ final class Founding {
   /** How long to wait for more nodes: with DNS, a member may not be listed yet. */
   private long patience(RollCall roll) {
     RaftClusterOptions options = self.options();
-    boolean allThere = options.getExpectedNodes() > 0 || options.onLoopback()
+    boolean allThere = options.getExpectedNodes() > 0 || self.binding().onLoopback()
       || options.getDns().isEmpty() && roll.answers().size() == roll.asked().size();
-    return allThere ? 0 : options.timing().founding();
+    return allThere ? 0 : self.timing().founding();
   }
 }

@@ -82,7 +82,7 @@ final class Group<M extends StateMachine> {
     this.name = name;
     this.self = self;
     this.host = self.host();
-    this.timing = self.options().timing();
+    this.timing = self.timing();
     this.durable = durable;
     this.owner = owner;
     this.lostMajority = new LostMajority(self, name);
@@ -281,7 +281,7 @@ final class Group<M extends StateMachine> {
     seeds = addresses.stream().map(this::memberAddress).toList();
     RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
       .setMaxVoters(self.options().getMaxVoters()).setTailBytes(LOG_BYTES)
-      .setMaxCommandBytes(self.options().maxCommandBytes())
+      .setMaxCommandBytes(self.binding().maxCommandBytes())
       .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
     owner.tune(options);
     Replica<M> own = new Replica<>(host.env(), timing, owner.newMachine(), storage,

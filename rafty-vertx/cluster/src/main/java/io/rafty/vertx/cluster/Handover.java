@@ -21,7 +21,7 @@ final class Handover {
 
   Handover(Self self, Group<?> group, Supplier<Optional<Replica<Directory>>> directory) {
     this.host = self.host();
-    this.timing = self.options().timing();
+    this.timing = self.timing();
     this.group = group;
     this.directory = directory;
   }

@@ -1,5 +1,8 @@
 package io.rafty.vertx.cluster;
 
+import static io.rafty.vertx.cluster.Directory.HA_GROUPS;
+import static io.rafty.vertx.cluster.Directory.HA_OWNERS;
+
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -20,12 +23,6 @@ import java.util.stream.Stream;
  */
 final class HighAvailability {
 
-  /** In the directory: the HA group of each node. */
-  static final String GROUPS = "__rafty.ha.groups";
-
-  /** In the directory: the node of each verticle. */
-  static final String OWNERS = "__rafty.ha.owners";
-
   /**
    * A verticle that some node must run. Unlike a deployment id, its key stays the same on every node.
    *
@@ -38,7 +35,7 @@ final class HighAvailability {
     }
 
     Change.Put ownedBy(Optional<String> nodeId) {
-      return new Change.Put(OWNERS, key, nodeId);
+      return new Change.Put(HA_OWNERS, key, nodeId);
     }
   }
 
@@ -76,13 +73,13 @@ final class HighAvailability {
   /** Succeeds with the nodes of the group. */
   Future<List<String>> enter(String name) {
     group = name;
-    return node.write(new Change.Put(GROUPS, id, Optional.of(group))).otherwiseEmpty().map(over -> peers());
+    return node.write(new Change.Put(HA_GROUPS, id, Optional.of(group))).otherwiseEmpty().map(over -> peers());
   }
 
   /** Looks at the directory now, and at each tick until Vert.x closes. */
   void watch() {
     if (vertx.isOpen()) {
-      host.env().schedule(node.self().options().timing().tick(), this::watch);
+      host.env().schedule(node.self().timing().tick(), this::watch);
       review();
     }
   }
@@ -158,7 +155,7 @@ final class HighAvailability {
   }
 
   private void readOwners(ClusterId current) {
-    Map<String, String> owners = map(OWNERS);
+    Map<String, String> owners = map(HA_OWNERS);
     if (!cluster.equals(Optional.of(current))) {
       // After a merge, a verticle is missing because this cluster never had it, and not because an heir undeployed it.
       owned.stream().filter(duty -> !withdrawn.contains(duty)).forEach(unlisted::add);
@@ -193,8 +190,8 @@ final class HighAvailability {
 
   private List<Change> due() {
     List<Change> changes = new ArrayList<>();
-    if (!map(GROUPS).containsKey(id)) {
-      changes.add(new Change.Put(GROUPS, id, Optional.of(group)));
+    if (!map(HA_GROUPS).containsKey(id)) {
+      changes.add(new Change.Put(HA_GROUPS, id, Optional.of(group)));
     }
     unlisted.forEach(duty -> changes.add(duty.ownedBy(Optional.of(id))));
     withdrawn.forEach(duty -> changes.add(duty.ownedBy(Optional.empty())));
@@ -232,11 +229,11 @@ final class HighAvailability {
   }
 
   private Stream<String> members() {
-    return keysWith(GROUPS, group);
+    return keysWith(HA_GROUPS, group);
   }
 
   private Stream<Duty> duties() {
-    return keysWith(OWNERS, id).map(Duty::new);
+    return keysWith(HA_OWNERS, id).map(Duty::new);
   }
 
   private Stream<String> keysWith(String name, String value) {
@@ -251,7 +248,7 @@ final class HighAvailability {
   Future<?> resign() {
     return writing.transform(written -> {
       Stream.concat(duties(), unlisted.stream()).forEach(duty -> node.write(duty.ownedBy(Optional.empty())));
-      return node.write(new Change.Put(GROUPS, id, Optional.empty()));
+      return node.write(new Change.Put(HA_GROUPS, id, Optional.empty()));
     });
   }
 }

@@ -58,6 +58,7 @@ final class HttpHost implements Host {
   private final Vertx vertx;
   private final Env env;
   private final RaftClusterOptions options;
+  private final Binding binding;
   private final RaftOptions bound;
   private final Ports ports;
   private final GroupRouter router;
@@ -74,6 +75,7 @@ final class HttpHost implements Host {
     this.vertx = vertx;
     this.env = Env.of(vertx);
     this.options = options;
+    this.binding = new Binding(options);
     this.bound = bound;
     this.ports = ports;
     this.resolver = resolver;
@@ -97,25 +99,27 @@ final class HttpHost implements Host {
 
   private static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
                                        Function<String, Future<List<String>>> resolver, int from) {
-    Future<Integer> free = options.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
+    Binding binding = new Binding(options);
+    Future<Integer> free = binding.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
       : Future.succeededFuture(from);
     return free.compose(port -> {
-      Ports ports = new Ports(options.serverOptions(nodeId).setPort(port).setMaxPendingBytes(PENDING_BYTES));
+      Ports ports = new Ports(binding.serverOptions(nodeId).setPort(port).setMaxPendingBytes(PENDING_BYTES));
       return ports.open(vertx).map(bound -> new HttpHost(vertx, options, bound, ports, resolver))
-        .recover(failure -> ports.close().transform(closed -> options.onLoopback() && failure instanceof BindException
+        .recover(failure -> ports.close().transform(closed -> binding.onLoopback() && failure instanceof BindException
           ? open(vertx, nodeId, options, resolver, port + 1) : Future.failedFuture(failure)));
     });
   }
 
   /** Faster than trying to listen, which waits for a port to become free. */
   private static int freePort(RaftClusterOptions options, int from) throws IOException {
-    if (!isFree(options.bindHost(), 0)) {
-      throw new BindException("option 'host' is '" + options.bindHost() + "'; allowed: an address of this machine");
+    Binding binding = new Binding(options);
+    if (!isFree(binding.bindHost(), 0)) {
+      throw new BindException("option 'host' is '" + binding.bindHost() + "'; allowed: an address of this machine");
     }
     int last = options.getPort() + options.getLoopbackPorts() - 1;
-    return IntStream.rangeClosed(from, last).filter(port -> isFree(options.bindHost(), port)).findFirst()
+    return IntStream.rangeClosed(from, last).filter(port -> isFree(binding.bindHost(), port)).findFirst()
       .orElseThrow(() -> new BindException("no port from " + options.getPort() + " to " + last + " is free on "
-        + options.bindHost() + ": change option 'port' or 'loopbackPorts'"));
+        + binding.bindHost() + ": change option 'port' or 'loopbackPorts'"));
   }
 
   private static boolean isFree(String host, int port) {
@@ -130,8 +134,8 @@ final class HttpHost implements Host {
 
   /** Routes for operators accept commands, so they exist only behind a secret or on a port of their own. */
   void answerFor(ClusterNode node) {
-    log(Env.Level.INFO, "listening on " + Self.address(options.bindHost(), port()) + ", and looking for nodes "
-      + (options.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
+    log(Env.Level.INFO, "listening on " + Self.address(binding.bindHost(), port()) + ", and looking for nodes "
+      + (binding.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
       : "at " + options.getDns() + String.join(", ", options.getPeers())));
     SecurityOptions security = options.getSecurity();
     ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context -> {
@@ -201,9 +205,9 @@ final class HttpHost implements Host {
 
   @Override
   public Future<List<String>> discover() {
-    if (options.onLoopback()) {
+    if (binding.onLoopback()) {
       return Future.succeededFuture(IntStream.range(0, options.getLoopbackPorts())
-        .mapToObj(offset -> Self.address(options.knownHost().orElseThrow(), options.getPort() + offset)).toList());
+        .mapToObj(offset -> Self.address(binding.knownHost().orElseThrow(), options.getPort() + offset)).toList());
     }
     if (options.getDns().isEmpty()) {
       return Future.succeededFuture(options.getPeers());
@@ -227,7 +231,7 @@ final class HttpHost implements Host {
           + " TLS handshake: check that it trusts this node's certificate")))
       .andThen(answer -> mistake(address, answer)
         .filter(text -> !closed && reported.size() < MOST_REPORTED && reported.add(text))
-        .ifPresent(text -> log(options.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
+        .ifPresent(text -> log(binding.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
   }
 
   /** A node of release 2da5714d answers at once. */

@@ -141,7 +141,7 @@ final class Intake {
     closed = true;
     for (Call<?> call = waiting.poll(); call != null; call = waiting.poll()) {
       waitingBytes.addAndGet(-call.bytes);
-      call.result.fail(ClusterException.left());
+      call.result.fail(Failures.left());
     }
   }
 }

@@ -25,7 +25,7 @@ final class Lookout {
   Lookout(Self self, View view) {
     this.self = self;
     this.host = self.host();
-    this.timing = self.options().timing();
+    this.timing = self.timing();
     this.view = view;
   }
 

@@ -43,7 +43,7 @@ final class Merger {
   /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */
   Future<Boolean> isReachedBy(String leader) {
     Future<String> reached = host.askThrough(leader, self.address()).map(Presence::nodeId);
-    return host.atMost(self.options().timing().answer(), reached).map(over -> self.id().equals(reached.result()))
+    return host.atMost(self.timing().answer(), reached).map(over -> self.id().equals(reached.result()))
       .onSuccess(proved -> {
         if (!proved) {
           warn(leader, "that node and this one at " + self.address() + " do not reach each other: check the firewall,"

@@ -30,7 +30,7 @@ final class NodeLocks {
     return data.get().compose(shared -> shared.getLockWithTimeout(name, timeoutMillis)).compose(lock -> {
       if (closing) {
         lock.release();
-        return Future.failedFuture(ClusterException.left());
+        return Future.failedFuture(Failures.left());
       }
       return Future.succeededFuture(hold(name, lock));
     }, failure -> Future.failedFuture(inTheWordsOfVertx(name, failure)));

@@ -146,7 +146,7 @@ public final class RaftClusterManager implements ClusterManager {
     // Not on a worker: Vert.x warns when an instance is created on a context.
     new Thread(() -> Future.succeededFuture().map(begun -> {
       if (leaving.get()) {
-        throw ClusterException.left();
+        throw Failures.left();
       }
       RaftClusterOptions options = given.isPresent() ? given.get() : configured().read(loader);
       nodeId = UUID.randomUUID().toString();
@@ -214,7 +214,7 @@ public final class RaftClusterManager implements ClusterManager {
   /** An event bus that listens on all interfaces is published under the address at which others reach this node. */
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
-    NodeInfo published = isActive() && info.host().matches(RaftClusterOptions.ALL_INTERFACES)
+    NodeInfo published = isActive() && Binding.isAllInterfaces(info.host())
       ? new NodeInfo(clusterPublicHost(), info.port(), info.metadata()) : info;
     nodeInfo = published;
     call(node -> node.describe(published), promise);
@@ -236,9 +236,10 @@ public final class RaftClusterManager implements ClusterManager {
    */
   @Override
   public String clusterHost() {
-    RaftClusterOptions options = joined().node.self().options();
+    Self self = joined().node.self();
     String reached = clusterPublicHost();
-    return options.getPublicHost().isEmpty() && reached.matches("[\\d.]+|.*:.*") ? reached : options.bindHost();
+    return self.options().getPublicHost().isEmpty() && reached.matches("[\\d.]+|.*:.*") ? reached
+      : self.binding().bindHost();
   }
 
   @Override
@@ -310,7 +311,7 @@ public final class RaftClusterManager implements ClusterManager {
       open.sidecar.call(() -> work.apply(open.node),
         (result, failure) -> open.sidecar.answer(() -> promise.complete(result, failure)));
     } else {
-      promise.fail(leaving.get() ? ClusterException.left() : notJoined());
+      promise.fail(leaving.get() ? Failures.left() : notJoined());
     }
   }
 

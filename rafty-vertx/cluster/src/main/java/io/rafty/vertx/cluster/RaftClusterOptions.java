@@ -3,7 +3,6 @@ package io.rafty.vertx.cluster;
 import static io.rafty.vertx.options.OptionBounds.range;
 import static io.rafty.vertx.options.OptionBounds.require;
 
-import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.KnownOptions;
@@ -18,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /** The options of a {@link RaftClusterManager}. With the defaults, the nodes on this machine form a cluster. */
 @DataObject
@@ -61,11 +59,8 @@ public final class RaftClusterOptions {
     Map.entry("onLostMajority", OptionKind.TEXT), Map.entry("dataFolder", OptionKind.TEXT),
     Map.entry("sharedData", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS)));
 
-  static final String ALL_INTERFACES = "[0.:]+";
-
   private static final String NAME = "[\\w.-]*";
   private static final String IPV6 = "(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*";
-  private static final String LOOPBACK = "127.0.0.1";
 
   private String clusterName = DEFAULT_CLUSTER_NAME;
   private String dns = "";
@@ -130,50 +125,22 @@ public final class RaftClusterOptions {
     peers.forEach(PeerAddress::parse);
     requireHost("host", host);
     requireHost("publicHost", publicHost);
-    require(!publicHost.matches(ALL_INTERFACES), "publicHost", "'" + publicHost + "'", "a host that others can reach");
+    require(!Binding.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'", "a host that others can reach");
+    Binding binding = new Binding(this);
     range("port", port, peers.isEmpty() ? 1 : 0, 65_535);
-    range("loopbackPorts", loopbackPorts, 1, onLoopback() ? Math.min(1000, 65_536 - port) : 1000);
+    range("loopbackPorts", loopbackPorts, 1, binding.onLoopback() ? Math.min(1000, 65_536 - port) : 1000);
     range("expectedNodes", expectedNodes, 0, peers.isEmpty() ? 1000 : peers.size());
     require(maxVoters > 0 && maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, such as 3, 5 or 7");
     range("nodeTimeout", nodeTimeout, 500, 3_600_000);
     range("joinTimeout", joinTimeout, 1, Integer.MAX_VALUE);
     range("leaveTimeout", leaveTimeout, 10, 3_600_000);
     sharedData.validate();
-    serverOptions("any").setMaxVoters(maxVoters).validate();
+    binding.serverOptions("any").setMaxVoters(maxVoters).validate();
     return this;
   }
 
   private static void requireHost(String option, String value) {
     require(value.matches(NAME + "|" + IPV6), option, "'" + value + "'", "a host name or IP address without a port");
-  }
-
-  Timing timing() {
-    return new Timing(nodeTimeout);
-  }
-
-  boolean onLoopback() {
-    return dns.isEmpty() && peers.isEmpty();
-  }
-
-  String bindHost() {
-    return !host.isEmpty() ? host : onLoopback() ? LOOPBACK : "0.0.0.0";
-  }
-
-  /** The host at which others reach this node, if the options tell. */
-  Optional<String> knownHost() {
-    return Optional.of(publicHost.isEmpty() ? bindHost() : publicHost).filter(name -> !name.matches(ALL_INTERFACES))
-      .or(() -> Optional.of(LOOPBACK).filter(own -> onLoopback()));
-  }
-
-  RaftOptions serverOptions(String nodeId) {
-    return timing().raftOptions().setNodeId(nodeId).setHost(bindHost()).setPort(port).setSecurity(security)
-      .setMaxCommandBytes(maxCommandBytes());
-  }
-
-  /** A conditional write has two values. Half of the default is plenty for its key and all the rest. */
-  int maxCommandBytes() {
-    int usual = RaftOptions.DEFAULT_MAX_COMMAND_BYTES;
-    return Math.max(usual, usual / 2 + 2 * sharedData.getMaxValueBytes());
   }
 
   /** The name of the cluster. Nodes with another name are ignored; with the default, also those of another DNS name. */

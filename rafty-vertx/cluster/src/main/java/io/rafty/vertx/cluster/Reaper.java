@@ -29,7 +29,7 @@ final class Reaper {
   /** {@code expel} takes dead members out of the group's state. */
   Reaper(Self self, Function<List<String>, Future<?>> expel) {
     this.host = self.host();
-    this.timing = self.options().timing();
+    this.timing = self.timing();
     this.expel = expel;
   }
 

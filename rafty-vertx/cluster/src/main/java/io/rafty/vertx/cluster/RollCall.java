@@ -34,7 +34,7 @@ record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> r
    */
   static Future<RollCall> take(Host host, RaftClusterOptions options, Set<String> addresses,
                                Predicate<Presence> enough) {
-    Timing timing = options.timing();
+    Timing timing = Timing.of(options);
     RollCall roll = new RollCall(addresses, new TreeMap<>(), new ArrayList<>(), new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {

@@ -14,7 +14,7 @@ final class Self {
     this.id = id;
     this.host = host;
     this.options = options;
-    this.address = options.knownHost().map(name -> address(name, host.port())).orElse("");
+    this.address = new Binding(options).knownHost().map(name -> address(name, host.port())).orElse("");
   }
 
   static String address(String host, int port) {
@@ -31,6 +31,14 @@ final class Self {
 
   RaftClusterOptions options() {
     return options;
+  }
+
+  Timing timing() {
+    return Timing.of(options);
+  }
+
+  Binding binding() {
+    return new Binding(options);
   }
 
   /** Empty until it is known. May be called from any thread. */

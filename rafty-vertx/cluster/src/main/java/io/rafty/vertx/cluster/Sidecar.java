@@ -100,7 +100,7 @@ final class Sidecar {
     });
     if (closed || !queued(() -> Future.succeededFuture().compose(begun -> work.get())
       .onComplete(once::tryComplete, once::tryFail))) {
-      once.tryFail(ClusterException.left());
+      once.tryFail(Failures.left());
     }
   }
 
@@ -162,7 +162,7 @@ final class Sidecar {
 
   Future<Void> close() {
     closed = true;
-    open.forEach(call -> call.tryFail(ClusterException.left()));
+    open.forEach(call -> call.tryFail(Failures.left()));
     return own.close();
   }
 }

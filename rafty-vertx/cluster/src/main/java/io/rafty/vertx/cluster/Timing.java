@@ -5,6 +5,10 @@ import io.rafty.vertx.RaftOptions;
 /** All times of a node, in milliseconds. They follow from one option, so that they always fit each other. */
 record Timing(long nodeTimeout) {
 
+  static Timing of(RaftClusterOptions options) {
+    return new Timing(options.getNodeTimeout());
+  }
+
   /** Between two heartbeats, and between two looks at what is due. */
   long tick() {
     return nodeTimeout / 50;

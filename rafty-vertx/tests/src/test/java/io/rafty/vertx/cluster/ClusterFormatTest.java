@@ -20,8 +20,8 @@ class ClusterFormatTest {
     new Change.Register(new Registration("old", 3), false),
     new Change.Describe(new NodeInfo("host", 15_701, JsonObject.of("zone", "a"))),
     new Change.Put("map", "key", Optional.of("value")), new Change.Put("map", "gone", Optional.empty()),
-    new Change.Put(HighAvailability.GROUPS, "a", Optional.of("group")),
-    new Change.Put(HighAvailability.OWNERS, "verticle", Optional.of("b")), new Change.Inherit("b"));
+    new Change.Put(Directory.HA_GROUPS, "a", Optional.of("group")),
+    new Change.Put(Directory.HA_OWNERS, "verticle", Optional.of("b")), new Change.Inherit("b"));
   private static final List<Command> COMMANDS = List.of(new Command.Enroll("a", 2, "a.1", "host:7700"),
     new Command.Update("a", 2, 1, CHANGES), new Command.Remove("b", 5),
     new Command.Plan(DataPlan.NONE, new DataPlan("origin", true)));

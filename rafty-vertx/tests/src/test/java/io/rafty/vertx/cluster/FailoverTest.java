@@ -64,15 +64,15 @@ class FailoverTest {
     Directory directory = new Directory();
     Consumer<Command> log = command -> directory.apply(1, command.toJson().toBuffer());
     Stream.of("a", "b", "c").forEach(id -> log.accept(new Command.Enroll(id, 1, id, id)));
-    log.accept(new Command.Update("a", 1, 1, List.of(new Change.Put(HighAvailability.OWNERS, "v", Optional.of("a")))));
+    log.accept(new Command.Update("a", 1, 1, List.of(new Change.Put(Directory.HA_OWNERS, "v", Optional.of("a")))));
     List<Change> inherit = List.of(new Change.Inherit("a"));
 
     List.of(new Command.Remove("a", 1), new Command.Enroll("a", 2, "a", "a"), new Command.Update("b", 1, 1, inherit))
       .forEach(log);
-    assertEquals(Map.of("v", "a"), directory.maps().get(HighAvailability.OWNERS));
+    assertEquals(Map.of("v", "a"), directory.maps().get(Directory.HA_OWNERS));
 
     List.of(new Command.Remove("a", 2), new Command.Update("c", 1, 1, inherit), new Command.Update("b", 1, 2, inherit))
       .forEach(log);
-    assertEquals(Map.of("v", "c"), directory.maps().get(HighAvailability.OWNERS));
+    assertEquals(Map.of("v", "c"), directory.maps().get(Directory.HA_OWNERS));
   }
 }

@@ -147,7 +147,7 @@ class FleetTest {
     fleet.run(2 * NODE_TIMEOUT);
     SimNode restarted = fleet.startAt(killed.address);
     fleet.awaitJoins();
-    fleet.run(2 * fleet.options.timing().tick());
+    fleet.run(2 * Timing.of(fleet.options).tick());
     assertEquals(Set.of("n1"), receivers(restarted));
   }
 

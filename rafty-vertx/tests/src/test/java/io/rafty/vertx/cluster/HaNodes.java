@@ -118,7 +118,7 @@ final class HaNodes implements AutoCloseable {
     /** The node of each HA verticle, as the log has it. */
     List<String> owners() {
       return await(Future.future(answer -> manager.call(node -> node.latest().map(current -> List.copyOf(
-        node.view().directory().maps().getOrDefault(HighAvailability.OWNERS, Map.of()).values())), answer)));
+        node.view().directory().maps().getOrDefault(Directory.HA_OWNERS, Map.of()).values())), answer)));
     }
 
     @Override
