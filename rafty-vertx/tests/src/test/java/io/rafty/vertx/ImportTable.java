@@ -59,8 +59,6 @@ final class ImportTable {
   /** The same for packages that several others use. */
   private static final Map<String, Row> SUPPORT = Map.of("io.rafty.vertx.options",
     new Row("java\\.(util|math)\\..*|io\\.vertx\\.core\\.json\\..*|io\\.rafty\\.vertx\\.options\\..*", NOT_PUBLIC),
-    "io.rafty.vertx.cluster", new Row(API + "|io\\.rafty\\.vertx\\.((cluster|shared)\\..*|node\\.Env(\\.\\w+)?"
-      + "|log\\.InMemory\\w+|http\\.PeerAddress)|" + JDK + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC),
     "io.rafty.vertx.tool.migration", new Row(API + "|io\\.rafty\\.vertx\\.((tool\\.migration|log)\\..*"
       + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
@@ -90,6 +88,15 @@ final class ImportTable {
     "io.rafty.vertx.testkit", new Row(API + "|io\\.rafty\\.vertx\\.((testkit|sim)\\..*|node\\.LocalNode"
       + "|log\\.File(Log|Snapshots)|http\\.(WireCodec|MessageKind))|" + JDK + "|" + CORE, NOT_PUBLIC));
 
+  /** The same for the cluster manager, whose parts use only those before them. */
+  private static final Map<String, Row> CLUSTER = Map.of(
+    "io.rafty.vertx.cluster.internal.group", ofCluster("group\\..*"),
+    "io.rafty.vertx.cluster.internal.directory", ofCluster("(group|directory)\\..*"),
+    "io.rafty.vertx.cluster.internal.shared", ofCluster("(group|directory|shared)\\..*"),
+    "io.rafty.vertx.cluster.internal", ofCluster("(group|directory|shared)\\..*"),
+    "io.rafty.vertx.cluster.internal.vertx", ofCluster("(group|directory|vertx)\\..*|ClusterNode"),
+    "io.rafty.vertx.cluster", ofCluster(".*"));
+
   /** The classes of the API that put the parts together. */
   private static final List<String> COMPOSERS = List.of("RaftNode", "RaftVerticle", "RaftGroups");
 
@@ -103,7 +110,7 @@ final class ImportTable {
    */
   private static final String OF_VERTX = "io\\.vertx\\.core\\.internal\\.(logging\\.Logger(Factory)?|ContextInternal)";
   /** Only these three classes may need the optional module of the cluster manager. */
-  private static final String MANAGER = "io\\.rafty\\.vertx\\.(cluster\\..*|node\\.Env)";
+  private static final String MANAGER = "io\\.rafty\\.vertx\\.(cluster\\.[A-Z].*|node\\.Env)";
   private static final Map<String, String> BINDINGS = Map.of("VertxEnv", OF_VERTX, "HttpHost", PARTS,
     "Sidecar", "io\\.vertx\\.core\\.internal\\.((Vertx|Context)Internal|VertxBootstrap)",
     "ClusterManagerHealth", MANAGER, "ClusterManagerMeters", MANAGER, "ClusterManagerPage", MANAGER,
@@ -114,8 +121,13 @@ final class ImportTable {
   private ImportTable() {
   }
 
+  private static Row ofCluster(String internal) {
+    return new Row(API + "|io\\.rafty\\.vertx\\.(cluster\\.([A-Z].*|internal\\.(" + internal + "))|shared\\..*"
+      + "|node\\.Env(\\.\\w+)?|log\\.InMemory\\w+|http\\.PeerAddress)|" + JDK + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC);
+  }
+
   static List<String> check(SourceFile file) {
-    Row row = Stream.of(TABLE, SUPPORT, MONITORING, TESTING).map(table -> table.get(file.packageName()))
+    Row row = Stream.of(TABLE, SUPPORT, MONITORING, TESTING, CLUSTER).map(table -> table.get(file.packageName()))
       .filter(Objects::nonNull).findAny().orElse(null);
     if (row == null) {
       return List.of(file.path() + ":1: package '" + file.packageName() + "' has no row in " + ImportTable.class);

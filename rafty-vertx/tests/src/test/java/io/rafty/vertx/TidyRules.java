@@ -119,7 +119,8 @@ final class TidyRules {
 
   /** Vert.x demands that the maps of a cluster manager take objects of any class. */
   private static boolean isForVertxMaps(SourceFile file) {
-    return file.packageName().equals("io.rafty.vertx.cluster") && file.typeName().equals("Serialization");
+    return file.packageName().equals("io.rafty.vertx.cluster.internal.vertx")
+      && file.typeName().equals("Serialization");
   }
 
   static List<String> wildcards(SourceFile file) {
@@ -129,7 +130,8 @@ final class TidyRules {
   /** The classes that give nodes, clients and the program a real clock and real randomness. All others use these. */
   private static boolean isEnvironment(SourceFile file) {
     return file.packageName().equals("io.rafty.vertx.node") && file.typeName().equals("VertxEnv")
-      || file.packageName().equals("io.rafty.vertx.cluster") && file.typeName().matches("HttpHost|RaftClusterManager")
+      || file.packageName().equals("io.rafty.vertx.cluster") && file.typeName().equals("RaftClusterManager")
+      || file.packageName().equals("io.rafty.vertx.cluster.internal") && file.typeName().equals("HttpHost")
       || file.packageName().equals("io.rafty.vertx.tool") && file.typeName().equals("ToolContext");
   }
 

@@ -1,6 +1,19 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.cluster.internal.ClusterNode;
+import io.rafty.vertx.cluster.internal.ConfiguredOptions;
+import io.rafty.vertx.cluster.internal.HttpHost;
+import io.rafty.vertx.cluster.internal.group.Binding;
+import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.cluster.internal.vertx.ClusterData;
+import io.rafty.vertx.cluster.internal.vertx.HaBridge;
+import io.rafty.vertx.cluster.internal.vertx.Listeners;
+import io.rafty.vertx.cluster.internal.vertx.NodeEvents;
+import io.rafty.vertx.cluster.internal.vertx.Sidecar;
+import io.rafty.vertx.cluster.internal.vertx.SyncMap;
+import io.rafty.vertx.cluster.internal.vertx.VertxVersion;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;

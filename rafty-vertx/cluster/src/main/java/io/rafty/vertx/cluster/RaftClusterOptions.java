@@ -4,6 +4,8 @@ import static io.rafty.vertx.options.OptionBounds.range;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.cluster.internal.group.Binding;
+import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.KnownOptions;
 import io.rafty.vertx.options.OptionKind;

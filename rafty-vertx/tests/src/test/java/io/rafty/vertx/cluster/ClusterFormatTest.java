@@ -4,6 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Golden;
+import io.rafty.vertx.cluster.internal.directory.Change;
+import io.rafty.vertx.cluster.internal.directory.Command;
+import io.rafty.vertx.cluster.internal.directory.DataPlan;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.directory.Registration;
+import io.rafty.vertx.cluster.internal.group.ClusterId;
+import io.rafty.vertx.cluster.internal.group.Fields;
+import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import io.rafty.vertx.cluster.internal.vertx.Serialization;
 import io.rafty.vertx.release.StoredObjects;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;

@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.ArrayList;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.Counter;
 import java.util.ArrayList;

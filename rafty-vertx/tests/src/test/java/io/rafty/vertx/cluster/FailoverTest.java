@@ -5,6 +5,9 @@ import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.cluster.HaNodes.Node;
+import io.rafty.vertx.cluster.internal.directory.Change;
+import io.rafty.vertx.cluster.internal.directory.Command;
+import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;

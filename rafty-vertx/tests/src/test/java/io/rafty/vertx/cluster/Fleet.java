@@ -1,6 +1,8 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.cluster.internal.group.Storage;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.Coverage;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.Network.Weather;

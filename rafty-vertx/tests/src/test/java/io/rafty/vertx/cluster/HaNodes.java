@@ -4,6 +4,7 @@ import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
 
 import io.rafty.vertx.FreePorts;
+import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.WrittenLog;
+import io.rafty.vertx.cluster.internal.HttpHost;
+import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;

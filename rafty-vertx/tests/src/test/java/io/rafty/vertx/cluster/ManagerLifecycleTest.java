@@ -12,6 +12,7 @@ import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.HaNodes.Node;
+import io.rafty.vertx.cluster.internal.vertx.Sidecar;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.cluster.internal.directory.DataPlan;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.sim.Network.Weather;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster;
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.sim.Network.Weather;
 import java.util.List;
 import java.util.Map;

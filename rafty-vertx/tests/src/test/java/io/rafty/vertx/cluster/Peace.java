@@ -1,5 +1,7 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.vertx.core.Future;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;

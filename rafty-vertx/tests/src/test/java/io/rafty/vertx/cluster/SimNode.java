@@ -1,6 +1,10 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.cluster.internal.ClusterNode;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.directory.View;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;

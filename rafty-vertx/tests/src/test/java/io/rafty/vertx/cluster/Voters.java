@@ -3,6 +3,8 @@ package io.rafty.vertx.cluster;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,0 +1,400 @@
+package io.rafty.vertx.cluster.internal;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.cluster.ClusterOverview;
+import io.rafty.vertx.cluster.OnLostMajority;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.directory.Change;
+import io.rafty.vertx.cluster.internal.directory.Command;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.directory.Enrollment;
+import io.rafty.vertx.cluster.internal.directory.Founding;
+import io.rafty.vertx.cluster.internal.directory.Lookout;
+import io.rafty.vertx.cluster.internal.directory.Lookups;
+import io.rafty.vertx.cluster.internal.directory.Registration;
+import io.rafty.vertx.cluster.internal.directory.View;
+import io.rafty.vertx.cluster.internal.group.ClusterId;
+import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.Group;
+import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.Reaper;
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import io.rafty.vertx.cluster.internal.shared.NodeLocks;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.spi.cluster.RegistrationInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The cluster manager without threads and sockets. All its methods are called on the thread of its host. */
+public final class ClusterNode implements Group.Owner<Directory> {
+
+  private final Self self;
+  private final Host host;
+  private final RaftClusterOptions options;
+  private final Group<Directory> group;
+  private final Founding founding;
+  private final Enrollment enrollment;
+  private final View view;
+  private final Lookups lookups;
+  private final Lookout lookout;
+  private final Reaper reaper;
+  private final DataGroup data;
+  private final NodeLocks locks;
+  private final Promise<Void> joined = Promise.promise();
+  private Optional<Future<Void>> leaving = Optional.empty();
+  private boolean left;
+  private Optional<Long> listedSince = Optional.empty();
+  private List<String> discovered = List.of();
+  private Optional<String> lastMet = Optional.empty();
+  private long nextMeeting = Long.MIN_VALUE;
+  private String discoveryFailure = "";
+  private String obstacle = "discovery has not answered";
+  private int ticksWithoutMajority;
+  private int ticksWithTwoNodes;
+  private int isolations;
+
+  public ClusterNode(String id, Host host, RaftClusterOptions options, View.Observer observer) {
+    this.self = new Self(id, host, options);
+    this.host = host;
+    this.options = options;
+    this.group = new Group<>(Directory.GROUP, self, false, this);
+    this.founding = new Founding(self);
+    this.enrollment = new Enrollment(self, this::changed);
+    this.view = new View(self, enrollment.registrations(), observer, this::changed);
+    this.lookups = new Lookups(self, enrollment::listedAt);
+    this.lookout = new Lookout(self, view);
+    this.reaper = new Reaper(self, this::expel);
+    this.data = new DataGroup(self, enrollment::listedAt, this::changed);
+    this.locks = new NodeLocks(host, data::current);
+  }
+
+  public Self self() {
+    return self;
+  }
+
+  public View view() {
+    return view;
+  }
+
+  /** After a failure, the caller must {@link #leave}. */
+  public Future<Void> join() {
+    Env.Timer limit = host.env().schedule(options.getJoinTimeout(), () -> joined.tryFail(new ClusterException(
+      Reason.NOT_JOINED, "this node has not joined a cluster in " + options.getJoinTimeout() + " ms: " + trouble())));
+    Env.Timer hint = host.env().schedule(options.getNodeTimeout(),
+      () -> host.log(Env.Level.INFO, "this node has not joined yet: " + trouble()));
+    data.open().onSuccess(opened -> tick()).onFailure(joined::tryFail);
+    return joined.future().onComplete(end -> {
+      limit.cancel();
+      hint.cancel();
+    });
+  }
+
+  /** Why this node is not ready; empty if it is. */
+  private String trouble() {
+    if (left) {
+      return Failures.left().getMessage();
+    }
+    if (view.connected()) {
+      return data.ready() ? "" : data.unavailable().getMessage();
+    }
+    if (listedSince.isEmpty() && group.replica().isEmpty()) {
+      return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
+    }
+    return listedSince.isPresent() || group.note().isEmpty() ? Failures.noMajority().getMessage()
+      : "a cluster answers, but has not admitted this node: check the firewall and option 'publicHost' ("
+        + group.note() + ")";
+  }
+
+  private void tick() {
+    if (left) {
+      return;
+    }
+    host.env().schedule(self.timing().tick(), this::tick);
+    ticksWithoutMajority = group.hasMajority() ? 0 : ticksWithoutMajority + 1;
+    group.tick();
+    changed();
+    lookups.tick();
+    lookout.tick();
+    data.tick();
+    group.replica().ifPresent(own -> reaper.tick(own,
+      () -> own.machine().nodes().stream().map(node -> node.enrolled().memberId()).toList()));
+    group.replica().filter(own -> own.hasMajority() && own.node().state().isLeader()).ifPresent(this::expelReplaced);
+    adviseOnTwoNodes();
+  }
+
+  /** Only after a while: most clusters have two nodes for a moment. Two on a developer's machine are fine. */
+  private void adviseOnTwoNodes() {
+    ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
+    if (ticksWithTwoNodes == options.getNodeTimeout() / self.timing().tick()
+      && options.getOnLostMajority() == OnLostMajority.WAIT && !self.binding().onLoopback()) {
+      host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
+        + " only as a witness: a clustered Vert.x instance without verticles");
+    }
+  }
+
+  @Override
+  public void changed() {
+    if (left) {
+      return;
+    }
+    if (group.hasMajority()) {
+      enrollment.maintain(group.replica().orElseThrow());
+    } else if (ticksWithoutMajority > 1 || group.replica().filter(enrollment::isListedAt).isEmpty()) {
+      // A process that has stood still gets one tick to prove its majority, unless it reads that it was removed.
+      enrollment.suspend();
+    }
+    if (view.connected() != enrollment.listedAt().isPresent()) {
+      enrollment.listedAt().ifPresentOrElse(this::connect, this::disconnect);
+    }
+    data.changed();
+    if (data.state() == DataGroup.State.SET_ASIDE && !options.getDataFolder().isEmpty()) {
+      joined.tryFail(data.unavailable());
+    }
+    // A rolling restart stops the next old node when this one is up, so it should have the shared data by then.
+    if (view.connected() && (data.ready() || host.env().now() - listedSince.get() > options.getNodeTimeout())) {
+      joined.tryComplete();
+    }
+  }
+
+  private void connect(Replica<Directory> replica) {
+    host.log(Env.Level.INFO, "this node " + (listedSince.isEmpty() ? "has joined" : "is back in") + " cluster '"
+      + options.getClusterName() + "' as " + self.id() + " at " + self.address() + "; nodes: "
+      + replica.machine().nodes().size());
+    listedSince = Optional.of(host.env().now());
+    view.connect(replica);
+  }
+
+  private void disconnect() {
+    host.log(Env.Level.WARNING, "node " + self.id() + " is isolated: until it is back, only the event bus works,"
+      + " between the nodes that answer");
+    isolations++;
+    view.disconnect();
+  }
+
+  /** A cluster that was founded anew still lists the dead. No timeout is needed if a new member has their address. */
+  private void expelReplaced(Replica<Directory> own) {
+    Configuration members = own.configuration();
+    own.machine().nodes().stream().map(Directory.Listing::enrolled)
+      .filter(node -> members.member(node.memberId()).isEmpty() && members.members().stream().anyMatch(member ->
+        Replica.nodeAddress(member).equals(node.address()) && !Replica.nodeId(member.id()).equals(node.nodeId())))
+      .toList()
+      .forEach(dead -> own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer()));
+  }
+
+  private Future<?> expel(List<String> memberIds) {
+    Replica<Directory> own = group.replica().orElseThrow();
+    return Future.join(own.machine().nodes().stream().map(Directory.Listing::enrolled)
+      .filter(node -> memberIds.contains(node.memberId())).toList().stream().map(dead -> {
+        host.log(Env.Level.WARNING, "node " + dead.nodeId() + " at " + dead.address() + " has not answered for "
+          + options.getNodeTimeout() + " ms, and is removed with its registrations");
+        return own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer());
+      }).toList());
+  }
+
+  @Override
+  public Directory newMachine() {
+    return new Directory();
+  }
+
+  /** Selectors must have a new consumer one round trip later, also after a burst of changes. */
+  @Override
+  public void tune(RaftOptions raftOptions) {
+    raftOptions.setCommitNoticeDelay(0);
+  }
+
+  /** A node that has been listed does not wait for discovery: DNS may be on the other side of a cut. */
+  @Override
+  public Future<List<String>> candidates() {
+    Future<?> discovery = host.discover().andThen((addresses, failure) -> {
+      discovered = failure == null ? addresses : discovered;
+      discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage());
+    });
+    return (listedSince.isEmpty() ? discovery : host.atMost(self.timing().tick(), discovery))
+      .map(over -> Stream.concat(Stream.concat(discovered.stream(), lastMet.stream()),
+        view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
+  }
+
+  /**
+   * This node has reached an address on request. Another cluster may be there, which discovery does not show. Roll
+   * calls keep their connections, so callers must not be able to add addresses at any rate.
+   */
+  public void met(String address) {
+    if (host.env().now() >= nextMeeting) {
+      nextMeeting = host.env().now() + self.timing().answer();
+      lastMet = Optional.of(address);
+      group.surveySoon();
+    }
+  }
+
+  @Override
+  public boolean accepts(ClusterId cluster) {
+    return !joined.future().failed();
+  }
+
+  @Override
+  public void called(RollCall roll) {
+    self.learnAddress(roll);
+    view.called(roll);
+    lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
+    List<Presence> members = roll.answers().values().stream().filter(other -> !other.seats().isEmpty()).toList();
+    if (listedSince.isEmpty() && !members.isEmpty()
+      && members.stream().allMatch(other -> other.durable() == options.getDataFolder().isEmpty())) {
+      joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
+        + " is '" + options.getDataFolder() + "', unlike in the cluster"));
+    } else if (group.vacant() && founds()) {
+      founding.obstacle(roll, listedSince.isPresent()).ifPresentOrElse(why -> obstacle = why, () -> found(roll));
+    }
+  }
+
+  private void found(RollCall roll) {
+    if (!roll.silent().isEmpty()) {
+      host.log(Env.Level.WARNING, "this node founds a cluster without " + roll.silent() + ", from where no answer has"
+        + " come. If a cluster runs there, each has its own locks and maps until they meet");
+    }
+    group.found(ClusterId.newOrigin(host));
+  }
+
+  /**
+   * A former member that finds no cluster may merely be cut off. But if all nodes have given up theirs for another
+   * one that is gone, there is none to wait for.
+   */
+  private boolean founds() {
+    return !left && (listedSince.isEmpty() || options.getOnLostMajority() == OnLostMajority.CONTINUE
+      || group.yielded() && view.allAnswer());
+  }
+
+  public Presence presence(String callerHost) {
+    founding.heardFrom(callerHost);
+    return new Presence(options.getClusterName(), options.getDns(), self.id(), callerHost, founds(),
+      !options.getDataFolder().isEmpty(), data.holdsOtherData(),
+      Stream.concat(group.seat().stream(), data.seat().stream()).toList());
+  }
+
+  public Future<Void> addRegistration(String address, RegistrationInfo info) {
+    if (left) {
+      return Future.failedFuture(Failures.left());
+    }
+    Registration registration = new Registration(address, info.seq());
+    view.touch(List.of(registration));
+    if (!info.localOnly()) {
+      return enrollment.add(registration);
+    }
+    view.localOnly().add(registration);
+    return reported();
+  }
+
+  public Future<Void> removeRegistration(String address, RegistrationInfo info) {
+    Registration registration = new Registration(address, info.seq());
+    view.touch(List.of(registration));
+    if (!info.localOnly()) {
+      return enrollment.remove(registration).compose(removed -> reported());
+    }
+    view.localOnly().remove(registration);
+    return reported();
+  }
+
+  /** Succeeds after the view has reported the changes so far. */
+  private Future<Void> reported() {
+    return Future.future(done -> host.env().execute(done::complete));
+  }
+
+  public Future<List<RegistrationInfo>> registrations(String address) {
+    return lookups.current().map(current -> view.registrations(address));
+  }
+
+  public Future<Void> describe(NodeInfo info) {
+    Future<Void> described = enrollment.describe(info);
+    return host.atMost(options.getJoinTimeout(), described)
+      .compose(over -> described.isComplete() ? described : Future.failedFuture(Failures.noMajority()));
+  }
+
+  public Future<NodeInfo> nodeInfo(String nodeId) {
+    Supplier<Optional<NodeInfo>> info = () -> view.directory().node(nodeId).flatMap(Directory.Listing::info);
+    return (info.get().isPresent() ? Future.succeededFuture() : lookups.current())
+      .map(current -> info.get().orElseThrow(() -> new ClusterException(Reason.UNKNOWN_NODE, "node " + nodeId
+        + " is not a member of the cluster")));
+  }
+
+  /** The view with all that was acknowledged before this call, unless the node is isolated. */
+  public Future<View.Moment> latest() {
+    return lookups.current().map(current -> {
+      view.publish();
+      return view.now();
+    });
+  }
+
+  /** Succeeds when the view shows the change. */
+  public Future<Void> write(Change change) {
+    return enrollment.write(change).compose(written -> latest()).mapEmpty();
+  }
+
+  /** The cluster that lists this node; empty while the node is isolated. */
+  public Optional<ClusterId> cluster() {
+    return enrollment.listedAt().filter(own -> view.connected()).map(Replica::cluster);
+  }
+
+  public Future<RaftSharedData> sharedData() {
+    return data.current();
+  }
+
+  public Future<FencedLock> lock(String name, long timeoutMillis) {
+    return locks.lock(name, timeoutMillis);
+  }
+
+  /** The Raft nodes of this moment, by the names of their groups. */
+  public Map<String, RaftNode> raftNodes() {
+    Map<String, RaftNode> nodes = new TreeMap<>();
+    group.replica().ifPresent(own -> nodes.put(Directory.GROUP, own.node()));
+    data.group().replica().ifPresent(own -> nodes.put(DataGroup.NAME, own.node()));
+    return nodes;
+  }
+
+  public ClusterOverview overview() {
+    Configuration members = group.replica().map(Replica::configuration).orElse(Configuration.NONE);
+    List<ClusterOverview.Node> nodes = view.directory().nodes().stream().map(node ->
+      new ClusterOverview.Node(node.id(), node.enrolled().address(), node.enrolled().memberId(), node.info(),
+        members.isVoter(node.enrolled().memberId()), node.registrations().size())).toList();
+    return new ClusterOverview(options.getClusterName(), self.id(), trouble(), nodes, view.addresses().count(),
+      isolations);
+  }
+
+  /** Succeeds within the leave timeout. If the others have not learned of it by then, they take this node for dead. */
+  public Future<Void> leave() {
+    if (leaving.isEmpty()) {
+      Promise<Void> done = Promise.promise();
+      leaving = Optional.of(done.future());
+      long now = host.env().now();
+      long millis = options.getLeaveTimeout();
+      locks.close(millis / 5).onComplete(released -> data.whenShared(now + millis / 2,
+        () -> depart(Math.max(millis / 3, now + millis - host.env().now())).onComplete(done)));
+    }
+    return leaving.get();
+  }
+
+  private Future<Void> depart(long millis) {
+    left = true;
+    joined.tryFail(Failures.left());
+    Future<Void> passedOn = data.leave(millis);
+    // The last node with shared data has an entry to write before it leaves the directory's group.
+    Future<Void> written = host.atMost(millis / 3, Future.join(enrollment.leave(), passedOn));
+    lookups.tick();
+    return host.atMost(millis, Future.join(passedOn, written.compose(over -> group.leave(millis * 2 / 3))));
+  }
+}

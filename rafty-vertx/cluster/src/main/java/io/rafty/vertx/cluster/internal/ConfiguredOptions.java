@@ -1,0 +1,100 @@
+package io.rafty.vertx.cluster.internal;
+
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Options from outside the program: a file, over that the environment, and over both the system properties. */
+public final class ConfiguredOptions {
+
+  private static final String PROPERTY = "rafty.cluster.";
+  private static final String VARIABLE = "RAFTY_CLUSTER_";
+  private static final String FILE = "config";
+  private static final String RESOURCE = "rafty-cluster.json";
+  /** Kubernetes sets these for each Service, whose name may begin with {@code rafty-cluster}. */
+  private static final Pattern SERVICE_LINK =
+    Pattern.compile("\\w*_(SERVICE_(HOST|PORT\\w*)=.*|PORT_\\d+_\\w+=.*|PORT=(tcp|udp|sctp)://.*)");
+  private static final Pattern WORD = Pattern.compile("_([a-z])");
+
+  /** {@code source} is the name of the property or variable. */
+  private record Setting(String source, String text) {
+  }
+
+  /** By the names of the options, with dots between the levels. */
+  private final Map<String, Setting> settings = new LinkedHashMap<>();
+
+  public ConfiguredOptions(Map<String, String> environment, Properties properties) {
+    new TreeMap<>(environment).forEach((name, text) -> {
+      if (name.startsWith(VARIABLE) && !SERVICE_LINK.matcher(name + "=" + text).matches()) {
+        String words = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
+          .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
+        settings.put(WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)),
+          new Setting(name, text));
+      }
+    });
+    new TreeSet<>(properties.stringPropertyNames()).stream().filter(name -> name.startsWith(PROPERTY))
+      .forEach(name -> settings.put(name.substring(PROPERTY.length()),
+        new Setting(name, properties.getProperty(name, ""))));
+  }
+
+  /** The names of the properties and variables that are set. */
+  public List<String> sources() {
+    return settings.values().stream().map(Setting::source).toList();
+  }
+
+  /** Throws an {@link IllegalArgumentException} that names the wrong option, and the sources of the options. */
+  public RaftClusterOptions read(ClassLoader loader) {
+    String file = settings.getOrDefault(FILE, new Setting("", "")).text();
+    Map<String, Setting> single = new LinkedHashMap<>(settings);
+    single.remove(FILE);
+    try (InputStream in = file.isEmpty() ? loader.getResourceAsStream(RESOURCE) : Files.newInputStream(Path.of(file))) {
+      JsonObject json = in == null ? new JsonObject() : new JsonObject(Buffer.buffer(in.readAllBytes()));
+      JsonObject defaults = new RaftClusterOptions().toJson();
+      single.forEach((name, setting) -> put(json, defaults, name, setting.text()));
+      return new RaftClusterOptions(json).validate();
+    } catch (IOException | RuntimeException e) {
+      List<String> places = Stream.concat(Stream.of(file.isEmpty() ? RESOURCE : file),
+        single.values().stream().map(Setting::source)).toList();
+      throw new IllegalArgumentException("the options in " + String.join(", ", places) + " cannot be used: "
+        + (e instanceof IOException ? e : e.getMessage()), e);
+    }
+  }
+
+  private static void put(JsonObject json, JsonObject defaults, String name, String text) {
+    String[] levels = name.split("\\.", 2);
+    if (levels.length == 2 && defaults.getValue(levels[0]) instanceof JsonObject inner) {
+      JsonObject part = json.getValue(levels[0]) instanceof JsonObject given ? given : new JsonObject();
+      put(part, inner, levels[1], text);
+      json.put(levels[0], part);
+    } else {
+      json.put(name, typed(text, defaults.getValue(name)));
+    }
+  }
+
+  /** Text that does not fit the type of the default stays text: it is a duration or a size, or will be refused. */
+  private static Object typed(String text, @Nullable Object usual) {
+    if (usual instanceof JsonArray) {
+      return new JsonArray(Stream.of(text.split(",")).map(String::strip).filter(item -> !item.isEmpty()).toList());
+    } else if (usual instanceof Boolean && text.matches("true|false")) {
+      return Boolean.valueOf(text);
+    } else if (usual instanceof Number && text.matches("-?\\d{1,18}")) {
+      return Long.valueOf(text);
+    }
+    return usual instanceof Number && text.matches("\\d+\\.\\d+") ? Double.valueOf(text) : text;
+  }
+}

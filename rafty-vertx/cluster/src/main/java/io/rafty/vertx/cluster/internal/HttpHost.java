@@ -1,0 +1,320 @@
+package io.rafty.vertx.cluster.internal;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Binding;
+import io.rafty.vertx.cluster.internal.group.Fields;
+import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.cluster.internal.group.Storage;
+import io.rafty.vertx.http.GroupRouter;
+import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.RaftRouter;
+import io.rafty.vertx.http.SecretGate;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.Routers;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClosedException;
+import io.vertx.ext.web.RoutingContext;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** The real {@link Host}: one port, with the routes of the Raft groups and one for roll calls. */
+public final class HttpHost implements Host {
+
+  private static final String PRESENCE = "/presence";
+  private static final String RELAYED_TO = "of";
+  private static final String WATCHED = "watch";
+  private static final int MOST_RELAYED = 64;
+  private static final int MOST_REPORTED = 100;
+
+  /** The default of a Raft node is too much for the heap of a small container. */
+  private static final long PENDING_BYTES =
+    Math.min(RaftOptions.DEFAULT_MAX_PENDING_BYTES, Runtime.getRuntime().maxMemory() / 8);
+
+  private final Vertx vertx;
+  private final Env env;
+  private final RaftClusterOptions options;
+  private final Binding binding;
+  private final RaftOptions bound;
+  private final Ports ports;
+  private final GroupRouter router;
+  private final Function<String, Future<List<String>>> resolver;
+  /** By group: a snapshot of large maps must not be ahead of registrations on a connection. */
+  private final Map<String, HttpPeers> peers = new HashMap<>();
+  private final Set<String> reported = new HashSet<>();
+  private int relayed;
+  private boolean closed;
+  private Future<List<String>> lookup = Future.succeededFuture();
+
+  private HttpHost(Vertx vertx, RaftClusterOptions options, RaftOptions bound, Ports ports,
+                   Function<String, Future<List<String>>> resolver) {
+    this.vertx = vertx;
+    this.env = Env.of(vertx);
+    this.options = options;
+    this.binding = new Binding(options);
+    this.bound = bound;
+    this.ports = ports;
+    this.resolver = resolver;
+    this.router = GroupRouter.create(vertx, bound, ports.security());
+    env.whenOver(() -> {
+      closed = true;
+      // or the timer that reloads keys would outlive the workers of Vert.x
+      ports.close();
+    });
+  }
+
+  /**
+   * Listens on the current context; on the loopback, at the first free port.
+   *
+   * @param resolver finds the IP addresses of a name
+   */
+  public static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
+                                      Function<String, Future<List<String>>> resolver) {
+    return open(vertx, nodeId, options, resolver, options.getPort());
+  }
+
+  private static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
+                                       Function<String, Future<List<String>>> resolver, int from) {
+    Binding binding = new Binding(options);
+    Future<Integer> free = binding.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
+      : Future.succeededFuture(from);
+    return free.compose(port -> {
+      Ports ports = new Ports(binding.serverOptions(nodeId).setPort(port).setMaxPendingBytes(PENDING_BYTES));
+      return ports.open(vertx).map(bound -> new HttpHost(vertx, options, bound, ports, resolver))
+        .recover(failure -> ports.close().transform(closed -> binding.onLoopback() && failure instanceof BindException
+          ? open(vertx, nodeId, options, resolver, port + 1) : Future.failedFuture(failure)));
+    });
+  }
+
+  /** Faster than trying to listen, which waits for a port to become free. */
+  private static int freePort(RaftClusterOptions options, int from) throws IOException {
+    Binding binding = new Binding(options);
+    if (!isFree(binding.bindHost(), 0)) {
+      throw new BindException("option 'host' is '" + binding.bindHost() + "'; allowed: an address of this machine");
+    }
+    int last = options.getPort() + options.getLoopbackPorts() - 1;
+    return IntStream.rangeClosed(from, last).filter(port -> isFree(binding.bindHost(), port)).findFirst()
+      .orElseThrow(() -> new BindException("no port from " + options.getPort() + " to " + last + " is free on "
+        + binding.bindHost() + ": change option 'port' or 'loopbackPorts'"));
+  }
+
+  private static boolean isFree(String host, int port) {
+    try (Socket probe = new Socket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(host, port));
+      return true;
+    } catch (IOException inUse) {
+      return false;
+    }
+  }
+
+  /** Routes for operators accept commands, so they exist only behind a secret or on a port of their own. */
+  public void answerFor(ClusterNode node) {
+    log(Env.Level.INFO, "listening on " + Self.address(binding.bindHost(), port()) + ", and looking for nodes "
+      + (binding.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
+      : "at " + options.getDns() + String.join(", ", options.getPeers())));
+    SecurityOptions security = options.getSecurity();
+    ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context -> {
+      if (security.getSecretPath().isEmpty() && context.request().headers().contains("Authorization")) {
+        // The caller might give up its cluster for this one, whose leader it would then refuse.
+        context.response().setStatusCode(401).end();
+      } else if (context.queryParams().contains(RELAYED_TO)) {
+        relay(node, context, context.queryParams().get(RELAYED_TO));
+      } else if (node.self().id().equals(context.queryParams().get(WATCHED))) {
+        // well within the time that the caller waits
+        env.schedule(options.getNodeTimeout() / 2, () -> present(node, context));
+      } else {
+        present(node, context);
+      }
+    });
+    if (security.isClientPortOwn() || !security.getClientSecretPath().isEmpty()) {
+      ports.routers().mount(router::mountPeers, ports::guard, Optional.empty(), router::mountClients);
+    } else {
+      router.mountPeers(ports.routers().peers());
+    }
+  }
+
+  private static void present(ClusterNode node, RoutingContext context) {
+    if (!context.response().closed()) {
+      context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
+    }
+  }
+
+  /** Passes on only what a node of this application answers, so that this is no way into other servers. */
+  private void relay(ClusterNode node, RoutingContext context, String address) {
+    if (!RaftRouter.isOfServer(context.request())) {
+      // Any web page can make a browser send a GET, but not with this content type.
+      context.response().setStatusCode(415).end();
+      return;
+    }
+    if (relayed >= MOST_RELAYED || address.contains("/")) {
+      context.response().setStatusCode(502).end();
+      return;
+    }
+    relayed++;
+    Future<Buffer> answer = peers(Directory.GROUP).getOnce(address, PRESENCE);
+    answer.map(body -> Presence.of(Fields.of(body))).onComplete((presence, failure) -> {
+      relayed--;
+      if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
+        node.met(address);
+        context.json(presence.toJson());
+      } else {
+        context.response().setStatusCode(502).end();
+      }
+    });
+  }
+
+  @Override
+  public Env env() {
+    return env;
+  }
+
+  @Override
+  public long wallClock() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public int port() {
+    return ports.actual();
+  }
+
+  @Override
+  public Future<List<String>> discover() {
+    if (binding.onLoopback()) {
+      return Future.succeededFuture(IntStream.range(0, options.getLoopbackPorts())
+        .mapToObj(offset -> Self.address(binding.knownHost().orElseThrow(), options.getPort() + offset)).toList());
+    }
+    if (options.getDns().isEmpty()) {
+      return Future.succeededFuture(options.getPeers());
+    }
+    if (lookup.isComplete()) {
+      lookup = resolver.apply(options.getDns())
+        .map(ips -> ips.stream().map(ip -> Self.address(ip, options.getPort())).toList())
+        .recover(failure -> Future.failedFuture(new ClusterException(ClusterException.Reason.NOT_JOINED, "DNS has no"
+          + " address for '" + options.getDns() + "' (" + failure.getMessage() + "): check option 'dns'. In Kubernetes,"
+          + " the Service must be headless, with publishNotReadyAddresses")));
+    }
+    return lookup;
+  }
+
+  @Override
+  public Future<Presence> ask(String address) {
+    return presence(address, "")
+      // TLS 1.3 refuses a certificate after the handshake, and the alert that says so may be lost
+      .recover(failure -> Future.failedFuture(!options.getSecurity().isTls() || !hungUpOnNewcomer(failure) ? failure
+        : new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " has closed the connection after the"
+          + " TLS handshake: check that it trusts this node's certificate")))
+      .andThen(answer -> mistake(address, answer)
+        .filter(text -> !closed && reported.size() < MOST_REPORTED && reported.add(text))
+        .ifPresent(text -> log(binding.onLoopback() ? Env.Level.INFO : Env.Level.WARNING, text)));
+  }
+
+  /** A node of release 2da5714d answers at once. */
+  @Override
+  public Future<Presence> watch(String address, String nodeId) {
+    return presence(address, "?" + WATCHED + "=" + URLEncoder.encode(nodeId, StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public Future<Presence> askThrough(String relay, String address) {
+    return presence(relay, "?" + RELAYED_TO + "=" + URLEncoder.encode(address, StandardCharsets.UTF_8));
+  }
+
+  private Future<Presence> presence(String address, String query) {
+    return peers(Directory.GROUP).get(address, PRESENCE + query).map(body -> Presence.of(Fields.of(body)));
+  }
+
+  /** The JDK has no types for a reset connection or a broken pipe, but it has subtypes for all other failures. */
+  private boolean hungUpOnNewcomer(Throwable failure) {
+    return router.nodes().isEmpty() && (failure instanceof HttpClosedException
+      || failure.getClass() == SocketException.class || failure.getClass() == IOException.class);
+  }
+
+  /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
+  private Optional<String> mistake(String address, AsyncResult<Presence> answer) {
+    if (answer.succeeded()) {
+      return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
+    } else if (answer.cause() instanceof UnknownHostException) {
+      return Optional.of("DNS does not know the host of " + address + ": check option 'peers', unless that node is"
+        + " not running");
+    } else if (answer.cause() instanceof MalformedMessageException) {
+      return Optional.of("the server at " + address + " is not a cluster manager: check the port");
+    } else if (hungUpOnNewcomer(answer.cause())) {
+      // not a refusal that keeps this node from founding: a proxy does the same for a node that is not running
+      return Optional.of(address + " has closed the connection without an answer: unless that node is stopping, check"
+        + " that all nodes use TLS or none");
+    }
+    return Optional.of(answer.cause()).filter(RejectedException.class::isInstance).map(Throwable::getMessage);
+  }
+
+  private HttpPeers peers(String group) {
+    return peers.computeIfAbsent(group, name -> HttpPeers.create(vertx, bound, ports.security()));
+  }
+
+  @Override
+  public RaftNode serve(String group, RaftOptions nodeOptions, Storage storage, StateMachines machines,
+                        Supplier<List<String>> seeds) {
+    PeersProvider connections = peers(group).group(group, List.of());
+    RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity())
+      .setMaxPendingBytes(PENDING_BYTES);
+    LocalNode node = LocalNode.create(env, secured, storage.log(), storage.snapshots(), machines, new PeersProvider() {
+      @Override
+      public Future<List<String>> addresses() {
+        return Future.succeededFuture(seeds.get());
+      }
+
+      @Override
+      public Peer connect(String address) {
+        return connections.connect(address);
+      }
+    });
+    node.logQuietly();
+    Routers routers = Routers.apart(vertx);
+    RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
+    Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));
+    router.mount(group, node, routers.peers(), routers.clients());
+    ports.register(node);
+    node.ended().onComplete(end -> ports.unregister(node));
+    return node;
+  }
+
+  @Override
+  public Storage dataFolder() {
+    return new Storage(FileLog.create(vertx, options.getDataFolder(), RaftOptions.DEFAULT_SEGMENT_BYTES),
+      FileSnapshots.create(vertx, options.getDataFolder() + "/snapshots"));
+  }
+}

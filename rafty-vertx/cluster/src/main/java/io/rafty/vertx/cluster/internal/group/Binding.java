@@ -1,0 +1,41 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import java.util.Optional;
+
+/** What follows from the options for the port of a node. */
+public record Binding(RaftClusterOptions options) {
+
+  private static final String LOOPBACK = "127.0.0.1";
+
+  public static boolean isAllInterfaces(String host) {
+    return host.matches("[0.:]+");
+  }
+
+  /** True if nodes are looked for on this machine only. */
+  public boolean onLoopback() {
+    return options.getDns().isEmpty() && options.getPeers().isEmpty();
+  }
+
+  public String bindHost() {
+    return !options.getHost().isEmpty() ? options.getHost() : onLoopback() ? LOOPBACK : "0.0.0.0";
+  }
+
+  /** The host at which others reach this node, if the options tell. */
+  public Optional<String> knownHost() {
+    return Optional.of(options.getPublicHost().isEmpty() ? bindHost() : options.getPublicHost())
+      .filter(name -> !isAllInterfaces(name)).or(() -> Optional.of(LOOPBACK).filter(own -> onLoopback()));
+  }
+
+  public RaftOptions serverOptions(String nodeId) {
+    return Timing.of(options).raftOptions().setNodeId(nodeId).setHost(bindHost()).setPort(options.getPort())
+      .setSecurity(options.getSecurity()).setMaxCommandBytes(maxCommandBytes());
+  }
+
+  /** A conditional write has two values. Half of the default is plenty for its key and all the rest. */
+  int maxCommandBytes() {
+    int usual = RaftOptions.DEFAULT_MAX_COMMAND_BYTES;
+    return Math.max(usual, usual / 2 + 2 * options.getSharedData().getMaxValueBytes());
+  }
+}

@@ -1,0 +1,44 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import java.util.Comparator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The id of a Raft cluster, which also tells its age and descent.
+ *
+ * @param origin    random; a cluster that continues another after a lost majority has the same
+ * @param foundedAt by the founder's wall clock; of two equally large clusters that meet, the older one stays
+ */
+public record ClusterId(String text, String origin, long foundedAt) {
+
+  static final Comparator<ClusterId> OLDEST_FIRST =
+    Comparator.comparingLong(ClusterId::foundedAt).thenComparing(ClusterId::text);
+
+  private static final Pattern FORM = Pattern.compile("\\w+\\.(\\w+)\\.(\\d{1,18})");
+
+  public static String newOrigin(Host host) {
+    return Long.toUnsignedString(host.env().random().nextLong(), Character.MAX_RADIX);
+  }
+
+  public static ClusterId create(Host host, String origin) {
+    return new ClusterId("", origin, 0).successor(host);
+  }
+
+  /** An id that {@code rafty recover} has made is an origin of its own. */
+  public static ClusterId parse(String text) {
+    Matcher parts = FORM.matcher(text);
+    return parts.matches() ? new ClusterId(text, parts.group(1), Long.parseLong(parts.group(2)))
+      : new ClusterId(text, text, 0);
+  }
+
+  /** Younger than this one, whatever the clocks say. */
+  ClusterId successor(Host host) {
+    return parse(newOrigin(host) + "." + origin + "." + Math.max(host.wallClock(), foundedAt + 1));
+  }
+
+  /** For a cluster that has all of this one's log: it keeps its rank among other clusters. */
+  ClusterId heir(Host host) {
+    return parse(newOrigin(host) + "." + origin + "." + (foundedAt + 1));
+  }
+}

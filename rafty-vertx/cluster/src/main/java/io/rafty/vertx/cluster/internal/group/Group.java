@@ -1,0 +1,338 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.node.Env;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps this node in a Raft group. A replica in memory is never restarted, since it would have forgotten its votes:
+ * when it is removed, fails, or belongs to the wrong cluster, a new one with a new id takes its place.
+ */
+public final class Group<M extends StateMachine> {
+
+  /** What differs between the groups. */
+  public interface Owner<M> {
+
+    M newMachine();
+
+    /** Adapts the options of a new replica. */
+    void tune(RaftOptions options);
+
+    /** The addresses at which replicas may be. */
+    Future<List<String>> candidates();
+
+    /** Whether this node may join that cluster. */
+    boolean accepts(ClusterId cluster);
+
+    /** Any roll call is over. With a majority, it has asked only the nodes that are not members. */
+    default void surveyed(RollCall roll) {
+    }
+
+    /** A roll call without a majority is over. The owner may found a cluster now; otherwise the group decides. */
+    void called(RollCall roll);
+
+    /** The replica has proved a majority, has other members, or is gone. */
+    void changed();
+  }
+
+  /** The log is in memory, and every new node replays it. */
+  private static final long LOG_BYTES = 4 << 20;
+
+  /** Roll calls take this many milliseconds for each address, since all nodes may be asking all others. */
+  private static final long PAUSE_PER_ADDRESS = 10;
+
+  private final String name;
+  private final Self self;
+  private final Host host;
+  private final Timing timing;
+  private final boolean durable;
+  private final Owner<M> owner;
+  private final LostMajority lostMajority;
+  private final Merger merger;
+  private Optional<Replica<M>> replica = Optional.empty();
+  private List<String> seeds = List.of();
+  /** Not complete while one replica gives way to the next. */
+  private Future<Void> transition = Future.succeededFuture();
+  private String failure = "";
+  private int replicas;
+  private long nextContact;
+  private long nextCall;
+  private long nextSurvey;
+  private boolean calling;
+  private boolean yielded;
+  private boolean closed;
+
+  /** With {@code durable}, the replica is in the data folder: it keeps its id, and is never given up. */
+  public Group(String name, Self self, boolean durable, Owner<M> owner) {
+    this.name = name;
+    this.self = self;
+    this.host = self.host();
+    this.timing = self.timing();
+    this.durable = durable;
+    this.owner = owner;
+    this.lostMajority = new LostMajority(self, name);
+    this.merger = new Merger(self, name, owner::accepts);
+    this.nextContact = host.env().now();
+    this.nextCall = nextContact;
+    this.nextSurvey = nextContact;
+  }
+
+  public Optional<Replica<M>> replica() {
+    return replica;
+  }
+
+  /** True if there is no replica, and none is on its way. */
+  public boolean vacant() {
+    return replica.isEmpty() && transition.isComplete() && !closed;
+  }
+
+  /** True if this node has given up its cluster for another one, and has been in none since. */
+  public boolean yielded() {
+    return yielded;
+  }
+
+  public boolean hasMajority() {
+    return replica.filter(Replica::hasMajority).isPresent();
+  }
+
+  /** Empty while the replica holds nothing for which others should wait. */
+  public Optional<Seat> seat() {
+    return replica.filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
+      .map(own -> own.seat(name));
+  }
+
+  /** What the replica waits for, or why the last one has failed; may be empty. */
+  public String note() {
+    return replica.map(own -> own.node().state().note()).orElse(failure);
+  }
+
+  public void tick() {
+    long now = host.env().now();
+    if (closed || !transition.isComplete()) {
+      return;
+    }
+    if (now >= nextContact) {
+      confirm();
+    }
+    boolean lost = replica.filter(Replica::inContact).isEmpty();
+    if (!calling && now >= (lost ? nextCall : nextSurvey)) {
+      call(lost);
+    }
+  }
+
+  /** Brings the next roll call forward. */
+  public void surveySoon() {
+    nextSurvey = host.env().now();
+  }
+
+  private void confirm() {
+    nextContact = host.env().now() + timing.contact();
+    replica.ifPresent(own -> own.confirm().onSuccess(confirmed -> {
+      yielded &= !hasMajority();
+      lostMajority.regained();
+      host.env().execute(owner::changed);
+    }));
+  }
+
+  /** With a majority, only strangers are asked: they may have founded another cluster by mistake. */
+  private void call(boolean lost) {
+    calling = true;
+    nextSurvey = host.env().now() + timing.nodeTimeout();
+    Optional<Replica<M>> caller = replica;
+    Future<List<String>> candidates = owner.candidates();
+    host.atMost(caller.isEmpty() ? timing.nodeTimeout() : timing.answer(), candidates).compose(over -> {
+      Set<String> addresses = new TreeSet<>(candidates.succeeded() ? candidates.result() : List.of());
+      caller.stream().flatMap(own -> own.configuration().everybody().stream()).map(Replica::nodeAddress)
+        .forEach(lost ? addresses::add : addresses::remove);
+      addresses.remove("");
+      return RollCall.take(host, self.options(), addresses,
+        presence -> caller.isEmpty() && presence.seat(name).filter(this::isOpen).isPresent());
+    }).onSuccess(roll -> {
+      calling = false;
+      nextCall = host.env().now() + Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size());
+      if (!closed && replica.equals(caller) && transition.isComplete()) {
+        decide(roll, lost && !hasMajority());
+      }
+    });
+  }
+
+  private boolean isOpen(Seat seat) {
+    return seat.hasLeader() && owner.accepts(seat.cluster());
+  }
+
+  private void decide(RollCall whole, boolean lost) {
+    Optional<Replica<M>> before = replica;
+    owner.surveyed(whole);
+    if (lost) {
+      owner.called(whole);
+    }
+    RollCall roll = merger.amongAlike(whole);
+    Optional<Seat> best = roll.seats(name).filter(this::isOpen).min(Seat.BY_RANK);
+    if (vacant()) {
+      best.ifPresent(seat -> join(seat, roll));
+    } else if (before.isPresent() && replica.equals(before) && !durable) {
+      Replica<M> own = before.get();
+      // Without a majority, this replica may not know how large its cluster has grown.
+      best.filter(seat -> own.hasMajority() && seat.outranks(own.seat(name)))
+        .ifPresent(seat -> yieldTo(seat.leader(), own));
+      merger.invite(own, roll);
+      if (lost) {
+        lostMajority.reasonToAbandon(own, roll, best).ifPresentOrElse(this::abandon,
+          () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, roll, why)));
+      }
+    }
+  }
+
+  private void yieldTo(String leader, Replica<M> own) {
+    merger.isReachedBy(leader).onSuccess(reached -> replica.filter(same -> reached && same == own).ifPresent(same -> {
+      yielded = true;
+      merger.takeAlong(own, leader);
+      abandon("there is a larger or older cluster at " + leader);
+    }));
+  }
+
+  /** Two more seeds, in case the leader goes away. */
+  private void join(Seat seat, RollCall roll) {
+    List<String> addresses = Stream.concat(Stream.of(seat.leader()), roll.answers().entrySet().stream()
+      .filter(answer -> answer.getValue().seat(name).filter(other -> other.cluster().equals(seat.cluster()))
+        .isPresent()).map(Map.Entry::getKey)).filter(address -> !address.equals(self.address()))
+      .distinct().limit(3).toList();
+    // Without seeds, a Raft node would found a cluster.
+    if (!addresses.isEmpty()) {
+      resume(addresses);
+    }
+  }
+
+  /** Starts a replica with what its storage has. */
+  public void resume(List<String> addresses) {
+    change(() -> memberId().compose(id -> start(id, storage(), addresses)));
+  }
+
+  /** Tells the replica where other members are now. Without seeds, a new Raft node would found a cluster. */
+  public void reseed(List<String> addresses) {
+    if (!addresses.isEmpty()) {
+      seeds = addresses.stream().map(this::memberAddress).toList();
+    }
+  }
+
+  public void found(String origin) {
+    change(() -> memberId().compose(id -> {
+      Storage storage = storage();
+      return storage.found(ClusterId.create(host, origin), founder(id))
+        .compose(founded -> start(id, durable ? storage() : storage, List.of()));
+    }));
+  }
+
+  private void foundAnew(Replica<M> own, RollCall roll, String why) {
+    host.log(Env.Level.WARNING, "this node founds group '" + name + "' anew from its log: " + why);
+    ClusterId next = lostMajority.hasWholeLog(own, roll) ? own.cluster().heir(host) : own.cluster().successor(host);
+    replica = Optional.empty();
+    change(() -> own.node().stop().compose(stopped -> own.storage().passedTo(next))
+      .compose(storage -> storage.found(next, founder(own.id()))
+        .compose(founded -> start(own.id(), storage, List.of()))));
+  }
+
+  /** Gives up a replica in memory. The next roll call finds the cluster to join. */
+  public void abandon(String why) {
+    replica.filter(own -> !durable && !closed).ifPresent(own -> {
+      host.log(Env.Level.WARNING, "this node joins group '" + name + "' anew: " + why);
+      replica = Optional.empty();
+      change(() -> depart(own, timing.answer()));
+    });
+  }
+
+  private Future<Void> depart(Replica<M> own, long millis) {
+    boolean missed = own.inContact() && !durable;
+    return (missed ? own.node().leave(millis) : own.node().stop()).otherwiseEmpty();
+  }
+
+  private void change(Supplier<Future<Void>> step) {
+    Future<Void> earlier = transition;
+    Promise<Void> done = Promise.promise();
+    transition = done.future();
+    earlier.compose(over -> step.get()).onComplete((changed, cause) -> host.env().execute(() -> {
+      if (cause != null) {
+        failure = String.valueOf(cause.getMessage());
+        host.log(Env.Level.WARNING, "the replica of group '" + name + "' cannot start: " + failure);
+      }
+      nextCall = host.env().now() + (cause == null ? 0 : timing.nodeTimeout());
+      done.complete();
+      confirm();
+      owner.changed();
+    }));
+  }
+
+  private Future<Void> start(String id, Storage storage, List<String> addresses) {
+    seeds = addresses.stream().map(this::memberAddress).toList();
+    RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
+      .setMaxVoters(self.options().getMaxVoters()).setTailBytes(LOG_BYTES)
+      .setMaxCommandBytes(self.binding().maxCommandBytes())
+      .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
+    owner.tune(options);
+    Replica<M> own = new Replica<>(host.env(), timing, owner.newMachine(), storage,
+      machines -> host.serve(name, options, storage, machines, () -> seeds));
+    replica = Optional.of(own);
+    lostMajority.regained();
+    own.node().onEvent(event -> host.env().execute(() -> happened(own, event)));
+    own.node().ended().onFailure(cause -> replica.filter(own::equals).ifPresent(failed -> {
+      failure = String.valueOf(cause.getMessage());
+      replica = Optional.empty();
+    }));
+    return own.node().start();
+  }
+
+  private void happened(Replica<M> own, RaftEvent event) {
+    if (!replica.equals(Optional.of(own)) || closed) {
+      return;
+    }
+    if (event instanceof RaftEvent.Removed) {
+      abandon("the others took it for dead. If it was only slow, raise option 'nodeTimeout'");
+    } else if (event instanceof RaftEvent.StateMachineFailed failed) {
+      abandon("its state machine has failed: " + failed.cause());
+    } else if (event instanceof RaftEvent.LeaderChanged) {
+      confirm();
+    } else if (event instanceof RaftEvent.ConfigurationChanged) {
+      owner.changed();
+    }
+  }
+
+  private Future<String> memberId() {
+    String unused = self.id() + "." + ++replicas;
+    return durable ? storage().owner().map(hard -> hard.server().name()).map(id -> id.isEmpty() ? unused : id)
+      : Future.succeededFuture(unused);
+  }
+
+  private Storage storage() {
+    return durable ? host.dataFolder() : Storage.inMemory();
+  }
+
+  private Member founder(String id) {
+    return new Member(id, memberAddress(self.address()), MemberRole.VOTER)
+      .in(1 + host.env().random().nextLong(ServerId.LARGEST_INCARNATION));
+  }
+
+  private String memberAddress(String nodeAddress) {
+    return nodeAddress + "/groups/" + name;
+  }
+
+  /** Ends the replica; one in memory passes its vote on first. */
+  public Future<Void> leave(long millis) {
+    closed = true;
+    return transition.compose(over -> replica.map(own -> depart(own, millis)).orElse(Future.succeededFuture()));
+  }
+}

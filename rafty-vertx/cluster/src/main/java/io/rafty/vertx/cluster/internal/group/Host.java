@@ -1,0 +1,77 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.Printable;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.node.Env;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The machine and network of a node: real ones, or a simulator's. Addresses are {@code host:port}. Methods are called,
+ * and Futures complete, on the thread of {@link #env()}.
+ */
+public interface Host {
+
+  Env env();
+
+  /** Milliseconds since 1970. Only used between clusters: for their age, and to order their fencing tokens. */
+  long wallClock();
+
+  /** The port that this node listens on. */
+  int port();
+
+  /** The addresses at which other nodes may be. */
+  Future<List<String>> discover();
+
+  /**
+   * Asks the node at an address for its {@link Presence}.
+   *
+   * @return need not complete. Fails with {@link RejectedException} if a node is there, but denies access
+   */
+  Future<Presence> ask(String address);
+
+  /**
+   * As {@link #ask}, but if the node there has this id, it may answer late.
+   *
+   * @return need not complete, but fails soon when that process ends. Fails with {@link ConnectException} if the
+   *     connection is refused
+   */
+  Future<Presence> watch(String address, String nodeId);
+
+  /** Has the node at {@code relay} {@link #ask} an address. The Future need not complete. */
+  Future<Presence> askThrough(String relay, String address);
+
+  /**
+   * Creates a Raft node, and passes it the group's messages until it has ended.
+   *
+   * @param seeds the addresses of Raft nodes to contact first
+   */
+  RaftNode serve(String group, RaftOptions options, Storage storage, StateMachines machines,
+                 Supplier<List<String>> seeds);
+
+  /** Storage in {@link RaftClusterOptions#getDataFolder()}, not open yet. */
+  Storage dataFolder();
+
+  default void log(Env.Level level, String line) {
+    env().log(level, "cluster manager: " + Printable.of(line), Optional.empty());
+  }
+
+  /** Succeeds when the work has ended, well or not, or when the time is over. */
+  default Future<Void> atMost(long millis, Future<?> work) {
+    Promise<Void> over = Promise.promise();
+    Env.Timer timer = env().schedule(millis, over::tryComplete);
+    work.onComplete(end -> {
+      timer.cancel();
+      over.tryComplete();
+    });
+    return over.future();
+  }
+}

@@ -1,0 +1,172 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.node.Env;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One Raft node of this Vert.x node, and when it last had proof of a majority. */
+public final class Replica<M extends StateMachine> {
+
+  /** Has no state. A linearizable read of it proves that this replica reaches a majority, and is up to date. */
+  private static final class Barrier implements StateMachine {
+
+    static final String NAME = "barrier";
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Buffer> query(Buffer query) {
+      return Future.succeededFuture(query);
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer(NAME))));
+    }
+
+    @Override
+    public Future<Void> restore(long index, ChunkSource chunks) {
+      return chunks.forEach(chunk -> { });
+    }
+  }
+
+  private final Env env;
+  private final Timing timing;
+  private final RaftNode node;
+  private final M machine;
+  private final Storage storage;
+  private ClusterId cluster = ClusterId.parse(Configuration.NO_CLUSTER);
+  private long confirmedAt;
+  private boolean established;
+
+  public Replica(Env env, Timing timing, M machine, Storage storage, Function<StateMachines, RaftNode> create) {
+    this.env = env;
+    this.timing = timing;
+    this.machine = machine;
+    this.storage = storage;
+    this.node = create.apply(StateMachines.of(machine).with(Barrier.NAME, new Barrier()));
+    this.confirmedAt = env.now();
+  }
+
+  /** The id of the Vert.x node that has started a member. */
+  public static String nodeId(String memberId) {
+    return memberId.split("\\.", 2)[0];
+  }
+
+  /** The address of the Vert.x node on which a member runs. */
+  public static String nodeAddress(Member member) {
+    return member.address().split("/", 2)[0];
+  }
+
+  /** The addresses of the Vert.x nodes on which the members run. */
+  public Set<String> nodeAddresses() {
+    return configuration().members().stream().map(Replica::nodeAddress).filter(address -> !address.isEmpty())
+      .collect(Collectors.toSet());
+  }
+
+  /** The ids of the Vert.x nodes that are members, except those whose address another one has taken. */
+  public List<String> nodesWithAddress() {
+    return configuration().members().stream().filter(member -> !member.address().isEmpty())
+      .map(member -> nodeId(member.id())).toList();
+  }
+
+  /** The ids of the Vert.x nodes that are members, or were removed lately. */
+  public Set<String> nodesEver() {
+    return Stream.concat(configuration().members().stream().map(Member::id),
+      configuration().removed().stream().map(ServerId::name)).map(Replica::nodeId).collect(Collectors.toSet());
+  }
+
+  public RaftNode node() {
+    return node;
+  }
+
+  public M machine() {
+    return machine;
+  }
+
+  Storage storage() {
+    return storage;
+  }
+
+  public String id() {
+    return node.state().id();
+  }
+
+  public Configuration configuration() {
+    return node.state().configuration();
+  }
+
+  public ClusterId cluster() {
+    if (!cluster.text().equals(configuration().clusterId())) {
+      cluster = ClusterId.parse(configuration().clusterId());
+    }
+    return cluster;
+  }
+
+  /** Succeeds when the state machine has all that was acknowledged before this call. */
+  public Future<Void> confirm() {
+    long asked = env.now();
+    return node.machine(Barrier.NAME).read(Buffer.buffer()).map(current -> {
+      confirmedAt = Math.max(confirmedAt, asked);
+      established = true;
+      return null;
+    });
+  }
+
+  /** Succeeds when the present voters are committed, which a later entry proves. Fails if they have changed. */
+  public Future<?> commitConfiguration() {
+    List<String> voters = configuration().voters();
+    return node.machine(Barrier.NAME).request(Buffer.buffer()).compose(written -> confirm())
+      .expecting(current -> !configuration().joint() && configuration().voters().equals(voters));
+  }
+
+  public boolean confirmedAfter(long time) {
+    return established && confirmedAt > time;
+  }
+
+  /** True if this replica has been up to date once. */
+  public boolean established() {
+    return established;
+  }
+
+  /** True if others may depend on this replica. Once its admission is committed, it may have a vote unawares. */
+  public boolean counts() {
+    return established || configuration().isVoter(id())
+      || configuration().member(id()).filter(own -> own.since() <= node.state().commitIndex()).isPresent();
+  }
+
+  /** True if the last proof of a majority is recent, or the start is. */
+  public boolean inContact() {
+    return env.now() - confirmedAt < timing.isolation();
+  }
+
+  public boolean hasMajority() {
+    return established && inContact();
+  }
+
+  public Seat seat(String group) {
+    NodeState state = node.state();
+    String leader = state.leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)
+      .map(Replica::nodeAddress).orElse("");
+    return new Seat(group, cluster(), configuration().members().size(), id(), leader, state.commitIndex(),
+      state.lastIndex(), state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
+  }
+}

@@ -1,0 +1,62 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import java.util.Map;
+
+/** This node: its id, its options, and the address at which others reach it. */
+public final class Self {
+
+  private final String id;
+  private final Host host;
+  private final RaftClusterOptions options;
+  private volatile String address;
+
+  public Self(String id, Host host, RaftClusterOptions options) {
+    this.id = id;
+    this.host = host;
+    this.options = options;
+    this.address = new Binding(options).knownHost().map(name -> address(name, host.port())).orElse("");
+  }
+
+  public static String address(String host, int port) {
+    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  public String id() {
+    return id;
+  }
+
+  public Host host() {
+    return host;
+  }
+
+  public RaftClusterOptions options() {
+    return options;
+  }
+
+  public Timing timing() {
+    return Timing.of(options);
+  }
+
+  public Binding binding() {
+    return new Binding(options);
+  }
+
+  /** Empty until it is known. May be called from any thread. */
+  public String address() {
+    return address;
+  }
+
+  /**
+   * Takes the discovered address at which this node has answered itself, or else the one from which another node saw
+   * the question come. The leader admits a node only after it has reached it there.
+   */
+  public void learnAddress(RollCall roll) {
+    if (address.isEmpty()) {
+      address = roll.answers().entrySet().stream().filter(answer -> answer.getValue().nodeId().equals(id))
+        .map(Map.Entry::getKey).findFirst().or(() -> roll.answers().values().stream()
+          .filter(other -> !other.seats().isEmpty()).map(other -> address(other.callerHost(), host.port())).findFirst())
+        .orElse("");
+    }
+  }
+}

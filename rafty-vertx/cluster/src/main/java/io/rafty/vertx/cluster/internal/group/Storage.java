@@ -1,0 +1,62 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/** The log and the snapshots of a replica. */
+public record Storage(Log log, SnapshotStore snapshots) {
+
+  public static Storage inMemory() {
+    return new Storage(InMemoryLog.create(), InMemorySnapshots.create());
+  }
+
+  /** Whose log this is, and of which cluster. */
+  public Future<HardState> owner() {
+    return log.open().map(RecoveredLog::hardState).eventually(log::close);
+  }
+
+  /** Makes the log, empty or not, that of a new cluster with one member, as {@code rafty recover} does. */
+  public Future<Void> found(ClusterId cluster, Member founder) {
+    return log.open().compose(found -> {
+      long term = found.hardState().term() + 1;
+      Buffer alone = new Configuration(cluster.text(), List.of(founder)).toBuffer();
+      return log.append(new HardState(founder.serverId(), cluster.text(), term, ServerId.NONE),
+        List.of(new LogEntry(found.lastIndex() + 1, term, EntryType.CONFIGURATION, alone)));
+    }).eventually(log::close);
+  }
+
+  /** For storage in memory: the same content, with a snapshot that names another cluster. */
+  Future<Storage> passedTo(ClusterId cluster) {
+    SnapshotStore copy = InMemorySnapshots.create();
+    return Future.all(snapshots.open(), copy.open()).compose(open -> snapshots.newest())
+      .compose(newest -> newest.map(reader -> {
+        SnapshotMeta meta = reader.meta();
+        return copy.create(new SnapshotMeta(meta.lastIncludedIndex(), meta.lastIncludedTerm(),
+          meta.configuration().of(cluster.text()), meta.configurationIndex())).compose(writer -> copy(reader, writer));
+      }).orElse(Future.succeededFuture())).eventually(copy::close).map(new Storage(log, copy));
+  }
+
+  /** A loop, because stores in memory answer at once: composed Futures would overflow the stack. */
+  private static Future<Void> copy(SnapshotStore.Reader from, SnapshotStore.Writer to) {
+    for (long offset = 0; offset < from.size(); ) {
+      Buffer chunk = from.read(offset, SnapshotOptions.DEFAULT_CHUNK_BYTES).result();
+      to.write(chunk);
+      offset += chunk.length();
+    }
+    return to.commit();
+  }
+}

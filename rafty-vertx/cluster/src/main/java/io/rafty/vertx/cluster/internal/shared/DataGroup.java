@@ -1,0 +1,459 @@
+package io.rafty.vertx.cluster.internal.shared;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.ClusterException.Reason;
+import io.rafty.vertx.cluster.OnLostMajority;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.directory.Command;
+import io.rafty.vertx.cluster.internal.directory.DataPlan;
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.ClusterId;
+import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.Group;
+import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.group.Reaper;
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedStateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The Raft group of maps, counters and locks. It has a log and connections of its own, so that large maps do not hold
+ * up the event bus. The first node that needs it founds it; then every node keeps a replica.
+ *
+ * <p>The directory's {@link DataPlan} says which data is the cluster's. After a merger, a node may hold other data. It
+ * never discards that by itself, except under {@link OnLostMajority#CONTINUE}.
+ */
+public final class DataGroup implements Group.Owner<SharedStateMachine> {
+
+  /** How this node stands to the cluster's data. */
+  public enum State {
+    /** The cluster has no shared data, and this node has none. */
+    UNUSED,
+    /** The cluster's data has too few voters to be opened. */
+    FORMING,
+    /** The cluster's data is open, but this node lacks an up-to-date copy, or a majority. */
+    WAITING,
+    /** Calls go through. */
+    SERVING,
+    /** This node holds data that is to become the cluster's, which has none or younger. */
+    OFFERING,
+    /** This node holds data, but the cluster goes on with other. A person must choose. */
+    SET_ASIDE,
+    /** This node is leaving. */
+    CLOSED
+  }
+
+  public static final String NAME = "data";
+
+  /** With so many voters, the data outlives any one node. */
+  private static final int SAFE_VOTERS = 3;
+
+  private static final int MOST_WAITING = 65_536;
+
+
+  private record Caller(long deadline, Promise<RaftSharedData> promise) {
+  }
+
+  private final Self self;
+  private final Host host;
+  private final Supplier<Optional<Replica<Directory>>> directory;
+  private final Group<SharedStateMachine> group;
+  private final Runnable opened;
+  private final Reaper reaper;
+  private final boolean durable;
+  private final SnapshotRefresh refresh = new SnapshotRefresh();
+  private final Deque<Caller> waiting = new ArrayDeque<>();
+  private final Handover handover;
+  private Optional<DataAccess> access = Optional.empty();
+  /** The origin of the data in the folder. */
+  private Optional<String> stored = Optional.empty();
+  private long nextResume;
+  private DataPlan plan = DataPlan.NONE;
+  /** The origin of the last plan that was open while this node held no other data: writes to it may be acknowledged. */
+  private String used = "";
+  private long plannedAt;
+  private int nodesAtPlan;
+  /** This node founds the group if the plan has this mark, and only once. */
+  private String mark;
+  private Future<?> proposal = Future.succeededFuture();
+  /** Why no node founds the group, although none has a replica; may be empty. */
+  private String obstacle = "";
+  private String warnedOf = "";
+  private boolean closed;
+
+  /** {@code directory} is empty while the node is not listed. {@code opened} is called when a replica is usable. */
+  public DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, Runnable opened) {
+    this.self = self;
+    this.host = self.host();
+    this.directory = directory;
+    this.opened = opened;
+    this.durable = !self.options().getDataFolder().isEmpty();
+    this.group = new Group<>(NAME, self, durable, this);
+    this.reaper = new Reaper(self, dead -> Future.succeededFuture());
+    this.handover = new Handover(self, group, directory);
+    this.mark = ClusterId.newOrigin(host);
+    this.nextResume = host.env().now();
+  }
+
+  public Group<SharedStateMachine> group() {
+    return group;
+  }
+
+  /** Also while the replica is reading the folder, or others would conclude that there is no data. */
+  public Optional<Seat> seat() {
+    return group.seat()
+      .or(() -> stored.map(origin -> new Seat(NAME, ClusterId.parse(origin), 0, "", "", 0, 0, List.of())));
+  }
+
+  /** Reads the data folder, if there is one. */
+  public Future<?> open() {
+    return !durable ? Future.succeededFuture() : host.dataFolder().owner().onSuccess(hard ->
+      stored = Optional.of(ClusterId.parse(hard.clusterId()).origin()).filter(origin -> !hard.fresh()));
+  }
+
+  public State state() {
+    if (closed) {
+      return State.CLOSED;
+    }
+    Optional<String> other = otherData();
+    if (other.isPresent()) {
+      return plan.equals(DataPlan.NONE) || other.get().equals(used) && plan.yieldsTo(used, host.wallClock())
+        ? State.OFFERING : State.SET_ASIDE;
+    }
+    if (!plan.open()) {
+      return plan.equals(DataPlan.NONE) ? State.UNUSED : State.FORMING;
+    }
+    return access.filter(DataAccess::usable).isPresent() && isInUse() ? State.SERVING : State.WAITING;
+  }
+
+  /** True if the present replica has been up to date, and calls go to it. */
+  private boolean isInUse() {
+    return group.replica().filter(own -> own.established() && access.filter(open -> open.isAt(own)).isPresent())
+      .isPresent();
+  }
+
+  /** The origin of the data that this node holds. */
+  private Optional<String> held() {
+    return stored.or(() -> group.replica().filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
+      .map(own -> own.cluster().origin()));
+  }
+
+  /** The same, if that data is not the cluster's, and must be kept. */
+  private Optional<String> otherData() {
+    return held().filter(origin -> !origin.equals(plan.origin()) && (durable || origin.equals(used)));
+  }
+
+  public boolean holdsOtherData() {
+    return otherData().isPresent();
+  }
+
+  /** True if the cluster has no shared data, or this node has an up-to-date copy. */
+  public boolean ready() {
+    return switch (state()) {
+      case UNUSED, FORMING -> stored.isEmpty();
+      case SERVING -> true;
+      case WAITING, OFFERING, SET_ASIDE, CLOSED -> false;
+    };
+  }
+
+  /** The shared data for one operation. Callers are served in order. */
+  public Future<RaftSharedData> current() {
+    if (waiting.isEmpty() && usable().isPresent()) {
+      return Future.succeededFuture(usable().get());
+    }
+    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || isInUse() && plan.open());
+    if (closed || cutOff || state() == State.SET_ASIDE) {
+      return Future.failedFuture(unavailable());
+    }
+    if (waiting.size() >= MOST_WAITING) {
+      return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, MOST_WAITING
+        + " calls wait for this node's copy of the shared data: retry later"));
+    }
+    Caller caller = new Caller(host.env().now() + 2 * self.options().getNodeTimeout(), Promise.promise());
+    waiting.add(caller);
+    changed();
+    return caller.promise.future();
+  }
+
+  private Optional<RaftSharedData> usable() {
+    return access.filter(open -> state() == State.SERVING).map(DataAccess::data);
+  }
+
+  public ClusterException unavailable() {
+    return switch (state()) {
+      case CLOSED -> Failures.left();
+      case SET_ASIDE -> setAside();
+      default -> new ClusterException(Reason.NO_MAJORITY, "the shared data is not available: " + trouble()
+        + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
+    };
+  }
+
+  /** Only a person can tell which data to keep. */
+  private ClusterException setAside() {
+    if (durable) {
+      return new ClusterException(Reason.DATA_FOLDER, self.options().getDataFolder() + " has other shared data"
+        + " than the cluster. To keep the cluster's, move this folder away; to keep this, stop all nodes and move the"
+        + " folders with the other data away");
+    }
+    return new ClusterException(Reason.DATA_SET_ASIDE, "two clusters with shared data have merged, and this node keeps"
+      + " its own unused. To discard it, restart the nodes that say this; to discard the other data instead, stop the"
+      + " nodes that are ready. Let each node close, and do not kill it");
+  }
+
+  private String trouble() {
+    if (group.replica().isEmpty()) {
+      return obstacle.isEmpty() ? Failures.noMajority().getMessage() : obstacle;
+    }
+    Replica<SharedStateMachine> own = group.replica().get();
+    Configuration members = own.configuration();
+    if (own.hasMajority() || members.voters().isEmpty()
+      || !own.established() && own.node().state().leaderId().isPresent()) {
+      return "it is still being copied between the nodes; retry later";
+    }
+    return "this node reaches no majority of its voters, last seen at " + members.everybody().stream()
+      .filter(member -> members.isVoter(member.id())).map(Replica::nodeAddress).toList()
+      + "; retry later, and check the network and those nodes";
+  }
+
+  public void tick() {
+    // No plan can be opened during an outage, so that time does not count.
+    plannedAt = directory.get().isEmpty() ? host.env().now() : plannedAt;
+    access.ifPresent(DataAccess::tick);
+    changed();
+    if (!plan.equals(DataPlan.NONE) || !waiting.isEmpty() || group.replica().isPresent()) {
+      group.tick();
+    }
+    group.replica().filter(own -> !durable).ifPresent(own -> reaper.tick(own, List::of));
+    group.replica().filter(own -> !durable).ifPresent(refresh::tick);
+    while (!waiting.isEmpty() && waiting.peek().deadline <= host.env().now()) {
+      waiting.remove().promise.fail(unavailable());
+    }
+  }
+
+  @Override
+  public void changed() {
+    if (closed) {
+      return;
+    }
+    directory.get().ifPresent(this::follow);
+    updateAccess();
+    while (!waiting.isEmpty() && usable().isPresent()) {
+      waiting.remove().promise.complete(usable().get());
+    }
+    if (state() == State.SET_ASIDE) {
+      failWaiting();
+    }
+  }
+
+  private void failWaiting() {
+    while (!waiting.isEmpty()) {
+      waiting.remove().promise.fail(unavailable());
+    }
+  }
+
+  /** Between two replicas, the access stays open: its locks last as long as their lease. */
+  private void updateAccess() {
+    boolean aside = state() == State.SET_ASIDE;
+    Optional<Replica<SharedStateMachine>> own = group.replica();
+    if (access.filter(open -> aside || !accepts(open.cluster())
+      || own.filter(next -> !open.moveTo(next) && next.established()).isPresent()).isPresent()) {
+      access.get().data().close();
+      access = Optional.empty();
+    }
+    access = access.or(() -> own.filter(first -> first.established() && accepts(first.cluster()) && !aside)
+      .map(first -> new DataAccess(self, first, opened)));
+  }
+
+  private void follow(Replica<Directory> nodes) {
+    boolean news = !plan.equals(nodes.machine().dataPlan());
+    if (news) {
+      plan = nodes.machine().dataPlan();
+      plannedAt = host.env().now();
+      nodesAtPlan = addresses().size();
+    }
+    stored = held().filter(origin -> durable);
+    used = plan.open() && held().orElse(plan.origin()).equals(plan.origin()) ? plan.origin() : used;
+    // also after a failure of the disk: the others may be unable to elect a leader without this replica
+    if (stored.isPresent() && group.vacant() && host.env().now() >= nextResume) {
+      nextResume = host.env().now() + self.options().getNodeTimeout();
+      group.resume(addresses());
+    }
+    switch (state()) {
+      case OFFERING -> offer(otherData().orElseThrow());
+      case SET_ASIDE -> keepAside();
+      default -> takePart(nodes, news);
+    }
+  }
+
+  /**
+   * The cluster must not come to wait for a few nodes that may be gone. So data is offered only with a majority, unless
+   * its folders have just been opened; and data in memory, like new data, is opened only when it has enough voters.
+   */
+  private void offer(String origin) {
+    if (group.hasMajority() || !origin.equals(used)) {
+      propose(plan, new DataPlan(origin, durable || !plan.equals(DataPlan.NONE)));
+    }
+  }
+
+  private void keepAside() {
+    if (!durable && self.options().getOnLostMajority() == OnLostMajority.CONTINUE) {
+      group.abandon("the cluster has other shared data, and option 'onLostMajority' is CONTINUE: this node discards"
+        + " its own");
+    } else if (!used.isEmpty() && !warnedOf.equals(plan.origin())) {
+      // A node that is starting fails with this message instead.
+      warnedOf = plan.origin();
+      host.log(Env.Level.WARNING, setAside().getMessage());
+    }
+  }
+
+  private void takePart(Replica<Directory> nodes, boolean news) {
+    if (held().filter(origin -> !origin.equals(plan.origin())).isPresent()) {
+      group.abandon("the cluster has other shared data, and that of this node was never in use");
+    } else if (plan.wasBegunBy(mark) && group.vacant()) {
+      mark = ClusterId.newOrigin(host);
+      group.found(plan.origin());
+    } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
+      // Until its configuration is committed, the group would still die with its founder.
+      proposeAfter(group.replica().get()::commitConfiguration, plan, new DataPlan(plan.origin(), true));
+    } else if (!durable && (needsNewData() || stalled() && group.replica().isPresent())) {
+      propose(plan, DataPlan.begin(nodes.cluster(), mark));
+    } else if (news) {
+      group.tick();
+    }
+  }
+
+  private boolean needsNewData() {
+    return !waiting.isEmpty() && (plan.equals(DataPlan.NONE) || stalled());
+  }
+
+  /** True if the founder seems to have died. It has acknowledged nothing in this cluster. */
+  private boolean stalled() {
+    return !plan.open() && host.env().now() - plannedAt > self.options().getNodeTimeout() * 3 / 2
+      && group.replica().flatMap(own -> own.node().state().leaderId()).isEmpty();
+  }
+
+  private boolean isSafe(Replica<SharedStateMachine> own, Replica<Directory> nodes) {
+    return own.hasMajority() && !own.configuration().joint() && own.configuration().voters().size()
+      >= Math.min(Math.min(SAFE_VOTERS, self.options().getMaxVoters()), handover.takers(nodes));
+  }
+
+  private void propose(DataPlan expected, DataPlan next) {
+    proposeAfter(Future::succeededFuture, expected, next);
+  }
+
+  private void proposeAfter(Supplier<Future<?>> first, DataPlan expected, DataPlan next) {
+    directory.get().filter(nodes -> proposal.isComplete()).ifPresent(nodes -> proposal = first.get()
+      .compose(done -> nodes.node().request(new Command.Plan(expected, next).toJson().toBuffer()))
+      .compose(decided -> nodes.confirm()));
+  }
+
+  @Override
+  public void surveyed(RollCall roll) {
+    roll.answers().values().forEach(handover::heard);
+  }
+
+  /** Begins with empty data only if every node has answered that it has none. */
+  @Override
+  public void called(RollCall roll) {
+    if (durable) {
+      group.reseed(roll.answers().keySet().stream().filter(address -> !address.equals(self.address())
+        && roll.answers().get(address).seat(NAME).filter(seat -> accepts(seat.cluster())).isPresent()).toList());
+    }
+    boolean nowhere = group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
+      && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
+    obstacle = nowhere ? reasonNotToBegin() : "";
+    if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
+      if (plan.open()) {
+        host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
+      }
+      propose(plan, DataPlan.begin(directory.get().orElseThrow().cluster(), mark));
+    }
+  }
+
+  /** Absent nodes may have the data on their disks, or still grant its locks behind a cut network. */
+  private String reasonNotToBegin() {
+    RaftClusterOptions options = self.options();
+    boolean founderAway = durable && addresses().size() < nodesAtPlan;
+    if (founderAway || plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
+      return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
+    }
+    int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes() : options.getPeers().size() / 2 + 1;
+    return !durable || addresses().size() >= needed ? "" : "the data folders of the running nodes are empty, but those"
+      + " of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
+  }
+
+  @Override
+  public void tune(RaftOptions options) {
+    long logBytes = Math.max(options.getSnapshots().getLogBytes(),
+      SnapshotRefresh.logBytes(self.options().getSharedData()));
+    options.setSnapshots(new SnapshotOptions().setLogBytes(logBytes));
+  }
+
+  @Override
+  public SharedStateMachine newMachine() {
+    return SharedStateMachine.create();
+  }
+
+  @Override
+  public Future<List<String>> candidates() {
+    return Future.succeededFuture(addresses());
+  }
+
+  private List<String> addresses() {
+    return directory.get().stream().flatMap(nodes -> nodes.machine().nodes().stream())
+      .map(node -> node.enrolled().address()).toList();
+  }
+
+  /** Replicas that hold other data than the cluster keep to each other. */
+  @Override
+  public boolean accepts(ClusterId cluster) {
+    return cluster.origin().equals(otherData().orElse(plan.origin()));
+  }
+
+  /** Waits for the nodes that are joining to enter this group: all others may be about to leave, too. */
+  public void whenShared(long deadline, Runnable leave) {
+    if (durable || holdsOtherData()) {
+      leave.run();
+    } else {
+      handover.await(deadline, leave);
+    }
+  }
+
+  /** Releases this node's locks, then its vote. */
+  public Future<Void> leave(long millis) {
+    Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !holdsOtherData()
+      && !handover.lacksCopies(nodes));
+    boolean serving = state() == State.SERVING;
+    Future<Void> released = access.map(open -> open.data().close()).filter(answer -> serving)
+      .orElse(Future.succeededFuture());
+    closed = true;
+    failWaiting();
+    return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3))
+      .compose(gone -> served.filter(nodes -> wasLast()).map(this::endPlan).orElse(Future.succeededFuture()));
+  }
+
+  private boolean wasLast() {
+    return group.replica().filter(own -> accepts(own.cluster())
+      && own.configuration().everybody().stream().allMatch(member -> member.id().equals(own.id()))).isPresent();
+  }
+
+  /** All nodes with this data have stopped. Those that start in this moment, or hold other data, must not wait. */
+  private Future<Void> endPlan(Replica<Directory> nodes) {
+    return nodes.node().request(new Command.Plan(plan, DataPlan.NONE).toJson().toBuffer()).mapEmpty();
+  }
+}

@@ -1,0 +1,76 @@
+package io.rafty.vertx.cluster.internal.shared;
+
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Group;
+import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.cluster.internal.group.Timing;
+import io.vertx.core.Future;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Knows which nodes have yet to take a copy of shared data in memory, and lets a closing node wait for them. */
+final class Handover {
+
+  private final Host host;
+  private final Timing timing;
+  private final Group<?> group;
+  private final Supplier<Optional<Replica<Directory>>> directory;
+  /** The nodes without a replica that have answered when this one began to close. */
+  private final Set<String> alive = new HashSet<>();
+  /** The nodes that hold other data, and so take no copy. */
+  private final Set<String> aside = new HashSet<>();
+
+  Handover(Self self, Group<?> group, Supplier<Optional<Replica<Directory>>> directory) {
+    this.host = self.host();
+    this.timing = self.timing();
+    this.group = group;
+    this.directory = directory;
+  }
+
+  void heard(Presence there) {
+    if (there.aside()) {
+      aside.add(there.nodeId());
+    } else {
+      aside.remove(there.nodeId());
+    }
+    directory.get().ifPresent(nodes -> aside.removeIf(id -> nodes.machine().node(id).isEmpty()));
+  }
+
+  /** The number of nodes that have a copy, or will take one. */
+  long takers(Replica<Directory> nodes) {
+    List<String> members = group.replica().map(Replica::nodesWithAddress).orElse(List.of());
+    return nodes.machine().nodes().stream().filter(node -> members.contains(node.id()) || !aside.contains(node.id()))
+      .count();
+  }
+
+  /** Runs {@code leave} when all nodes have entered the group, or at the deadline. */
+  void await(long deadline, Runnable leave) {
+    Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
+    host.atMost(timing.tick(), Future.join(directory.get().stream().flatMap(nodes -> nodes.machine().nodes().stream())
+      .map(node -> node.enrolled().address()).filter(address -> !holders.isEmpty() && !holders.contains(address))
+      .map(address -> host.ask(address).onSuccess(there -> alive.add(there.nodeId())).onSuccess(this::heard)).toList()))
+      .onComplete(asked -> awaitCopies(deadline, leave));
+  }
+
+  private void awaitCopies(long deadline, Runnable leave) {
+    long rest = deadline - host.env().now();
+    if (rest > 0 && directory.get().filter(this::lacksCopies).isPresent()) {
+      host.env().schedule(Math.min(rest, timing.tick() / 10), () -> awaitCopies(deadline, leave));
+    } else {
+      leave.run();
+    }
+  }
+
+  /** A node that the group has removed is dead or leaving, unless it answers: then it may be on its way back. */
+  boolean lacksCopies(Replica<Directory> nodes) {
+    return group.replica().filter(own -> own.counts() && own.inContact())
+      .filter(own -> !nodes.nodesWithAddress().stream().filter(id -> !aside.contains(id))
+        .allMatch(id -> (alive.contains(id) ? own.nodesWithAddress() : own.nodesEver()).contains(id))).isPresent();
+  }
+}

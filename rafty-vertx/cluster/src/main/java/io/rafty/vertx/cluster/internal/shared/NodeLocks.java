@@ -1,0 +1,111 @@
+package io.rafty.vertx.cluster.internal.shared;
+
+import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedDataException;
+import io.rafty.vertx.shared.SharedDataException.Reason;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The locks that this node holds. Logs those that are lost, and lets a closing node wait for their holders. */
+public final class NodeLocks {
+
+  private final Host host;
+  private final Supplier<Future<RaftSharedData>> data;
+  private final Set<Held> held = new HashSet<>();
+  private final Promise<Void> allReleased = Promise.promise();
+  private boolean closing;
+
+  public NodeLocks(Host host, Supplier<Future<RaftSharedData>> data) {
+    this.host = host;
+    this.data = data;
+  }
+
+  /** Must be called, and the lock released, on the node's thread. */
+  public Future<FencedLock> lock(String name, long timeoutMillis) {
+    return data.get().compose(shared -> shared.getLockWithTimeout(name, timeoutMillis)).compose(lock -> {
+      if (closing) {
+        lock.release();
+        return Future.failedFuture(Failures.left());
+      }
+      return Future.succeededFuture(hold(name, lock));
+    }, failure -> Future.failedFuture(inTheWordsOfVertx(name, failure)));
+  }
+
+  /** Vert.x has no type for a busy lock, so applications know it by these words. */
+  private static Throwable inTheWordsOfVertx(String name, Throwable failure) {
+    return failure instanceof SharedDataException busy && busy.reason() == Reason.TIMEOUT
+      ? new SharedDataException(Reason.TIMEOUT, "Timed out waiting to get lock " + name + ": " + busy.getMessage())
+      : failure;
+  }
+
+  private FencedLock hold(String name, FencedLock lock) {
+    Held own = new Held(lock);
+    held.add(own);
+    lock.lost().onComplete(lost -> {
+      host.log(Env.Level.WARNING, "lock '" + name + "' with token " + lock.token() + " is lost, and another node may"
+        + " get it: " + (closing ? "this node leaves the cluster" : "its lease has ended. Look for a pause or an"
+        + " outage, or raise option 'sharedData.leaseMillis'"));
+      ended(own);
+    });
+    return own;
+  }
+
+  private void ended(Held own) {
+    held.remove(own);
+    if (closing && held.isEmpty()) {
+      allReleased.tryComplete();
+    }
+  }
+
+  /**
+   * Grants no more locks, and waits a while for those that are held. Code that works under a lock can outlast its
+   * verticle: for example, if the lock was granted while Vert.x undeployed that.
+   */
+  public Future<Void> close(long millis) {
+    closing = true;
+    return held.isEmpty() ? Future.succeededFuture() : host.atMost(millis, allReleased.future());
+  }
+
+  private final class Held implements FencedLock {
+
+    private final FencedLock lock;
+
+    private Held(FencedLock lock) {
+      this.lock = lock;
+    }
+
+    @Override
+    public long token() {
+      return lock.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return lock.isHeld();
+    }
+
+    @Override
+    public Future<Void> lost() {
+      return lock.lost();
+    }
+
+    @Override
+    public Future<Void> unlock() {
+      Future<Void> unlocked = lock.unlock();
+      ended(this);
+      return unlocked;
+    }
+
+    @Override
+    public void release() {
+      unlock();
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.rafty.vertx.cluster.internal.shared;
+
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.shared.SharedStateMachine;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+
+/**
+ * Keeps the log and the snapshot of the shared data small beside the data. A snapshot in memory keeps what has been
+ * removed since, and the log is cut only at a snapshot, which an idle node would never take.
+ */
+final class SnapshotRefresh {
+
+  private Future<?> taking = Future.succeededFuture();
+
+  /** The bytes of commands between two snapshots. Each snapshot visits all entries, so more of them call for fewer. */
+  static long logBytes(SharedDataOptions options) {
+    return Math.min(options.getMaxBytes(), (long) (Runtime.getRuntime().maxMemory() * options.getMaxHeapShare())) / 8;
+  }
+
+  /** Called at each tick for a replica in memory. After a failure, the next tick tries again. */
+  void tick(Replica<SharedStateMachine> own) {
+    if (taking.isComplete() && own.hasMajority() && own.machine().snapshotWouldFreeMemory()) {
+      taking = own.node().snapshot().compose(SnapshotStore.Reader::close);
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package io.rafty.vertx.cluster.internal.vertx;
+
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.cluster.internal.ClusterNode;
+import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.RaftSharedData;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.AsyncMap;
+import io.vertx.core.shareddata.Counter;
+import io.vertx.core.shareddata.Lock;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Maps, counters and locks as Vert.x knows them. Each call moves to Raft's thread, and its result back to the caller's
+ * context. Only bytes and numbers cross, so no code of the application can hold up Raft.
+ */
+public final class ClusterData {
+
+  private static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
+
+  private static final long WAITING_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+
+  private final Vertx application;
+  private final Intake intake;
+  private final ClusterNode node;
+  private final Supplier<Future<RaftSharedData>> current;
+
+  /** Asks the node at each call, on Raft's thread, since the replica may be replaced. */
+  public ClusterData(Vertx application, Env env, ClusterNode node) {
+    this.application = application;
+    this.intake = new Intake(env, WAITING_BYTES);
+    this.node = node;
+    this.current = node::sharedData;
+  }
+
+  public <K, V> AsyncMap<K, V> map(String name) {
+    return new ClusterMap<>(new ClusterMap.Store() {
+      @Override
+      public <T> Future<T> call(long bytes, Function<AsyncMap<Buffer, Buffer>, Future<T>> work) {
+        return onRaft(Intake.Kind.DATA, bytes,
+          () -> current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES)).compose(work));
+      }
+    });
+  }
+
+  public Counter counter(String name) {
+    return new ClusterCounter(name);
+  }
+
+  /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
+  public Future<Lock> lock(String name, long timeoutMillis) {
+    Promise<Void> lost = Env.of(application).promise();
+    return onRaft(Intake.Kind.LOCK, 0, () -> node.lock(name, timeoutMillis).map(held -> {
+      held.lost().onComplete(result -> deliver(lost, result));
+      return new ClusterLock(held, lost.future());
+    }), Lock::release);
+  }
+
+  private <T> Future<T> onRaft(Intake.Kind kind, long bytes, Supplier<Future<T>> work) {
+    return onRaft(kind, bytes, work, result -> { });
+  }
+
+  /** Passes a result to {@code unclaimed} if the caller's context has ended in the meantime. */
+  private <T> Future<T> onRaft(Intake.Kind kind, long bytes, Supplier<Future<T>> work, Consumer<T> unclaimed) {
+    try {
+      Promise<T> promise = Env.of(application).promise();
+      intake.submit(kind, bytes, work, (result, failure) -> {
+        if (failure != null) {
+          deliver(promise, Future.failedFuture(failure));
+        } else if (!deliver(promise, Future.succeededFuture(result))) {
+          unclaimed.accept(result);
+        }
+      });
+      // a context that has ended cannot pass a refusal on
+      return promise.future().failed() ? Future.failedFuture(promise.future().cause()) : promise.future();
+    } catch (RejectedExecutionException left) {
+      return Future.failedFuture(Failures.left());
+    }
+  }
+
+  private static <T> boolean deliver(Promise<T> promise, AsyncResult<T> result) {
+    try {
+      promise.handle(result);
+      return true;
+    } catch (RejectedExecutionException contextEnded) {
+      return false;
+    }
+  }
+
+  private final class ClusterLock implements FencedLock {
+
+    private final FencedLock held;
+    private final Future<Void> lost;
+    private volatile boolean released;
+
+    private ClusterLock(FencedLock held, Future<Void> lost) {
+      this.held = held;
+      this.lost = lost;
+    }
+
+    @Override
+    public long token() {
+      return held.token();
+    }
+
+    @Override
+    public boolean isHeld() {
+      return !released && held.isHeld();
+    }
+
+    @Override
+    public Future<Void> lost() {
+      return lost;
+    }
+
+    @Override
+    public Future<Void> unlock() {
+      released = true;
+      return onRaft(Intake.Kind.RELEASE, 0, held::unlock);
+    }
+
+    @Override
+    public void release() {
+      released = true;
+      intake.submit(Intake.Kind.RELEASE, 0, held::unlock, (done, failure) -> { });
+    }
+  }
+
+  private final class ClusterCounter implements Counter {
+
+    private final String name;
+
+    private ClusterCounter(String name) {
+      this.name = name;
+    }
+
+    private <T> Future<T> call(Function<Counter, Future<T>> work) {
+      return onRaft(Intake.Kind.DATA, 0, () -> current.get().compose(data -> data.getCounter(name)).compose(work));
+    }
+
+    @Override
+    public Future<Long> get() {
+      return call(Counter::get);
+    }
+
+    @Override
+    public Future<Long> incrementAndGet() {
+      return call(Counter::incrementAndGet);
+    }
+
+    @Override
+    public Future<Long> getAndIncrement() {
+      return call(Counter::getAndIncrement);
+    }
+
+    @Override
+    public Future<Long> decrementAndGet() {
+      return call(Counter::decrementAndGet);
+    }
+
+    @Override
+    public Future<Long> addAndGet(long value) {
+      return call(counter -> counter.addAndGet(value));
+    }
+
+    @Override
+    public Future<Long> getAndAdd(long value) {
+      return call(counter -> counter.getAndAdd(value));
+    }
+
+    @Override
+    public Future<Boolean> compareAndSet(long expected, long value) {
+      return call(counter -> counter.compareAndSet(expected, value));
+    }
+  }
+}

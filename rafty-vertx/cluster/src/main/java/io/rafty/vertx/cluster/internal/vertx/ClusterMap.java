@@ -1,0 +1,171 @@
+package io.rafty.vertx.cluster.internal.vertx;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.AsyncMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/** A map of objects on a map of bytes. Objects are encoded during the call, and decoded on the caller's context. */
+final class ClusterMap<K, V> implements AsyncMap<K, V> {
+
+  /** The map of bytes. */
+  interface Store {
+
+    /** Runs work that holds so many bytes on Raft's thread. The result completes on the caller's context. */
+    <T> Future<T> call(long bytes, Function<AsyncMap<Buffer, Buffer>, Future<T>> work);
+  }
+
+  private final Store store;
+
+  ClusterMap(Store store) {
+    this.store = store;
+  }
+
+  private <T> Future<T> withKey(K key, Function<Buffer, Future<T>> work) {
+    try {
+      return work.apply(Serialization.encodeKey(key));
+    } catch (RuntimeException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  private <T> Future<T> withEntry(K key, V value, BiFunction<Buffer, Buffer, Future<T>> work) {
+    return withKey(key, bytes -> work.apply(bytes, Serialization.encode(value)));
+  }
+
+  private static long bytes(Buffer... held) {
+    long bytes = 0;
+    for (Buffer each : held) {
+      bytes += each.length();
+    }
+    return bytes;
+  }
+
+  private V orNull(Buffer value) {
+    return value == null ? null : Serialization.decode(value);
+  }
+
+  private Future<Boolean> ifEqual(Buffer key, V expected, Function<Buffer, Future<Boolean>> write) {
+    Buffer bytes = Serialization.encode(expected);
+    return ifEqual(key, bytes, bytes, write);
+  }
+
+  /**
+   * The cluster compares bytes, but equal values may differ in them. So after a refusal, this compares the stored value
+   * by {@code equals}, and tries again with its bytes. Only another caller's write leads to a further round.
+   */
+  private Future<Boolean> ifEqual(Buffer key, Buffer expected, Buffer tried, Function<Buffer, Future<Boolean>> write) {
+    return write.apply(tried).compose(written -> written ? Future.succeededFuture(true)
+      : store.call(bytes(key), map -> map.get(key))
+        .compose(stored -> Objects.deepEquals(orNull(expected), orNull(stored))
+          ? ifEqual(key, expected, stored, write) : Future.succeededFuture(false)));
+  }
+
+  @Override
+  public Future<V> get(K key) {
+    return withKey(key, k -> store.call(bytes(k), map -> map.get(k))).map(this::orNull);
+  }
+
+  @Override
+  public Future<Void> put(K key, V value) {
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.put(k, v)));
+  }
+
+  @Override
+  public Future<Void> put(K key, V value, long ttl) {
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.put(k, v, ttl)));
+  }
+
+  @Override
+  public Future<V> putIfAbsent(K key, V value) {
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.putIfAbsent(k, v))).map(this::orNull);
+  }
+
+  @Override
+  public Future<V> putIfAbsent(K key, V value, long ttl) {
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.putIfAbsent(k, v, ttl)))
+      .map(this::orNull);
+  }
+
+  @Override
+  public Future<V> remove(K key) {
+    return withKey(key, k -> store.call(bytes(k), map -> map.remove(k))).map(this::orNull);
+  }
+
+  @Override
+  public Future<Boolean> removeIfPresent(K key, V value) {
+    return withKey(key, k -> ifEqual(k, value, old -> store.call(bytes(k, old), map -> map.removeIfPresent(k, old))));
+  }
+
+  @Override
+  public Future<V> replace(K key, V value) {
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.replace(k, v))).map(this::orNull);
+  }
+
+  @Override
+  public Future<V> replace(K key, V value, long ttl) {
+    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.replace(k, v, ttl))).map(this::orNull);
+  }
+
+  @Override
+  public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
+    return withEntry(key, newValue, (k, v) ->
+      ifEqual(k, oldValue, old -> store.call(bytes(k, old, v), map -> map.replaceIfPresent(k, old, v))));
+  }
+
+  @Override
+  public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
+    return withEntry(key, newValue, (k, v) ->
+      ifEqual(k, oldValue, old -> store.call(bytes(k, old, v), map -> map.replaceIfPresent(k, old, v, ttl))));
+  }
+
+  @Override
+  public Future<Void> clear() {
+    return store.call(0, AsyncMap::clear);
+  }
+
+  @Override
+  public Future<Integer> size() {
+    return store.call(0, AsyncMap::size);
+  }
+
+  @Override
+  public Future<Set<K>> keys() {
+    return store.call(0, AsyncMap::keys).map(keys -> keys.stream().map(Serialization::<K>decode).collect(toSet()));
+  }
+
+  /** Drops the bytes of each value once it is decoded: the heap may have no room for two more copies of a map. */
+  @Override
+  public Future<List<V>> values() {
+    return store.call(0, AsyncMap::values).map(stored -> {
+      List<V> values = new ArrayList<>(stored.size());
+      for (int i = 0; i < stored.size(); i++) {
+        values.add(Serialization.decode(stored.set(i, null)));
+      }
+      return values;
+    });
+  }
+
+  /** Drops the bytes as {@link #values} does. */
+  @Override
+  public Future<Map<K, V>> entries() {
+    return store.call(0, AsyncMap::entries).map(stored -> {
+      Map<K, V> entries = new HashMap<>();
+      for (Iterator<Map.Entry<Buffer, Buffer>> rest = stored.entrySet().iterator(); rest.hasNext(); rest.remove()) {
+        Map.Entry<Buffer, Buffer> next = rest.next();
+        entries.put(Serialization.decode(next.getKey()), Serialization.decode(next.getValue()));
+      }
+      return entries;
+    });
+  }
+}

@@ -1,0 +1,28 @@
+package io.rafty.vertx.cluster.internal.vertx;
+
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** The version of Vert.x on the class path; empty if it cannot be told. */
+public record VertxVersion(String text) {
+
+  public static VertxVersion onClassPath() {
+    try (InputStream in = Vertx.class.getResourceAsStream("/META-INF/vertx/vertx-version.txt")) {
+      return new VertxVersion(in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8).strip());
+    } catch (IOException unreadable) {
+      return new VertxVersion("");
+    }
+  }
+
+  /** Names this version if a class or method is missing because of it. Older versions that work are not refused. */
+  public Optional<IllegalStateException> tooOld(Throwable failure) {
+    if (failure instanceof LinkageError && text.matches("([0-4]|5\\.[01])\\..*")) {
+      return Optional.of(new IllegalStateException("Vert.x " + text + " is too old: the cluster manager needs Vert.x"
+        + " 5.2 or later. Raise the version of all io.vertx dependencies, or of their BOM", failure));
+    }
+    return Optional.empty();
+  }
+}

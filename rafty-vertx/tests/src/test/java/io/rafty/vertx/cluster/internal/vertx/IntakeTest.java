@@ -1,0 +1,118 @@
+package io.rafty.vertx.cluster.internal.vertx;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.internal.vertx.Intake.Kind;
+import io.rafty.vertx.node.PassingTime;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A burst of calls waits beside Raft's thread, not on it. */
+class IntakeTest {
+
+  private static final int ROOM_FOR_CALLS = 10_000;
+
+  private final List<Runnable> whenOver = new ArrayList<>();
+  private final PassingTime time = new PassingTime() {
+    @Override
+    public Timer whenOver(Runnable task) {
+      whenOver.add(task);
+      return () -> { };
+    }
+  };
+  private final Intake intake = new Intake(time, (long) ROOM_FOR_CALLS * Intake.CALL_BYTES);
+  /** The calls that have reached Raft, in that order. */
+  private final List<Promise<Integer>> begun = new ArrayList<>();
+
+  private List<Future<Integer>> burst(Kind kind, int calls, int bytes) {
+    return IntStream.range(0, calls).mapToObj(number -> Future.<Integer>future(result ->
+      intake.submit(kind, bytes, () -> Future.future(begun::add), result))).toList();
+  }
+
+  private void answerAll() {
+    for (int i = 0; i < begun.size(); i++) {
+      begun.get(i).tryComplete(i);
+      time.pass(i == begun.size() - 1 ? 10 : 0);
+    }
+  }
+
+  private static void assertOverloaded(Future<?> call) {
+    assertEquals(RejectedException.Reason.OVERLOADED, assertInstanceOf(RejectedException.class, call.cause()).reason());
+  }
+
+  @Test
+  void aBurstReachesRaftInOrderAndOnlyAsFastAsItIsAnswered() {
+    List<Future<Integer>> calls = burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    time.pass(0);
+    assertTrue(begun.size() < Intake.OPEN_CALLS, "sockets and timers have their turn");
+    time.pass(100);
+    assertEquals(Intake.OPEN_CALLS, begun.size());
+
+    answerAll();
+
+    assertEquals(IntStream.range(0, ROOM_FOR_CALLS).boxed().toList(), calls.stream().map(Future::result).toList());
+  }
+
+  @Test
+  void fewerLargeCallsAreOpenAtATime() {
+    burst(Kind.DATA, 4, Intake.OPEN_BYTES / 4);
+    time.pass(100);
+    burst(Kind.DATA, 1, 0);
+    time.pass(100);
+
+    assertEquals(4, begun.size());
+  }
+
+  @Test
+  void callsWithoutRoomAreRefusedAtOnceButNotARelease() {
+    burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    assertOverloaded(burst(Kind.DATA, 1, 0).get(0));
+    assertOverloaded(burst(Kind.LOCK, 1, 0).get(0));
+    Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
+
+    time.pass(100);
+    answerAll();
+
+    assertEquals(ROOM_FOR_CALLS, release.result());
+  }
+
+  @Test
+  void requestsThatWaitForALockDoNotHoldUpOtherCalls() {
+    burst(Kind.LOCK, 2 * Intake.OPEN_CALLS, 0);
+    burst(Kind.DATA, 1, 0);
+    time.pass(100);
+
+    assertEquals(2 * Intake.OPEN_CALLS + 1, begun.size());
+  }
+
+  @Test
+  void aCallThatHasWaitedTooLongIsRefused() {
+    List<Future<Integer>> calls = burst(Kind.DATA, Intake.OPEN_CALLS + 1, 0);
+    Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
+    time.pass(Intake.PATIENCE_MILLIS + 1);
+
+    answerAll();
+
+    assertOverloaded(calls.get(Intake.OPEN_CALLS));
+    assertEquals(Intake.OPEN_CALLS, release.result());
+  }
+
+  @Test
+  void waitingAndLaterCallsFailWhenTheNodeHasLeft() {
+    Future<Integer> waiting = burst(Kind.DATA, Intake.OPEN_CALLS + 1, 0).get(Intake.OPEN_CALLS);
+    time.pass(100);
+
+    whenOver.forEach(Runnable::run);
+
+    assertInstanceOf(ClusterException.class, waiting.cause());
+    assertInstanceOf(ClusterException.class, burst(Kind.LOCK, 1, 0).get(0).cause());
+  }
+}
