@@ -22,6 +22,8 @@ enum Guarantee {
   IN_TIME,
   /** After the faults there is one cluster, of exactly the live nodes and their consumers. */
   HEALS,
+  /** No Raft node reports that replicas differ: whether they do or not, it is a bug. */
+  EQUAL_REPLICAS,
   /** No Raft node stops itself, and no handler throws. */
   NO_FAILURE
 }

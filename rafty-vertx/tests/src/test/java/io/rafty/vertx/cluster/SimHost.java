@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SnapshotOptions;
@@ -143,6 +144,8 @@ final class SimHost implements Host {
         }
       });
     served.put(group, node);
+    node.onEvent(event -> fleet.check(!(event instanceof RaftEvent.Diverged), Guarantee.EQUAL_REPLICAS,
+      () -> owner + " reports " + event + " in " + group));
     return node.onChange(state -> {
       fleet.voters.changed(group, state);
       if (group.equals(DataGroup.NAME)) {
