@@ -122,10 +122,16 @@ class KeyValueClientTest {
     int port = FreePorts.take(1).get(0);
     for (String command : List.of("get key", "put key value", "bench")) {
       List<String> args = new ArrayList<>(List.of(command.split(" ")));
-      args.addAll(List.of("--servers", "localhost:" + port, "--timeout", "200"));
-      assertEquals(3, run(args.toArray(String[]::new)));
-      assertTrue(text(err).matches("the (read|command) was not carried out within 200 ms; errors: localhost:" + port
-        + " could not be reached: .*\n"), text(err));
+      args.addAll(List.of("--servers", "localhost:" + port, "--timeout", ""));
+      // on a busy machine, the timeout may end before the first attempt to connect has
+      int timeout = 100;
+      do {
+        timeout *= 2;
+        args.set(args.size() - 1, String.valueOf(timeout));
+        assertEquals(3, run(args.toArray(String[]::new)));
+      } while (text(err).endsWith("could not be reached yet\n"));
+      assertTrue(text(err).matches("the (read|command) was not carried out within " + timeout + " ms; errors:"
+        + " localhost:" + port + " could not be reached: .*\n"), text(err));
     }
   }
 
