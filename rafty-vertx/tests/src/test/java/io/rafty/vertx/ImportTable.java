@@ -106,7 +106,7 @@ final class ImportTable {
   /**
    * Internal classes of Vert.x that the binding of nodes and clients may use: loggers, the tracer, and the end of a
    * context. {@code EarlyTls} also uses Netty, to handle connections before Vert.x reports them, and {@code
-   * ReproducibleChunk} to mark a buffer.
+   * ReproducibleChunk} to mark a buffer. {@code NameLookup} asks DNS through Netty.
    */
   private static final String OF_VERTX = "io\\.vertx\\.core\\.internal\\.(logging\\.Logger(Factory)?|ContextInternal)";
   /** Only these three classes may need the optional module of the cluster manager. */
@@ -116,6 +116,7 @@ final class ImportTable {
     "ClusterManagerHealth", MANAGER, "ClusterManagerMeters", MANAGER, "ClusterManagerPage", MANAGER,
     "HaBridge", "io\\.vertx\\.core\\.internal\\.VertxInternal",
     "ReproducibleChunk", "io\\.netty\\.buffer\\.\\w+|io\\.vertx\\.core\\.internal\\.buffer\\.BufferInternal",
+    "NameLookup", "io\\.netty\\..*|io\\.vertx\\.core\\.internal\\.(Vertx|Context)Internal",
     "EarlyTls", "io\\.netty\\.(buffer|channel|handler\\.ssl)\\.\\w+");
 
   private ImportTable() {
@@ -123,7 +124,8 @@ final class ImportTable {
 
   private static Row ofCluster(String internal) {
     return new Row(API + "|io\\.rafty\\.vertx\\.(cluster\\.([A-Z].*|internal\\.(" + internal + "))|shared\\..*"
-      + "|node\\.Env(\\.\\w+)?|log\\.InMemory\\w+|http\\.PeerAddress)|" + JDK + "|" + CORE + "|" + OPTIONS, NOT_PUBLIC);
+      + "|node\\.Env(\\.\\w+)?|log\\.InMemory\\w+|http\\.(PeerAddress|NameResolver))|" + JDK + "|" + CORE + "|"
+      + OPTIONS, NOT_PUBLIC);
   }
 
   static List<String> check(SourceFile file) {

@@ -7,11 +7,13 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.KeyCheck;
+import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RouteAnswer;
 import io.rafty.vertx.http.RouteExchange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
@@ -27,7 +29,8 @@ import java.util.function.Consumer;
 final class HttpTransport implements Transport {
 
   private final Vertx vertx;
-  private final HttpClientAgent client;
+  private final HttpClientAgent agent;
+  private final HttpClient client;
   private final RaftClientOptions options;
   /** Empty until a server has offered exchanges. */
   private Optional<Lanes> lanes = Optional.empty();
@@ -38,11 +41,12 @@ final class HttpTransport implements Transport {
     this.vertx = vertx;
     this.options = options;
     this.bearerToken = options.getBearerToken();
-    this.client = vertx.httpClientBuilder()
+    this.agent = vertx.httpClientBuilder()
       .with(new HttpClientOptions(options.getHttp()).setTcpNoDelay(true))
       .with(new PoolOptions().setHttp1MaxSize(options.getConnectionsPerServer()))
       .withConnectHandler(connection -> connection.exceptionHandler(HttpTransport::broken))
       .build();
+    this.client = NameResolver.create(vertx).following(agent, options.getHttp());
   }
 
   /** Does nothing: the attempts on the connection fail anyway, and without a handler Vert.x logs an error. */
@@ -69,6 +73,8 @@ final class HttpTransport implements Transport {
     connected.onComplete((request, failure) -> {
       if (failure == null) {
         attempt.send(request);
+      } else if (failure instanceof IllegalStateException e) {
+        attempt.end(closed(e));
       } else if (failure instanceof TimeoutException && !attempt.over) {
         // no connection was free in time: the call decides how long it waits, so this joins the queue again
         connect(server, attempt);
@@ -101,8 +107,8 @@ final class HttpTransport implements Transport {
     if (http.isVerifyHost()) {
       complete.setHostnameVerificationAlgorithm("HTTPS");
     }
-    return KeyCheck.check(vertx, complete).compose(good -> client.updateSSLOptions(complete, true)).recover(bad ->
-      renewed.map(before -> client.updateSSLOptions(before, true)).orElse(Future.succeededFuture())
+    return KeyCheck.check(vertx, complete).compose(good -> agent.updateSSLOptions(complete, true)).recover(bad ->
+      renewed.map(before -> agent.updateSSLOptions(before, true)).orElse(Future.succeededFuture())
         .transform(restored -> Future.failedFuture(bad))).map(used -> {
           renewed = Optional.of(complete);
           return null;

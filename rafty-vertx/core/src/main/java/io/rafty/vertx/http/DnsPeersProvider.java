@@ -5,11 +5,13 @@ import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.dns.DnsClient;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.dns.DnsClientOptions;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeSet;
 
 /**
  * Finds servers through DNS: every address that a name has at the moment is a server, all on the same port. This suits
@@ -17,7 +19,7 @@ import java.util.TreeSet;
  */
 public final class DnsPeersProvider implements PeersProvider {
 
-  private final DnsClient dns;
+  private final NameResolver names;
   private final HttpPeers peers;
   private final String serviceName;
   private final int port;
@@ -30,10 +32,16 @@ public final class DnsPeersProvider implements PeersProvider {
     this.serviceName = serviceName;
     this.port = port;
     this.peers = peers;
-    this.dns = vertx.createDnsClient(dns);
+    this.names = dns.getHost() == null ? NameResolver.create(vertx) : new NameResolver(vertx, only(dns));
   }
 
-  /** Uses the name server of the operating system. */
+  private static AddressResolverOptions only(DnsClientOptions dns) {
+    return new AddressResolverOptions().addServer(dns.getHost() + ":" + (dns.getPort() < 0 ? ResolvConf.DNS_PORT
+        : dns.getPort())).setQueryTimeout(dns.getQueryTimeout()).setRdFlag(dns.isRecursionDesired())
+      .setSearchDomains(List.of()).setHostsValue(Buffer.buffer());
+  }
+
+  /** Resolves the name as the operating system does, with its search domains. */
   public static DnsPeersProvider create(Vertx vertx, RaftOptions options, String serviceName, int port) {
     return create(vertx, options, serviceName, port, new DnsClientOptions());
   }
@@ -52,32 +60,28 @@ public final class DnsPeersProvider implements PeersProvider {
   }
 
   /**
-   * Looks up the IPv4 and IPv6 addresses of the name.
+   * Looks up the addresses of the name. If it has both kinds, these are the IPv4 addresses, unless this server's own is
+   * an IPv6 address: otherwise each server would count twice.
    *
    * @return the sorted addresses. Fails if there are none, because an empty list would mean "found a cluster of your
    *     own"
    */
   @Override
   public Future<List<String>> addresses() {
-    Future<List<String>> four = dns.resolveA(serviceName);
-    Future<List<String>> six = dns.resolveAAAA(serviceName);
-    return Future.join(four, six).transform(both -> {
-      TreeSet<String> found = new TreeSet<>();
-      if (four.succeeded()) {
-        four.result().forEach(ip -> found.add(ip + ":" + port));
-      }
-      if (six.succeeded()) {
-        six.result().forEach(ip -> found.add("[" + ip + "]:" + port));
-      }
-      return found.isEmpty() ? nothingFound(four.failed() ? four : six) : Future.succeededFuture(List.copyOf(found));
-    });
+    return names.lookUp(serviceName, peers.ownAddress().startsWith("["))
+      .map(found -> found.stream().map(this::address).sorted().toList())
+      .recover(failure -> Future.failedFuture(new IllegalStateException("DNS has no address for service '"
+        + serviceName + "': " + failure.getMessage(), failure)));
   }
 
-  private Future<List<String>> nothingFound(Future<?> answer) {
-    String what = "DNS has no address for service '" + serviceName + "'";
-    return Future.failedFuture(answer.failed()
-      ? new IllegalStateException(what + ": " + answer.cause().getMessage(), answer.cause())
-      : new IllegalStateException(what));
+  /** An IPv6 address has many spellings, and a server knows itself only in that of its options. */
+  private String address(InetAddress ip) {
+    String own = peers.ownAddress();
+    String suffix = ":" + port;
+    if (own.endsWith("]" + suffix) && NameLookup.isSpelling(own.substring(0, own.length() - suffix.length()), ip)) {
+      return own;
+    }
+    return (ip instanceof Inet6Address ? "[" + ip.getHostAddress() + "]" : ip.getHostAddress()) + suffix;
   }
 
   @Override
@@ -92,6 +96,6 @@ public final class DnsPeersProvider implements PeersProvider {
 
   /** Closes all connections, including those of all peers. */
   public Future<Void> close() {
-    return Future.join(dns.close(), peers.close()).mapEmpty();
+    return peers.close();
   }
 }

@@ -10,6 +10,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientBuilder;
 import io.vertx.core.http.HttpClientOptions;
@@ -47,7 +48,7 @@ public final class HttpPeers implements PeersProvider {
   private final Vertx vertx;
   private final Context context;
   private final RaftOptions options;
-  private final HttpClientAgent client;
+  private final HttpClient client;
   private final Security security;
   private final Runnable changes;
   private final Map<String, Shared> shared = new ConcurrentHashMap<>();
@@ -61,12 +62,13 @@ public final class HttpPeers implements PeersProvider {
     HttpClientBuilder builder = vertx.httpClientBuilder()
       .with(new HttpClientOptions(clientOptions).setTcpNoDelay(true).setMaxChunkSize(CHUNK_BYTES));
     security.client().ifPresent(builder::with);
-    this.client = builder
+    HttpClientAgent agent = builder
       .with(new PoolOptions().setHttp1MaxSize(CONNECTIONS_PER_SERVER))
       // the calls on it fail by themselves; without a handler, Vert.x would log an error for each server that dies
       .withConnectHandler(connection -> connection.exceptionHandler(broken -> { }))
       .build();
-    this.changes = security.onChange(() -> security.client().<Future<?>>map(tls -> client.updateSSLOptions(tls, true))
+    this.client = NameResolver.create(vertx).following(agent, clientOptions);
+    this.changes = security.onChange(() -> security.client().<Future<?>>map(tls -> agent.updateSSLOptions(tls, true))
       .orElse(Future.succeededFuture()));
   }
 
@@ -116,6 +118,11 @@ public final class HttpPeers implements PeersProvider {
   public Peer connect(String address) {
     Link link = link(vertx.getOrCreateContext(), address, WireLimits.of(options));
     return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
+  }
+
+  /** The address of this server, as its options have it. */
+  String ownAddress() {
+    return options.getAddress();
   }
 
   private Link link(Context on, String address, WireLimits limits) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.tool;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.http.NameResolver;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -61,6 +62,8 @@ final class MemberProbe {
   /** For the connection, and again for the answer. */
   private static final int STEP_MILLIS = 2_000;
 
+  private static final int LOOKUP_MILLIS = 60_000;
+
   /** The answers of a gateway whose server is down. A server that is up may answer 503, too, but says why. */
   private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
 
@@ -106,8 +109,9 @@ final class MemberProbe {
         // Without a handler, Vert.x logs each answer that is not HTTP as an error.
         connection.exceptionHandler(ignored -> { });
       }).build(), new WebClientOptions().setFollowRedirects(false));
-    Future<Answer> plain = ask(client, "http://", member);
-    return plain.recover(noHttp -> ask(client, "https://", member))
+    NameResolver names = NameResolver.create(vertx);
+    Future<Answer> plain = ask(client, names, "http://", member);
+    return plain.recover(noHttp -> ask(client, names, "https://", member))
       .otherwise(failure -> Answer.without(certified.get() || isAlert(failure) ? Presence.RUNNING : Presence.NONE))
       .compose(anonymous -> anonymous.equals(Answer.without(Presence.RUNNING)) && credentials.isPresent()
         ? askWithCredentials(member, tls || plain.failed(), anonymous) : Future.succeededFuture(anonymous));
@@ -120,10 +124,12 @@ final class MemberProbe {
       .map(reply -> reply.as(status -> answer(member, 200, status)).orElse(anonymous));
   }
 
-  private Future<Answer> ask(WebClient client, String scheme, Member member) {
+  private Future<Answer> ask(WebClient client, NameResolver names, String scheme, Member member) {
     try {
-      return client.request(new RequestOptions().setAbsoluteURI(scheme + member.address() + "/status")
-          .setConnectTimeout(STEP_MILLIS).setTimeout(STEP_MILLIS)).send()
+      // a member must not look absent because DNS is slow
+      return names.direct(new RequestOptions().setAbsoluteURI(scheme + member.address() + "/status")
+          .setConnectTimeout(LOOKUP_MILLIS))
+        .compose(request -> client.request(request.setConnectTimeout(STEP_MILLIS).setTimeout(STEP_MILLIS)).send())
         .map(response -> answer(member, response.statusCode(), body(response)));
     } catch (RuntimeException e) {
       return Future.failedFuture(e);

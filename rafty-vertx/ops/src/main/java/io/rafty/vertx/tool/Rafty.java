@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.security.Security;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +41,9 @@ public final class Rafty {
   /** Runs the program, and ends the process with its exit code. */
   public static void main(String[] args) {
     avoidUnsafe();
+    // a command that waits must find a server that has moved; the JVM would keep its answers for up to 30 seconds
+    Security.setProperty("networkaddress.cache.ttl", "1");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
     System.exit(run(ToolContext.real(), args));
   }
 

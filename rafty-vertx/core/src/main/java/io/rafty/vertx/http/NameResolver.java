@@ -1,0 +1,98 @@
+package io.rafty.vertx.http;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Resolves the host names of servers, for all modules of this library. It follows the hosts file and {@code
+ * resolv.conf} as they are at the moment, or the {@link AddressResolverOptions} of Vert.x where these are set. It
+ * blocks no event loop, and may be called from any thread.
+ */
+public final class NameResolver {
+
+  /** Others may choose the names, so only those that were used last are remembered. */
+  private static final int MOST_NAMES = 1024;
+
+  private final Vertx vertx;
+  private final Context context;
+  private final AddressResolverOptions options;
+  /** Belongs to the context. */
+  private final Map<String, KnownHost> hosts = new LinkedHashMap<>(16, 0.75f, true);
+
+  NameResolver(Vertx vertx, AddressResolverOptions options) {
+    this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
+    this.options = options;
+  }
+
+  /** Creates a resolver on the current context. It needs no closing. */
+  public static NameResolver create(Vertx vertx) {
+    return new NameResolver(vertx, NameLookup.optionsOf(vertx));
+  }
+
+  /**
+   * Looks a name up now.
+   *
+   * @param ipv6 whether IPv6 is preferred, if the name has both kinds of address
+   * @return at least one address, all of one kind. Fails with an {@link UnknownHostException} that says who was asked
+   */
+  public Future<List<InetAddress>> lookUp(String name, boolean ipv6) {
+    return NameLookup.of(vertx, options, name, ipv6);
+  }
+
+  /**
+   * A view of a client whose requests go to the present address of their host. The client alone would keep to the first
+   * address for as long as it is used.
+   *
+   * @param settings those of the client: if they name a proxy, that resolves the names
+   */
+  public HttpClient following(HttpClient client, HttpClientOptions settings) {
+    return settings.getProxyOptions() == null ? new FollowingClient(client, this) : client;
+  }
+
+  /**
+   * Directs a request to the present address of its host, within its timeout for connecting. The name is still sent,
+   * and must be in the server's certificate.
+   */
+  public Future<RequestOptions> direct(RequestOptions request) {
+    if (NameLookup.isLiteral(request.getHost())) {
+      return Future.succeededFuture(request);
+    }
+    Context caller = vertx.getOrCreateContext();
+    Promise<InetAddress> found = Promise.promise();
+    // before the caller's own timeout, which would hide the cause
+    with(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3).onComplete(found));
+    return Future.future(directed -> Dispatcher.on(caller, found.future().map(address -> new RequestOptions(request)
+      .setServer(SocketAddress.inetSocketAddress(request.getPort(), address.getHostAddress()))), directed::complete));
+  }
+
+  /** A request that was directed has found no connection. */
+  void failed(RequestOptions directed) {
+    if (directed.getServer() instanceof SocketAddress server) {
+      with(directed.getHost(), host -> host.failed(server.host()));
+    }
+  }
+
+  private void with(String name, Consumer<KnownHost> work) {
+    Dispatcher.on(context, Future.succeededFuture(), (nothing, never) -> {
+      KnownHost host = hosts.computeIfAbsent(name, first -> new KnownHost(vertx, name, () -> lookUp(name, false)));
+      if (hosts.size() > MOST_NAMES) {
+        hosts.remove(hosts.keySet().iterator().next());
+      }
+      work.accept(host);
+    });
+  }
+}
