@@ -270,7 +270,7 @@ public final class HttpHost implements Host {
       return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
     } else if (answer.cause() instanceof UnknownHostException) {
       return Optional.of("DNS does not know the host of " + address + ": check option 'peers', unless that node is"
-        + " not running");
+        + " not running (" + answer.cause().getMessage() + ")");
     } else if (answer.cause() instanceof MalformedMessageException) {
       return Optional.of("the server at " + address + " is not a cluster manager: check the port");
     } else if (hungUpOnNewcomer(answer.cause())) {

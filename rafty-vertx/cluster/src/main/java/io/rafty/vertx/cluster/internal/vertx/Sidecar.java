@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -8,13 +9,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxBootstrap;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.core.spi.file.FileResolver;
 import java.io.File;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -63,9 +64,7 @@ public final class Sidecar {
     this.answers = theirs.createEventLoopContext();
     this.own = VertxBootstrap.create().options(new VertxOptions().setEventLoopPoolSize(1).setWorkerPoolSize(1)
       .setInternalBlockingPoolSize(1).setUseDaemonThread(true)
-      // pods come and go sooner than their records expire
-      .setAddressResolverOptions(new AddressResolverOptions(theirs.nameResolver().options())
-        .setCacheMinTimeToLive(0).setCacheMaxTimeToLive(1).setCacheNegativeTimeToLive(0)))
+      .setAddressResolverOptions(theirs.nameResolver().options()))
       .fileResolver(new BorrowedFiles(theirs.fileResolver())).init().vertx();
     this.loop = ((VertxInternal) own).createEventLoopContext();
   }
@@ -155,10 +154,10 @@ public final class Sidecar {
     }
   }
 
-  /** Uses the resolver of connections, since a {@code DnsClient} knows no search domains. */
+  /** Uses the resolver of connections. */
   public Future<List<String>> resolve(String name) {
-    return ((VertxInternal) own).nameResolver().resolveAll(name)
-      .map(all -> all.stream().map(found -> found.getAddress().getHostAddress()).toList());
+    return NameResolver.create(own).lookUp(name, false)
+      .map(all -> all.stream().map(InetAddress::getHostAddress).toList());
   }
 
   public Future<Void> close() {
