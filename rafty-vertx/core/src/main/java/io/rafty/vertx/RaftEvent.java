@@ -114,9 +114,9 @@ public sealed interface RaftEvent {
   }
 
   /**
-   * A connection that is protected by TLS or a secret cannot be opened, for this reason, as far as this node can tell.
-   * The reason is empty when there is a connection again. Without this event, a wrong key would look like a server that
-   * is down.
+   * A connection cannot be opened, or a proxy hinders it, for this reason, as far as this node can tell. The reason is
+   * empty when there is a connection again. Without this event, a wrong key or an unknown host would look like a server
+   * that is down.
    */
   record ConnectionFailing(String nodeId, String address, String why) implements RaftEvent {
     @Override

@@ -1,9 +1,7 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -11,11 +9,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Passes requests of other servers to the node, except malformed and too large ones. It remembers the exchange that the
- * leader uses, to tell the node if that breaks.
+ * Passes requests of other servers to the node, except malformed ones. It remembers the exchange that the leader uses,
+ * to tell the node if that breaks.
  */
 final class Dispatcher implements Receiver {
 
@@ -27,12 +26,21 @@ final class Dispatcher implements Receiver {
   }
 
   private final RaftEndpoint node;
-  private final int maxCommand;
+  private final Consumer<String> disconnected;
   private volatile Optional<Leader> leader = Optional.empty();
 
-  Dispatcher(RaftEndpoint node, int maxCommand) {
+  private Dispatcher(RaftEndpoint node, Consumer<String> disconnected) {
     this.node = node;
-    this.maxCommand = maxCommand;
+    this.disconnected = disconnected;
+  }
+
+  static Dispatcher ofExchanges(RaftEndpoint node) {
+    return new Dispatcher(node, node::disconnected);
+  }
+
+  /** A {@link Batch} is served as an exchange, but its end says nothing about its sender. */
+  static Dispatcher ofBatches(RaftEndpoint node) {
+    return new Dispatcher(node, leaderId -> { });
   }
 
   /** Handles a message that was posted on its own, outside an exchange. */
@@ -65,15 +73,11 @@ final class Dispatcher implements Receiver {
   void broken(ServerExchange exchange) {
     leader.filter(known -> known.exchange == exchange).ifPresent(known -> {
       leader = Optional.empty();
-      node.disconnected(known.id);
+      disconnected.accept(known.id);
     });
   }
 
   private <Q, A> Future<A> perform(RaftCall<Q, A> call, Q request) {
-    if (request instanceof CommandRequest command && command.body().length() > maxCommand) {
-      return Future.failedFuture(new RejectedException(RejectedException.Reason.TOO_LARGE,
-        "the command has " + command.body().length() + " bytes; option 'maxCommandBytes' allows " + maxCommand));
-    }
     return guarded(() -> call.method().apply(node, request));
   }
 

@@ -26,6 +26,7 @@ import java.util.function.Function;
  * <li>{@code /groups/NAME/...}: the routes of the group's node, as in {@link RaftRouter}
  * <li>POST {@code /exchange}: the requests that another server's nodes make to all groups, as one stream of frames in
  * each direction; each frame names its group
+ * <li>POST {@code /batch}: some of these frames in an ordinary request, for proxies that hold streams back
  * <li>GET {@code /groups}: the groups as JSON, each with its role, term and leader on this server
  * </ul>
  *
@@ -37,9 +38,11 @@ import java.util.function.Function;
  */
 public final class GroupRouter {
 
-  /** One group, whose node is on a different context from that of the connection. */
-  private record Group(RaftNode node, Router peers, Router clients, Context context, Dispatcher dispatcher)
-    implements Receiver {
+  private record Group(RaftNode node, Router peers, Router clients, Inbox exchanges, Inbox batches) {
+  }
+
+  /** Receives for a node that is on a different context from that of the connection. */
+  private record Inbox(Context context, Dispatcher dispatcher) implements Receiver {
 
     /** A message that one group cannot read is answered with a failure, and the exchange continues for other groups. */
     @Override
@@ -97,8 +100,11 @@ public final class GroupRouter {
 
   /** Mounts only the routes for other servers, including those of each group. */
   public void mountPeers(Router router) {
-    router.post("/exchange").handler(context -> ServerExchange.accept(context, gate, this::receiverOf,
-      exchange -> groups.values().forEach(group -> group.broken(exchange)), limits));
+    router.post("/exchange").handler(context -> ServerExchange.accept(context, gate,
+      message -> receiverOf(message, Group::exchanges),
+      exchange -> groups.values().forEach(group -> group.exchanges.broken(exchange)), limits));
+    router.post(Batch.ROUTE).handler(context -> ServerExchange.accept(context, gate,
+      message -> receiverOf(message, Group::batches), ended -> { }, limits));
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers));
   }
 
@@ -107,6 +113,21 @@ public final class GroupRouter {
     router.get(GroupName.ROOT).handler(context -> context.json(list()));
     router.route(GroupName.ROOT + "/:group").handler(context -> find(context).ifPresent(group -> context.next()));
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::clients));
+  }
+
+  /**
+   * Checks that the connections which groups share can carry the largest message of a group.
+   *
+   * @throws IllegalArgumentException if they cannot; the message names the options
+   */
+  public void checkLimits(String name, RaftOptions groupOptions) {
+    int message = WireLimits.of(groupOptions).message();
+    if (message > limits.message()) {
+      throw new IllegalArgumentException("group '" + name + "' needs messages of " + message + " bytes, but server '"
+        + nodeId + "' carries only " + limits.message() + ": lower the group's options 'maxCommandBytes' ("
+        + groupOptions.getMaxCommandBytes() + "), 'maxBytesPerAppend' or 'snapshots.chunkBytes', or give the same"
+        + " values to all servers");
+    }
   }
 
   /**
@@ -119,8 +140,9 @@ public final class GroupRouter {
    * @throws IllegalStateException if a group of that name is mounted already
    */
   public void mount(String name, RaftNode node, Router peers, Router clients) {
-    Group group = new Group(node, peers, clients, vertx.getOrCreateContext(),
-      new Dispatcher(node.endpoint(), limits.command()));
+    Context context = vertx.getOrCreateContext();
+    Group group = new Group(node, peers, clients, new Inbox(context, Dispatcher.ofExchanges(node.endpoint())),
+      new Inbox(context, Dispatcher.ofBatches(node.endpoint())));
     if (groups.putIfAbsent(GroupName.check(name), group) != null) {
       throw new IllegalStateException("group '" + name + "' is already mounted on server '" + nodeId + "'");
     }
@@ -177,7 +199,7 @@ public final class GroupRouter {
       + "': GET " + GroupName.ROOT + " lists its groups");
   }
 
-  private RoutedMessage receiverOf(Buffer message) {
+  private RoutedMessage receiverOf(Buffer message, Function<Group, Inbox> inbox) {
     MessageKind<?> kind = WireCodec.kindOf(message);
     if (kind == RaftCall.PULSE.request()) {
       return new RoutedMessage(new Echo(), message);
@@ -188,7 +210,8 @@ public final class GroupRouter {
     }
     Addressed addressed = WireCodec.decode(MessageKind.ADDRESSED, message);
     Group group = groups.get(addressed.group());
-    return new RoutedMessage(group == null ? new Missing(missing(addressed.group())) : group, addressed.message());
+    return new RoutedMessage(group == null ? new Missing(missing(addressed.group())) : inbox.apply(group),
+      addressed.message());
   }
 
   /** The receiver for the {@link Pulse} of another server. */

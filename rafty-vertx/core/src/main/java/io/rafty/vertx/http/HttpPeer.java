@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 /**
  * The connection to another server's {@link RaftRouter}: one long-lived exchange. The first request opens it, and after
  * a loss the next request opens it again, at most once per heartbeat interval, or twice if the server introduces
- * itself. A proxy in between must forward data before the request has ended. If an exchange owes an answer and has been
+ * itself. Where a proxy holds the exchange back, ordinary requests are sent. If an exchange owes an answer and has been
  * silent for {@link RaftOptions#getMaxElectionTimeout()}, the peer tries a second one, and uses it for later requests.
  *
  * <p>Connection failures are reported as {@link UnknownOutcomeException}, rejections by the server as {@link
@@ -137,7 +137,7 @@ public final class HttpPeer implements Peer {
     link.endPause();
   }
 
-  /** Reports only failures of connections that are protected by TLS or a secret. */
+  /** Reports failures at once if connections are protected by TLS or a secret, and otherwise after some seconds. */
   @Override
   public void onFailing(Handler<String> handler) {
     listeners.add(handler);

@@ -6,6 +6,7 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * The connection to another server, for one peer or for those of all groups: one exchange, which is opened again when
- * it is lost. {@link HttpPeer} describes its behavior. All state belongs to its context.
+ * it is lost, or {@link Batches} where no exchange gets through. {@link HttpPeer} describes its behavior. All state
+ * belongs to its context.
  */
 final class Link implements ClientExchange.Owner {
 
@@ -29,6 +31,9 @@ final class Link implements ClientExchange.Owner {
 
   /** The network may fail this many times before TCP has noticed the first failure. */
   private static final int MOST_RETIRED = 3;
+
+  /** While batches are in use, an exchange is tried again after so many timeouts for connecting. */
+  private static final int RETRY_STREAMS = 10;
 
   private final Vertx vertx;
   private final Context context;
@@ -38,7 +43,8 @@ final class Link implements ClientExchange.Owner {
   private final PeerLimits limits;
   private final Security security;
   private final OpenRequests requests;
-  private final List<Handler<String>> listeners = new ArrayList<>();
+  private final Outage outage;
+  private final Batches batches;
   private ClientExchange exchange;
   /** A second exchange while the first one is silent: the one that answers first stays in use. */
   private ClientExchange rival;
@@ -46,8 +52,10 @@ final class Link implements ClientExchange.Owner {
   private final List<ClientExchange> retired = new ArrayList<>();
   private long silenceTimer = NO_TIMER;
   private String lastFailure = "";
-  /** Why no exchange can be opened, as the listeners know it. */
-  private String reported = "";
+  /** True if a batch was answered after an exchange was not. That may be chance, if the server had only paused. */
+  private boolean batchAnswered;
+  /** True if the next exchange was not answered either, until one is. */
+  private boolean heldBack;
   private long pauseTimer = NO_TIMER;
   private long renewalTimer = NO_TIMER;
   private boolean pauseCut;
@@ -69,6 +77,9 @@ final class Link implements ClientExchange.Owner {
     this.security = security;
     this.requests = new OpenRequests(limits.wire());
     this.target = target();
+    // a wrong key or secret is reported at once
+    this.outage = new Outage(vertx, security.options().guardsConnections() ? 0 : 2 * limits.connectTimeout());
+    this.batches = new Batches(context, client, () -> post(target.orElseThrow(), Batch.ROUTE), limits, outage);
   }
 
   private Optional<PeerAddress> target() {
@@ -111,16 +122,11 @@ final class Link implements ClientExchange.Owner {
 
   /** Registers a listener for the reason why no exchange can be opened, and reports the current reason, if any. */
   void addListener(Handler<String> listener) {
-    onContext(() -> {
-      listeners.add(listener);
-      if (!reported.isEmpty()) {
-        listener.handle(reported);
-      }
-    });
+    onContext(() -> outage.addListener(listener));
   }
 
   void removeListener(Handler<String> listener) {
-    onContext(() -> listeners.remove(listener));
+    onContext(() -> outage.removeListener(listener));
   }
 
   private void onContext(Runnable task) {
@@ -141,7 +147,7 @@ final class Link implements ClientExchange.Owner {
       call.promise().future().onComplete((answer, failure) -> {
         requests.end(call);
         proven |= isOfAMember(answer);
-        if (!proven && astray(answer, failure)) {
+        if (!proven && (astray(answer, failure) || isOfAnybody(answer))) {
           renew();
         }
       });
@@ -153,6 +159,11 @@ final class Link implements ClientExchange.Owner {
   private static boolean isOfAMember(Object answer) {
     return answer instanceof AppendEntriesResponse || answer instanceof RequestVoteResponse
       || answer instanceof InstallSnapshotResponse;
+  }
+
+  /** Any server answers an introduction, so only a new lookup of the name shows whether it was the intended one. */
+  private boolean isOfAnybody(Object answer) {
+    return answer instanceof JoinResponse && !NameLookup.isLiteral(target.orElseThrow().host());
   }
 
   /** True if another server than the intended one has answered; a command may have been forwarded in a circle. */
@@ -168,7 +179,7 @@ final class Link implements ClientExchange.Owner {
    * Open requests are still answered, because they may be from other groups.
    */
   private void renew() {
-    if (exchange != null && renewalTimer == NO_TIMER) {
+    if (exchange != null && renewalTimer == NO_TIMER && !heldBack) {
       endRival();
       ClientExchange astray = exchange;
       exchange = null;
@@ -177,7 +188,10 @@ final class Link implements ClientExchange.Owner {
   }
 
   private void send(PendingCall<?, ?> call) {
-    if (exchange != null) {
+    if (heldBack) {
+      batches.send(call);
+      warmUp();
+    } else if (exchange != null) {
       exchange.send(call);
       listen();
     } else if (target.isEmpty() || pauseTimer != NO_TIMER) {
@@ -192,7 +206,7 @@ final class Link implements ClientExchange.Owner {
 
   /** Opens an exchange, and begins the pause before the next attempt. Requests during the pause fail at once. */
   private ClientExchange open(PeerAddress to) {
-    pauseTimer = vertx.setTimer(limits.pause(), over -> {
+    pauseTimer = vertx.setTimer(heldBack ? RETRY_STREAMS * limits.connectTimeout() : limits.pause(), over -> {
       pauseTimer = NO_TIMER;
       pauseCut = false;
     });
@@ -203,12 +217,16 @@ final class Link implements ClientExchange.Owner {
     return exchange;
   }
 
-  private ClientExchange create(PeerAddress to) {
-    RequestOptions post = to.request(HttpMethod.POST, "/exchange", limits.connectTimeout())
+  private RequestOptions post(PeerAddress to, String route) {
+    RequestOptions post = to.request(HttpMethod.POST, route, limits.connectTimeout())
       .putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE);
     security.secrets().first().ifPresent(secret ->
       post.putHeader(HttpHeaderNames.AUTHORIZATION, Secrets.header(secret)));
-    return new ClientExchange(vertx, context, post, limits.wire().message(), limits.wire().accepted(),
+    return post;
+  }
+
+  private ClientExchange create(PeerAddress to) {
+    return new ClientExchange(vertx, context, post(to, "/exchange"), limits.wire().message(), limits.wire().accepted(),
       limits.idleTimeout(), this);
   }
 
@@ -261,9 +279,13 @@ final class Link implements ClientExchange.Owner {
 
   @Override
   public void agreed(ClientExchange agreed) {
-    failing("");
+    outage.ended();
+    batchAnswered = false;
+    heldBack = false;
     if (agreed == rival) {
       rival = null;
+      // the name may lead to another server by now
+      proven = false;
       ClientExchange silent = exchange;
       exchange = agreed;
       retire(silent);
@@ -280,30 +302,40 @@ final class Link implements ClientExchange.Owner {
     exchange = null;
     endRival();
     lastFailure = address + ": " + why;
-    if (!ended.hasAgreed()) {
-      failing(why);
+    if (!ended.hasAgreed() && !heldBack && !closed) {
+      outage.failed(why);
+      if (!why.startsWith("not connected") && renewalTimer == NO_TIMER) {
+        unanswered();
+      }
     }
   }
 
-  /**
-   * Reports the reason of a failure. Without this event, a wrong key or secret would look like a server that is down.
-   */
-  private void failing(String why) {
-    if (security.options().guardsConnections() && !why.equals(reported) && !closed) {
-      reported = why;
-      List.copyOf(listeners).forEach(listener -> listener.handle(why));
+  /** An exchange has had a connection and the whole timeout, but no answer. */
+  private void unanswered() {
+    if (batchAnswered) {
+      heldBack = true;
+      outage.report(Batches.HELD_BACK);
+    } else {
+      batches.probe().onSuccess(answered -> {
+        batchAnswered = answered && (exchange == null || !exchange.hasAgreed());
+        if (batchAnswered) {
+          warmUp();
+        }
+      });
     }
   }
 
   Future<Void> close() {
     return Future.future(done -> onContext(() -> {
       closed = true;
+      outage.close();
       vertx.cancelTimer(pauseTimer);
       vertx.cancelTimer(renewalTimer);
       vertx.cancelTimer(silenceTimer);
       endRival();
       String why = "the connection to " + address + " is closed";
       Stream.concat(Stream.ofNullable(exchange), retired.stream()).toList().forEach(each -> each.end(why));
+      batches.close(why);
       done.complete();
     }));
   }

@@ -42,18 +42,23 @@ final class OpenRequests {
     int calls = command ? limits.commands() : limits.calls();
     long bytes = command ? limits.commandBytes() : limits.bytes();
     return all.calls + own.calls >= calls
-      || call.weight() > LIGHT && all.bytes + own.bytes + call.weight() > bytes;
+      || call.weight() > LIGHT && all.bytes + own.bytes + counted(call) > bytes;
+  }
+
+  /** A group may allow a message that is larger than the room of its server, and must be able to send it. */
+  private long counted(PendingCall<?, ?> call) {
+    return call.weight() > limits.commandBytes() ? limits.commandBytes() / 2 : call.weight();
   }
 
   void begin(PendingCall<?, ?> call) {
-    all.add(1, call.weight());
-    groups.computeIfAbsent(call.group(), first -> new Load()).add(1, call.weight());
+    all.add(1, counted(call));
+    groups.computeIfAbsent(call.group(), first -> new Load()).add(1, counted(call));
   }
 
   void end(PendingCall<?, ?> call) {
-    all.add(-1, -call.weight());
+    all.add(-1, -counted(call));
     groups.computeIfPresent(call.group(), (group, load) -> {
-      load.add(-1, -call.weight());
+      load.add(-1, -counted(call));
       return load.calls == 0 ? null : load;
     });
   }

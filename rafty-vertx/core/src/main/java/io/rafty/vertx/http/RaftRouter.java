@@ -26,6 +26,7 @@ import java.util.function.Supplier;
  *
  * <ul>
  * <li>POST {@code /exchange}: all requests of one other server, as a stream of frames in each direction
+ * <li>POST {@code /batch}: some of these frames in an ordinary request, for proxies that hold streams back
  * <li>POST {@code /appendentries} (or {@code /appendEntries}), {@code /requestvote}, {@code /installsnapshot}, {@code
  * /join}, {@code /command}: a single request of another server, with the content type {@value WireCodec#CONTENT_TYPE}
  * <li>POST {@code /command} with any other content type: the body is a command for the state machine, and the answer is
@@ -56,7 +57,7 @@ import java.util.function.Supplier;
  * <p>Requests of clients and operators may name their cluster in the header {@value ClusterGate#HEADER}; a server of
  * another cluster rejects them.
  *
- * <p>{@link Statuses} describes the answers to failed requests. Malformed requests and those that are too large reach
+ * <p>{@link Statuses} describes the answers to failed requests. Malformed requests and bodies that are too large reach
  * no method of the node.
  *
  * <p>Mount the routes under any path, but before any {@code BodyHandler}, which would wait for the end of an exchange.
@@ -84,7 +85,7 @@ public final class RaftRouter {
     this.vertx = vertx;
     this.node = Objects.requireNonNull(node, "node");
     this.limits = WireLimits.of(new RaftOptions(options).validate());
-    this.dispatcher = new Dispatcher(node.endpoint(), limits.command());
+    this.dispatcher = Dispatcher.ofExchanges(node.endpoint());
     this.security = security;
     this.gate = SecretGate.servers(security);
   }
@@ -122,6 +123,9 @@ public final class RaftRouter {
   public void mountPeers(Router router) {
     router.post("/exchange").handler(context -> ServerExchange.accept(context, gate,
       message -> new RoutedMessage(dispatcher, message), dispatcher::broken, limits));
+    Dispatcher batches = Dispatcher.ofBatches(node.endpoint());
+    router.post(Batch.ROUTE).handler(context -> ServerExchange.accept(context, gate,
+      message -> new RoutedMessage(batches, message), ended -> { }, limits));
     RaftCall.ALL.forEach(call -> post(router, call.path(), call));
     post(router, "/appendEntries", RaftCall.APPEND_ENTRIES);
   }

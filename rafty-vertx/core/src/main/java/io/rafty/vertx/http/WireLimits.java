@@ -39,11 +39,11 @@ record WireLimits(int message, int accepted, int command, int commands, long com
   /**
    * The limits of a connection that groups share. They share the room for commands, but each group has its own
    * heartbeats. {@link OpenRequests} counts the commands of a group twice, so a group that is alone may have as many
-   * as on a connection of its own.
+   * as on a connection of its own. A group may have larger messages than its server, up to what is accepted.
    */
   static WireLimits ofGroups(RaftOptions options) {
     WireLimits one = of(options);
-    return new WireLimits(one.message, one.accepted, one.command, 2 * one.commands, one.commandBytes,
+    return new WireLimits(one.accepted, one.accepted, one.command, 2 * one.commands, one.commandBytes,
       RESERVED_FOR_GROUPS);
   }
 

@@ -8,8 +8,9 @@
  * own server also needs {@link io.rafty.vertx.http.Security}. The other public classes serve this library's modules.
  *
  * <p>Between two servers there is one long-lived exchange in each direction: a POST whose request and response bodies
- * are both streams of frames. A frame is a length of 4 bytes, a correlation id of 8 bytes, and one message. A server
- * also accepts each request as a separate POST, but the servers of this library do not send any. Clients use the
- * same frames with messages of their own: see {@link io.rafty.vertx.http.RouteExchange}.
+ * are both streams of frames. A frame is a length of 4 bytes, a correlation id of 8 bytes, and one message. Where a
+ * proxy holds streams back, the frames are sent in ordinary POSTs. A server also accepts each request without a frame,
+ * but the servers of this library do not send any such. Clients use the same frames with messages of their own: see
+ * {@link io.rafty.vertx.http.RouteExchange}.
  */
 package io.rafty.vertx.http;

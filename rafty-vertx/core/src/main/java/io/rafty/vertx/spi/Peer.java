@@ -29,8 +29,8 @@ public interface Peer extends RaftRequests {
 
   /**
    * Calls a handler when no connection can be opened for a reason that an operator may have to fix, such as a wrong key
-   * or secret. It is called once for each reason, and with an empty text when there is a connection again. By default
-   * there are no such reasons.
+   * or an unknown host. It is called once for each reason, and with an empty text when there is a connection again. A
+   * node that waits for other servers adds the reason to its note. By default there are no such reasons.
    *
    * @param handler called on any thread
    */

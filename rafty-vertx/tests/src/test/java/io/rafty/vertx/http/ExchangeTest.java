@@ -325,14 +325,14 @@ class ExchangeTest {
   }
 
   @Test
-  void aCommandThatIsTooLargeReachesNoNode() throws InterruptedException {
+  void onlyTheNodeKnowsWhetherAForwardedCommandIsTooLarge() throws InterruptedException {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
     Frames.append(frame, WireCodec.OLDEST, 1, MessageKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
     raw.write(frame);
-    assertEquals(Reason.TOO_LARGE, WireCodec.decode(MessageKind.FAILURE, raw.answer().message()).reason());
-    assertEquals(0, node.calls.get());
+    assertEquals(Reason.NONE, WireCodec.decode(MessageKind.COMMAND_RESPONSE, raw.answer().message()).reason());
+    assertEquals(1, node.calls.get());
   }
 
   @Test

@@ -294,10 +294,6 @@ class RaftRouterTest {
     assertEquals(413, world.request(server, HttpMethod.POST, "/appendentries",
       request -> request.putHeader("content-type", WireCodec.CONTENT_TYPE).putHeader("content-length",
         String.valueOf(WireLimits.of(world.options).accepted() + 1)).write(Buffer.buffer("x"))).status());
-    Answer forwarded = world.postBinary(server, "/command",
-      WireCodec.encode(MessageKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001))));
-    assertEquals(413, forwarded.status());
-    assertEquals("TOO_LARGE", forwarded.body().toJsonObject().getString("error"));
     assertEquals(0, node.calls.get());
     assertEquals(200, world.post(server, "/command", "text/plain", large.slice(0, 1000)).status());
   }
