@@ -87,7 +87,8 @@ public final class RaftGroups extends VerticleBase {
 
   /**
    * Creates the verticle of a group, which the caller must deploy. Deploying it fails with {@link
-   * IllegalStateException} if this server is not deployed, or already has a group of that name.
+   * IllegalStateException} if this server is not deployed, or already has a group of that name, and with {@link
+   * IllegalArgumentException} if the server's connections cannot carry the group's largest command.
    *
    * @param name         1 to 64 ASCII letters, digits and {@code . _ -}, beginning with a letter or digit
    * @param groupOptions the group's peers (addresses of servers), priority, timeouts, limits and so on. Node id, host,
@@ -193,6 +194,11 @@ public final class RaftGroups extends VerticleBase {
           + " verticle of server '" + options.getNodeId() + "' first"));
       }
       Shared server = open.get();
+      try {
+        server.router.checkLimits(name, groupOptions);
+      } catch (IllegalArgumentException e) {
+        return Future.failedFuture(e);
+      }
       RaftOptions bound = bound(server.bound);
       Routers routers = Routers.apart(onVertx);
       return Future.succeededFuture(new NodeResources(bound, routers, guardedByTheServer -> { },
