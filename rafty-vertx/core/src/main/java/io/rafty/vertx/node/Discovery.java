@@ -4,6 +4,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.protocol.Beat;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Asks the provider for the addresses of servers: often while this server has no cluster, rarely afterwards. */
@@ -19,6 +20,7 @@ final class Discovery {
   private long patience;
   private long asked;
   private long answered;
+  private String trouble = "";
 
   Discovery(NodeThread thread, RaftOptions options, PeersProvider provider, long now,
             Consumer<List<String>> found) {
@@ -42,9 +44,20 @@ final class Discovery {
       if (question > answered) {
         answered = question;
         patience = next;
+        trouble = "";
         found.accept(addresses);
       }
-    }, failure -> patience = next);
+    }, failure -> {
+      patience = next;
+      if (question > answered) {
+        trouble = "discovery fails: " + Objects.requireNonNullElse(failure.getMessage(), failure);
+      }
+    });
+  }
+
+  /** Why the last question has failed; empty if it was answered. */
+  String trouble() {
+    return trouble;
   }
 
   /** When to ask next: after the answer to the last question, or when none can be expected any more. */

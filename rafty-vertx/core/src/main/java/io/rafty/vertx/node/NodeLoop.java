@@ -316,7 +316,7 @@ final class NodeLoop {
   }
 
   private void publish() {
-    announcer.publish(core.state(), snapshots.trouble());
+    announcer.publish(Causes.added(core.state(), discovery, peerCache), snapshots.trouble());
   }
 
   private void write(Ready.Write write) {

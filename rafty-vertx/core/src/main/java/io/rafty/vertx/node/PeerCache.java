@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** The connections to other servers, by address: opened when first needed, closed when unused for long. */
 final class PeerCache {
@@ -19,6 +20,7 @@ final class PeerCache {
 
     private final Peer peer;
     private long lastUsed;
+    private volatile String trouble = "";
 
     private Connection(Peer peer) {
       this.peer = peer;
@@ -53,12 +55,21 @@ final class PeerCache {
   /** The peer at an address. Exceptions of the provider are passed on. */
   Peer at(String address, long now) {
     Connection connection = connections.computeIfAbsent(address, key -> {
-      Peer peer = provider.connect(key);
-      peer.onFailing(why -> failing.accept(key, why));
-      return new Connection(peer);
+      Connection made = new Connection(provider.connect(key));
+      made.peer.onFailing(why -> {
+        made.trouble = why;
+        failing.accept(key, why);
+      });
+      return made;
     });
     connection.lastUsed = now;
     return connection.peer;
+  }
+
+  /** Each address whose connection fails, with the reason. */
+  Stream<String> troubles() {
+    return connections.entrySet().stream().filter(each -> !each.getValue().trouble.isEmpty())
+      .map(each -> each.getKey() + ": " + each.getValue().trouble);
   }
 
   /** Passes the hint on if there is a peer at this address. Its exceptions are ignored. */
