@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +25,10 @@ import java.util.stream.Stream;
  * between finds a snapshot without a log, and refuses to start instead of founding another cluster.
  */
 final class ClusterRestore {
+
+  /** What file systems and storage servers put into the root of a new volume. */
+  private static final Set<String> OF_VOLUMES = Set.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".fseventsd",
+    ".Spotlight-V100", ".Trashes", ".DS_Store", "System Volume Information", "$RECYCLE.BIN");
 
   private final ToolContext context;
   private final Path file;
@@ -37,8 +43,9 @@ final class ClusterRestore {
   /** Creates the folders of the first member. Returns the id of the new cluster. */
   String into(DataFolder folder, Member first) throws IOException {
     SnapshotMeta backup = BackupFile.check(context, file, progress).meta();
-    mustBeEmpty(folder.log());
-    mustBeEmpty(folder.snapshots());
+    mustBeEmpty(folder.log(), folder.snapshots());
+    mustBeEmpty(folder.snapshots(), folder.snapshots());
+    Ownership ownership = Ownership.ofNewServer(folder);
     String clusterId = context.newClusterId(backup.configuration().clusterId());
     SnapshotMeta meta = of(backup, clusterId, first);
     Disk disk = FolderDisk.of(folder.log());
@@ -56,6 +63,7 @@ final class ClusterRestore {
     } finally {
       store.close();
       log.close();
+      ownership.handOver();
     }
   }
 
@@ -69,7 +77,8 @@ final class ClusterRestore {
     return new HardState(first.serverId(), meta.configuration().clusterId(), meta.lastIncludedTerm(), ServerId.NONE);
   }
 
-  private static void mustBeEmpty(Path folder) throws IOException {
+  /** The folder of the snapshots may be a volume of its own, mounted in the data folder. */
+  private static void mustBeEmpty(Path folder, Path snapshots) throws IOException {
     if (!Files.exists(folder)) {
       return;
     }
@@ -77,9 +86,12 @@ final class ClusterRestore {
       throw new ToolException(ExitCode.CANNOT_CREATE, folder + " is a file: name a folder");
     }
     try (Stream<Path> files = Files.list(folder)) {
-      if (files.findAny().isPresent()) {
-        throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: a new cluster needs an"
-          + " empty one. Name another folder, or move this one aside");
+      Optional<Path> found = files.filter(each -> !OF_VOLUMES.contains(each.getFileName().toString())
+        && !each.toAbsolutePath().normalize().equals(snapshots.toAbsolutePath().normalize())).sorted().findFirst();
+      if (found.isPresent()) {
+        throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: it has "
+          + found.get().getFileName() + ", and a new cluster needs an empty one. Name another folder, or move this one"
+          + " aside");
       }
     }
   }

@@ -97,7 +97,9 @@ final class RecoverCommand implements Callable<Integer> {
       return ExitCode.OK.number();
     }
     if (complete && before.isPresent() && before.get().getJsonArray("survivors").equals(texts(named))) {
-      folder.relabelSnapshot(report.hardState().clusterId());
+      if (!dryRun) {
+        change(folder, () -> folder.relabelSnapshot(report.hardState().clusterId()));
+      }
       format.print(context.out(), result.put("after", report.configuration().toJson()),
         out -> out.println("This recovery was done before, at " + before.get().getString("time") + " by "
           + before.get().getString("operator") + ": cluster " + report.hardState().clusterId()
@@ -110,14 +112,25 @@ final class RecoverCommand implements Callable<Integer> {
       print(plan);
     }
     if (!dryRun) {
-      folder.replayJournal();
-      new ClusterRecovery(context, FolderDisk.of(place), plan).recover(reason).await();
-      folder.relabelSnapshot(plan.after().clusterId());
+      change(folder, () -> {
+        folder.replayJournal();
+        new ClusterRecovery(context, FolderDisk.of(place), plan).recover(reason).await();
+        folder.relabelSnapshot(plan.after().clusterId());
+      });
     }
     result.put("changed", !dryRun).put("before", plan.before().toJson()).put("after", plan.after().toJson());
     format.print(context.out(), result, out -> out.println(dryRun ? "Nothing was changed: this was a dry run."
       : "Done. The audit log is " + place.resolve(AuditLog.NAME) + "."));
     return ExitCode.OK.number();
+  }
+
+  private static void change(DataFolder folder, Runnable writing) throws IOException {
+    Ownership ownership = Ownership.ofServer(folder);
+    try {
+      writing.run();
+    } finally {
+      ownership.handOver();
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.http.PeerAddress;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -53,11 +54,14 @@ final class RestoreCommand implements Callable<Integer> {
     try (Spool spool = Spool.of(file)) {
       String clusterId = new ClusterRestore(context, spool.filled(context.in()), !noProgress)
         .into(DataFolder.of(folder, snapshots), first);
+      String owner = Files.getOwner(folder.resolve(AuditLog.NAME)).getName();
       format.print(context.out(), new JsonObject().put("folder", folder.toString()).put("clusterId", clusterId)
-        .put("id", id).put("address", address), out -> {
+        .put("id", id).put("address", address).put("owner", owner), out -> {
           out.println(folder + ": server '" + id + "', the only member of the new cluster " + clusterId);
           out.println("Start it with nodeId '" + id + "' and the address " + address + ". Then start others,"
             + " with empty folders and " + address + " among their peers: they join.");
+          out.println("The files belong to user " + owner + ". If the server runs as another, hand them over with"
+            + " 'chown -R'.");
         });
     }
     return ExitCode.OK.number();
