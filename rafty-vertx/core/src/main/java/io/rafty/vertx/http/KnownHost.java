@@ -27,9 +27,9 @@ final class KnownHost {
   private final Vertx vertx;
   private final String name;
   private final Supplier<Future<List<InetAddress>>> lookUp;
-  private final Set<Promise<InetAddress>> waiting = new LinkedHashSet<>();
+  private final Set<Promise<String>> waiting = new LinkedHashSet<>();
   /** The first one is in use. */
-  private final List<InetAddress> addresses = new ArrayList<>();
+  private final List<String> addresses = new ArrayList<>();
   private Optional<Throwable> failure = Optional.empty();
   private long asked;
   private long answered;
@@ -49,14 +49,14 @@ final class KnownHost {
    * @param patience the most milliseconds to wait for it
    * @return fails with {@link UnknownHostException}
    */
-  Future<InetAddress> address(long patience) {
+  Future<String> address(long patience) {
     if (!fresh) {
       ask();
     }
     if (answered == asked || slow && !addresses.isEmpty()) {
       return best();
     }
-    Promise<InetAddress> found = Promise.promise();
+    Promise<String> found = Promise.promise();
     waiting.add(found);
     long timer = vertx.setTimer(Math.max(1, addresses.isEmpty() ? patience : Math.min(GRACE, patience)), late -> {
       slow = true;
@@ -66,9 +66,13 @@ final class KnownHost {
     return found.future().onComplete(over -> vertx.cancelTimer(timer));
   }
 
+  boolean has(String address) {
+    return addresses.contains(address);
+  }
+
   /** No connection could be opened to this address, so the next attempt goes to another one, if there is one. */
   void failed(String address) {
-    if (!addresses.isEmpty() && addresses.get(0).getHostAddress().equals(address)) {
+    if (!addresses.isEmpty() && addresses.get(0).equals(address)) {
       addresses.add(addresses.remove(0));
     }
   }
@@ -84,9 +88,9 @@ final class KnownHost {
         failure = Optional.ofNullable(why);
         slow = why instanceof NameLookup.Unanswered;
         if (!slow) {
-          learn(why == null ? found : List.of());
+          learn(why == null ? found.stream().map(InetAddress::getHostAddress).toList() : List.of());
         }
-        List<Promise<InetAddress>> told = List.copyOf(waiting);
+        List<Promise<String>> told = List.copyOf(waiting);
         waiting.clear();
         told.forEach(each -> each.handle(best()));
       }
@@ -94,12 +98,12 @@ final class KnownHost {
   }
 
   /** Keeps the order of known addresses, which DNS may rotate. */
-  private void learn(List<InetAddress> found) {
+  private void learn(List<String> found) {
     addresses.retainAll(found);
     found.stream().filter(each -> !addresses.contains(each)).forEach(addresses::add);
   }
 
-  private Future<InetAddress> best() {
+  private Future<String> best() {
     return !addresses.isEmpty() ? Future.succeededFuture(addresses.get(0)) : Future.failedFuture(
       failure.orElseGet(() -> new UnknownHostException("DNS has not answered yet for the host '" + name + "'")));
   }

@@ -16,7 +16,9 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -50,6 +52,7 @@ final class Link implements ClientExchange.Owner {
   private ClientExchange rival;
   /** Exchanges that were replaced, and still wait for answers. */
   private final List<ClientExchange> retired = new ArrayList<>();
+  private final Map<ClientExchange, Destination> destinations = new HashMap<>();
   private long silenceTimer = NO_TIMER;
   private String lastFailure = "";
   /** True if a batch was answered after an exchange was not. That may be chance, if the server had only paused. */
@@ -104,7 +107,7 @@ final class Link implements ClientExchange.Owner {
   void warmUp() {
     onContext(() -> {
       if (!closed && target.isPresent() && exchange == null && pauseTimer == NO_TIMER) {
-        open(target.get()).connect(client);
+        connect(open(target.get()));
       }
     });
   }
@@ -147,8 +150,10 @@ final class Link implements ClientExchange.Owner {
       call.promise().future().onComplete((answer, failure) -> {
         requests.end(call);
         proven |= isOfAMember(answer);
-        if (!proven && (astray(answer, failure) || isOfAnybody(answer))) {
+        if (!proven && renewalTimer == NO_TIMER && astray(answer, failure)) {
           renew();
+        } else if (answer instanceof JoinResponse || astray(answer, failure)) {
+          followName();
         }
       });
       send(call);
@@ -159,11 +164,6 @@ final class Link implements ClientExchange.Owner {
   private static boolean isOfAMember(Object answer) {
     return answer instanceof AppendEntriesResponse || answer instanceof RequestVoteResponse
       || answer instanceof InstallSnapshotResponse;
-  }
-
-  /** Any server answers an introduction, so only a new lookup of the name shows whether it was the intended one. */
-  private boolean isOfAnybody(Object answer) {
-    return answer instanceof JoinResponse && !NameLookup.isLiteral(target.orElseThrow().host());
   }
 
   /** True if another server than the intended one has answered; a command may have been forwarded in a circle. */
@@ -179,12 +179,34 @@ final class Link implements ClientExchange.Owner {
    * Open requests are still answered, because they may be from other groups.
    */
   private void renew() {
-    if (exchange != null && renewalTimer == NO_TIMER && !heldBack) {
+    if (exchange != null && !heldBack) {
       endRival();
       ClientExchange astray = exchange;
       exchange = null;
       retire(astray);
     }
+  }
+
+  /**
+   * Replaces an exchange if its name leads elsewhere by now. Answers do not show that: any server answers an
+   * introduction, and a member that was met under the name of another is sent its own messages there.
+   */
+  private void followName() {
+    ClientExchange asked = exchange;
+    if (asked != null && asked.hasAgreed()) {
+      destinations.get(asked).isOutdated().onSuccess(outdated -> {
+        if (outdated && asked == exchange) {
+          renew();
+        }
+      });
+    }
+  }
+
+  private void connect(ClientExchange opening) {
+    Destination destination = new Destination(client);
+    destinations.keySet().removeIf(ClientExchange::isOver);
+    destinations.put(opening, destination);
+    opening.connect(destination);
   }
 
   private void send(PendingCall<?, ?> call) {
@@ -200,7 +222,7 @@ final class Link implements ClientExchange.Owner {
       // add the call first, because connect may fail before it returns
       ClientExchange opening = open(target.get());
       opening.send(call);
-      opening.connect(client);
+      connect(opening);
     }
   }
 
@@ -260,7 +282,7 @@ final class Link implements ClientExchange.Owner {
     if (retired.stream().filter(each -> !each.isOver()).count() < MOST_RETIRED) {
       endRival();
       rival = create(to);
-      rival.connect(client);
+      connect(rival);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Resolves the host names of servers, for all modules of this library. It follows the hosts file and {@code
@@ -71,12 +72,23 @@ public final class NameResolver {
     if (NameLookup.isLiteral(request.getHost())) {
       return Future.succeededFuture(request);
     }
-    Context caller = vertx.getOrCreateContext();
-    Promise<InetAddress> found = Promise.promise();
     // before the caller's own timeout, which would hide the cause
-    with(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3).onComplete(found));
-    return Future.future(directed -> Dispatcher.on(caller, found.future().map(address -> new RequestOptions(request)
-      .setServer(SocketAddress.inetSocketAddress(request.getPort(), address.getHostAddress()))), directed::complete));
+    return ask(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3)).map(address ->
+      new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), address)));
+  }
+
+  /** True if the host of a request has addresses, and this is none of them. */
+  Future<Boolean> hasLeft(RequestOptions request, String address) {
+    return ask(request.getHost(), host -> host.address(request.getConnectTimeout()).map(any -> !host.has(address)))
+      .otherwise(false);
+  }
+
+  /** The answer arrives on the context of the caller. */
+  private <T> Future<T> ask(String name, Function<KnownHost, Future<T>> question) {
+    Context caller = vertx.getOrCreateContext();
+    Promise<T> answer = Promise.promise();
+    with(name, host -> Dispatcher.on(caller, question.apply(host), answer::complete));
+    return answer.future();
   }
 
   /** A request that was directed has found no connection. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
@@ -41,6 +42,7 @@ class MovingNamesTest {
   private static final String NAME = "db.shop.svc";
   private static final String OLD = "127.0.0.1";
   private static final String NEW = "127.0.0.2";
+  private static final long ONLY_FOR_NEW = 2;
   private static final JoinRequest JOIN =
     new JoinRequest("", new ServerId("a", 1), "a:1", List.of(), 0, false, 1, true, "", false);
 
@@ -63,7 +65,9 @@ class MovingNamesTest {
   private HttpServer serve(String ip) {
     StubNode node = new StubNode();
     node.onRequest = command -> Future.succeededFuture(Buffer.buffer(ip));
-    node.onVote = vote -> Future.succeededFuture(new RequestVoteResponse(vote.term(), ip.equals(NEW)));
+    node.onVote = vote -> vote.term() == ONLY_FOR_NEW && ip.equals(OLD)
+      ? Future.failedFuture(new RejectedException(RejectedException.Reason.WRONG_SERVER, "this is " + ip))
+      : Future.succeededFuture(new RequestVoteResponse(vote.term(), ip.equals(NEW)));
     node.onJoin = join -> Future.succeededFuture(new JoinResponse(new ServerId(ip, 1), JoinResponse.Standing.FRESH,
       StubNode.CONFIGURATION, 0, "", List.of()));
     HttpServer server = await(vertx.createHttpServer().requestHandler(RaftRouter.create(vertx, node, options).router())
@@ -112,6 +116,18 @@ class MovingNamesTest {
       until("the introduction reaches " + ip,
         () -> await(peer.join(JOIN).map(answer -> answer.server().name().equals(ip)).otherwise(false)));
     }
+  }
+
+  @Test
+  void aPeerLeavesAMemberThatItHasMetUnderTheNameOfAnother() {
+    serve(OLD);
+    serve(NEW);
+    dns.publish(NAME, OLD);
+    Peer peer = peer();
+    reaches(peer, OLD);
+    dns.publish(NAME, NEW);
+    until("the owner of the name answers",
+      () -> await(peer.requestVote(HttpWorld.vote(ONLY_FOR_NEW)).map(true).otherwise(false)));
   }
 
   @Test
