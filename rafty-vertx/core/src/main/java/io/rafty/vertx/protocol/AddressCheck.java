@@ -90,15 +90,22 @@ final class AddressCheck {
     if (replica.fresh() || !clusterId.equals(Configuration.NO_CLUSTER) && !clusterId.equals(replica.clusterId())) {
       return;
     }
-    if (!copy) {
+    Visit visit = visits.get(response.server());
+    boolean claimed = visit != null && visit.address.equals(address);
+    if (!copy && (claimed || !isOfAnother(response.server(), address))) {
       replica.membership().met(response.server(), address);
     }
-    Visit visit = visits.get(response.server());
-    if (visit != null && visit.address.equals(address)) {
+    if (claimed) {
       visit.met = replica.now();
     }
     seenHere |= replica.leaderId().equals(replica.selfId()) && response.term() == replica.term()
       && response.leaderAddress().equals(replica.options().getAddress());
+  }
+
+  /** While DNS lags, the name of one member may lead to another, which must not be looked for there afterwards. */
+  private boolean isOfAnother(ServerId server, String address) {
+    return replica.configuration().everybody().stream()
+      .anyMatch(member -> member.address().equals(address) && !member.id().equals(server.name()));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,19 @@ class AddressCheckTest {
     leader.answersAt("copy", C);
     introduce(CoreBench.CLUSTER, C, "copy");
     assertEquals(Optional.of("copy"), addressOf("c"), "a silent member has moved");
+  }
+
+  /** Once DNS has caught up, the server would forward commands to itself, or to another follower. */
+  @Test
+  void theLeaderIsNotLookedForUnderTheNameOfAnotherMember() {
+    for (String stale : List.of("at-a", "at-b")) {
+      CoreBench follower = CoreBench.of(List.of("a", "b", "c"), 1, 1);
+      JoinRequest question = new JoinRequest(CoreBench.CLUSTER, CoreBench.server("a"), "at-a", List.of());
+      follower.core().answered(follower.now(), new Ready.SendJoin(stale, question),
+        new JoinResponse(C, Standing.NOT_LEADER, follower.core().state().configuration(), 1, "", List.of()));
+      follower.append(2, "c", 1, 1, 1);
+      assertEquals("at-c", follower.core().leaderAddress());
+    }
   }
 
   /** Commands would go to the copy, which rejects them. */
