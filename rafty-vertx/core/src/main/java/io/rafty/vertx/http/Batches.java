@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
@@ -60,7 +61,7 @@ final class Batches {
 
   /** Sends a request, with the others of this turn of the event loop. */
   void send(PendingCall<?, ?> call) {
-    Line line = call.call() == RaftCall.COMMAND ? commands : call.weight() > RaftCall.SMALL ? bulk : light;
+    Line line = call.request() instanceof CommandRequest ? commands : call.weight() > RaftCall.SMALL ? bulk : light;
     if (line.waiting.isEmpty()) {
       context.runOnContext(turn -> line.flush());
     }

@@ -53,7 +53,7 @@ final class KnownHost {
     if (!fresh) {
       ask();
     }
-    if (answered == asked || slow && !addresses.isEmpty()) {
+    if (answered == asked || (slow && !addresses.isEmpty())) {
       return best();
     }
     Promise<String> found = Promise.promise();

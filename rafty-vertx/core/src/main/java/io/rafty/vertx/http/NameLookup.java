@@ -183,8 +183,8 @@ final class NameLookup {
   private UnknownHostException explain(Throwable failure, ResolvConf dns) {
     String asked = "DNS at " + String.join(", ", dns.servers().stream().map(NetUtil::toSocketAddressString).toList());
     Throwable cause = failure instanceof UnknownHostException ? failure.getCause() : failure;
-    if (cause == null || cause instanceof DnsErrorCauseException error
-      && error.getCode().equals(DnsResponseCode.NXDOMAIN)) {
+    if (cause == null || (cause instanceof DnsErrorCauseException error
+      && error.getCode().equals(DnsResponseCode.NXDOMAIN))) {
       return new UnknownHostException("the host '" + name + "' is unknown to the hosts file and to " + asked
         + (dns.search().isEmpty() ? "" : ", also in the search domains " + String.join(", ", dns.search())));
     }

@@ -64,15 +64,17 @@ final class Ownership {
   /** For a new server. Its user is taken to be the owner of its folder, or of the nearest one that exists. */
   static Ownership ofNewServer(DataFolder folder) throws IOException {
     List<Path> missing = missing(folder.log());
-    Path like = missing.isEmpty() ? folder.log() : missing.get(missing.size() - 1).getParent();
+    Path like = missing.isEmpty() ? folder.log() : missing.get(missing.size() - 1).resolve("..").normalize();
     missing.addAll(missing(folder.snapshots()));
     return new Ownership(folder, missing, like);
   }
 
   private static List<Path> missing(Path folder) {
     List<Path> missing = new ArrayList<>();
-    for (Path path = folder.toAbsolutePath().normalize(); !Files.exists(path); path = path.getParent()) {
+    Path path = folder.toAbsolutePath().normalize();
+    while (path != null && !Files.exists(path)) {
       missing.add(path);
+      path = path.getParent();
     }
     return missing;
   }
