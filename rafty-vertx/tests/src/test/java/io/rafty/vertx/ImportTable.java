@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 final class ImportTable {
 
-  private static final String API = "io\\.rafty\\.vertx\\.(spi\\.|message\\.|status\\.)?[A-Z][\\w.]*";
+  private static final String API = "io\\.rafty\\.vertx\\.(spi\\.|message\\.|status\\.|input\\.)?[A-Z][\\w.]*";
   private static final String PARTS_OF_API = "io\\.rafty\\.vertx\\.(spi\\.)?(Log|Peer|PeersProvider|StateMachine"
     + "|RaftNode|SnapshotStore|ChunkSource|RaftVerticle|RaftRequests|InProcessPeers|TypedNode|TypedStateMachine)";
   private static final String JDK = "javax?\\..*";
@@ -61,6 +61,8 @@ final class ImportTable {
     new Row("java\\.(util|math)\\..*|io\\.vertx\\.core\\.json\\..*|io\\.rafty\\.vertx\\.options\\..*", NOT_PUBLIC),
     "io.rafty.vertx.tool.migration", new Row(API + "|io\\.rafty\\.vertx\\.((tool\\.migration|log)\\..*"
       + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
+    "io.rafty.vertx.input", new Row(API + "|" + JDK + "|" + CORE + "|com\\.fasterxml\\.jackson\\.core\\..*",
+      NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.status", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|java\\.util\\..*|" + CORE,
       NOT_PUBLIC),
@@ -77,7 +79,8 @@ final class ImportTable {
       + "|java\\.time\\.Duration|" + CORE + "|io\\.micrometer\\.core\\.instrument\\..*", NOT_PUBLIC),
     "io.rafty.vertx.health", new Row(API + "|io\\.rafty\\.vertx\\.health\\..*|java\\.util\\..*|" + CORE
       + "|io\\.vertx\\.ext\\.healthchecks\\..*", NOT_PUBLIC),
-    "io.rafty.vertx.page", new Row(API + "|io\\.rafty\\.vertx\\.(page\\..*|http\\.(Bodies|BrowserGate|Statuses)"
+    "io.rafty.vertx.page", new Row(API + "|io\\.rafty\\.vertx\\.http\\.Routes"
+      + "|io\\.rafty\\.vertx\\.(page\\..*|http\\.(Bodies|BrowserGate|Statuses)"
       + "|node\\.Env)|" + JDK + "|" + CORE + "|io\\.vertx\\.ext\\.web\\..*|" + HEADERS, NOT_PUBLIC));
 
   /** The same for the test kit, and the base that it shares with the simulator. */

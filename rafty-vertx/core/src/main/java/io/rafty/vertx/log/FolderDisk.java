@@ -1,5 +1,7 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.input.WrittenPath;
 import io.rafty.vertx.spi.DiskUsage;
 import io.vertx.core.Future;
 import java.io.EOFException;
@@ -36,11 +38,16 @@ public class FolderDisk implements Disk {
    */
   private static final int SLICE = 256 << 10;
 
+  /** How messages name the folder. */
+  static final String OPTION = "the dataFolder";
+
+  private final Path written;
   private final Path folder;
   private final List<FileChannel> files = new ArrayList<>();
   private Optional<FolderLock> lock = Optional.empty();
 
   FolderDisk(Path folder) {
+    this.written = folder;
     this.folder = folder.toAbsolutePath().normalize();
   }
 
@@ -74,6 +81,12 @@ public class FolderDisk implements Disk {
 
   @Override
   public void lock() throws IOException {
+    WrittenPath.mistake(OPTION, written).ifPresent(why -> {
+      throw new LogUnavailableException(why);
+    });
+    if (written.toString().isEmpty() && !Files.exists(folder.resolve(FolderLock.NAME))) {
+      throw new LogUnavailableException(OPTION + " is an empty string: name a folder, or '.' for the working folder");
+    }
     lock = Optional.of(FolderLock.take(folder));
     FirstFormats.refuseAbandoned(folder);
     LocalDigits.rename(folder);

@@ -1,11 +1,11 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.input.WrittenPath;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
-import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -53,7 +53,7 @@ final class SharedDisk extends FolderDisk {
   }
 
   private SharedDisk(WorkerExecutor workers, String folder, boolean returnsToCaller) {
-    super(Path.of(folder));
+    super(WrittenPath.of(OPTION, folder));
     this.workers = workers;
     this.returnsToCaller = returnsToCaller;
   }

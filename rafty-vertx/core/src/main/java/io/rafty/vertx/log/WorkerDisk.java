@@ -1,9 +1,9 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.input.WrittenPath;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
-import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
@@ -17,7 +17,7 @@ final class WorkerDisk extends FolderDisk {
   private final WorkerExecutor aside;
 
   WorkerDisk(Vertx vertx, String folder) {
-    super(Path.of(folder));
+    super(WrittenPath.of(OPTION, folder));
     this.worker = vertx.createSharedWorkerExecutor("rafty-log-" + describe(), 1, LONGEST_WORK_MINUTES,
       TimeUnit.MINUTES);
     this.aside = vertx.createSharedWorkerExecutor("rafty-removal", 1, LONGEST_WORK_MINUTES, TimeUnit.MINUTES);

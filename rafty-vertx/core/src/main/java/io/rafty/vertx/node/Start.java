@@ -1,6 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -50,13 +51,27 @@ final class Start {
       return context.log().open();
     }, recovered -> {
       String owner = recovered.hardState().server().name();
-      if (owner.isEmpty() || owner.equals(context.options().getNodeId())) {
+      String id = context.options().getNodeId();
+      Optional<Throwable> mistake = mistakeInId().filter(found -> !owner.equals(id));
+      if (mistake.isPresent()) {
+        failure.accept(mistake.get());
+      } else if (owner.isEmpty() || owner.equals(id)) {
         snapshot(recovered, success, failure);
       } else {
         failure.accept(new LogUnavailableException("the log belongs to server '" + owner + "', not to '"
           + context.options().getNodeId() + "': start this server with its own data folder"));
       }
-    }, failure);
+    }, cause -> failure.accept(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
+  }
+
+  /** A server that has such an id already keeps it. The name of its folder is often made of it, too. */
+  private Optional<Throwable> mistakeInId() {
+    String id = context.options().getNodeId();
+    if (WrittenText.hasInvisible(id)) {
+      return Optional.of(new IllegalArgumentException(WrittenText.invisible("the nodeId", id)));
+    }
+    return WrittenText.isGarbled(id) ? Optional.of(WrittenText.notInLocale("the nodeId '" + id + "'"))
+      : Optional.empty();
   }
 
   private void snapshot(RecoveredLog recovered, Consumer<Beginning> success, Consumer<Throwable> failure) {

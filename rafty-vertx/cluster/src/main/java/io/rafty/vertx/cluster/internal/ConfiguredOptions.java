@@ -1,7 +1,7 @@
 package io.rafty.vertx.cluster.internal;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.vertx.core.buffer.Buffer;
+import io.rafty.vertx.input.WrittenJson;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -44,12 +44,12 @@ public final class ConfiguredOptions {
         String words = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
           .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
         settings.put(WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)),
-          new Setting(name, text));
+          new Setting(name, text.strip()));
       }
     });
     new TreeSet<>(properties.stringPropertyNames()).stream().filter(name -> name.startsWith(PROPERTY))
       .forEach(name -> settings.put(name.substring(PROPERTY.length()),
-        new Setting(name, properties.getProperty(name, ""))));
+        new Setting(name, properties.getProperty(name, "").strip())));
   }
 
   /** The names of the properties and variables that are set. */
@@ -63,7 +63,8 @@ public final class ConfiguredOptions {
     Map<String, Setting> single = new LinkedHashMap<>(settings);
     single.remove(FILE);
     try (InputStream in = file.isEmpty() ? loader.getResourceAsStream(RESOURCE) : Files.newInputStream(Path.of(file))) {
-      JsonObject json = in == null ? new JsonObject() : new JsonObject(Buffer.buffer(in.readAllBytes()));
+      JsonObject json = in == null ? new JsonObject()
+        : WrittenJson.ofFile(file.isEmpty() ? RESOURCE : file, in.readAllBytes());
       JsonObject defaults = new RaftClusterOptions().toJson();
       single.forEach((name, setting) -> put(json, defaults, name, setting.text()));
       return new RaftClusterOptions(json).validate();

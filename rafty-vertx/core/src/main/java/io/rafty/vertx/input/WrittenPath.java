@@ -1,0 +1,57 @@
+package io.rafty.vertx.input;
+
+import io.rafty.vertx.Printable;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Names of folders. A name that differs from the intended one leads to an empty folder, and so to a new server. */
+public final class WrittenPath {
+
+  private WrittenPath() {
+  }
+
+  /** As {@link Path#of}, but an {@link IllegalArgumentException} names the option and the cause. Does not block. */
+  public static Path of(String option, String written) {
+    try {
+      return Path.of(written);
+    } catch (InvalidPathException e) {
+      String what = option + " '" + Printable.of(written) + "'";
+      throw written.chars().allMatch(letter -> letter < 0x80)
+        ? new IllegalArgumentException(what + " is not a path: " + e.getReason(), e) : WrittenText.notInLocale(what);
+    }
+  }
+
+  /**
+   * Why a folder that is about to be created is probably not the intended one. Folders that exist are accepted as they
+   * are named, since they may hold data. Blocks.
+   */
+  public static Optional<String> mistake(String option, Path written) {
+    if (Files.exists(written)) {
+      return Optional.empty();
+    }
+    if (!written.isAbsolute() && WrittenText.isGarbled(System.getProperty("user.dir", ""))) {
+      return Optional.of(WrittenText.notInLocale(option + " '" + written + "' is in the working folder, whose name")
+        .getMessage());
+    }
+    for (Path path = written; path != null && !Files.exists(path); path = path.getParent()) {
+      String name = String.valueOf(path.getFileName());
+      if (WrittenText.isGarbled(name)) {
+        return Optional.of(WrittenText.notInLocale(option + " '" + written + "'").getMessage());
+      } else if (WrittenText.hasInvisible(name)) {
+        return Optional.of(WrittenText.invisible("in " + option + " '" + Printable.of(written.toString())
+          + "', the name", name));
+      } else if (isForAShell(name, path.getParent() == null)) {
+        return Optional.of(option + " '" + written + "' has '" + name + "', which only a shell would replace: write the"
+          + " path in full, without quotes. To use that very name, create the folder first");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isForAShell(String name, boolean first) {
+    return first && (name.startsWith("~") || name.startsWith("\"") || name.startsWith("'"))
+      || name.matches("\\$\\w+|.*\\$[{(]\\w+[})].*|%\\w+%");
+  }
+}

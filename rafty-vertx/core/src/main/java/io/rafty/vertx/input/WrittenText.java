@@ -1,0 +1,68 @@
+package io.rafty.vertx.input;
+
+import io.rafty.vertx.Printable;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Text in files, arguments and variables. Each refusal is an {@link IllegalArgumentException}. */
+public final class WrittenText {
+
+  /** What a decoder makes of bytes that its charset does not have. */
+  private static final char REPLACEMENT = 0xfffd;
+  private static final char BYTE_ORDER_MARK = 0xfeff;
+
+  private WrittenText() {
+  }
+
+  /** The content of a file in UTF-8, without a byte order mark. A refusal never quotes the content. */
+  public static String ofFile(String name, byte[] content) {
+    if (content.length >= 2 && (content[0] == 0 || content[1] == 0 || (content[0] & content[1] & 0xfe) == 0xfe)) {
+      throw new IllegalArgumentException("file '" + name + "' is in UTF-16, or not text: save it as UTF-8");
+    }
+    try {
+      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
+      return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
+    } catch (CharacterCodingException e) {
+      throw new IllegalArgumentException("file '" + name + "' is not in UTF-8: save it as UTF-8", e);
+    }
+  }
+
+  /** True if Java has lost characters of an argument, a variable or a path, because the locale does not have them. */
+  public static boolean isGarbled(String text) {
+    return text.indexOf(REPLACEMENT) >= 0;
+  }
+
+  /** Refuses arguments that are garbled. They are named by their position, since one may be a secret. */
+  public static void checkArguments(List<String> arguments) {
+    for (int i = 0; i < arguments.size(); i++) {
+      if (isGarbled(arguments.get(i))) {
+        throw notInLocale("argument " + (i + 1));
+      }
+    }
+  }
+
+  /** The refusal of something that has characters which the locale does not have. */
+  public static IllegalArgumentException notInLocale(String what) {
+    return new IllegalArgumentException(what + " has characters that the charset of the locale, "
+      + System.getProperty("sun.jnu.encoding", "unknown") + ", does not have: set LC_ALL=C.UTF-8, and write them in"
+      + " UTF-8");
+  }
+
+  /** True if the text begins or ends with a space, or has a character that cannot be seen, such as a line's end. */
+  public static boolean hasInvisible(String text) {
+    return !text.isEmpty() && (isSpace(text.charAt(0)) || isSpace(text.charAt(text.length() - 1))
+      || !Printable.of(text).equals(text));
+  }
+
+  private static boolean isSpace(char letter) {
+    return Character.isWhitespace(letter) || Character.isSpaceChar(letter);
+  }
+
+  /** The cause for a refusal of text that {@link #hasInvisible}. */
+  public static String invisible(String what, String text) {
+    return what + " '" + Printable.of(text) + "' has a space at its beginning or end, or a character that cannot be"
+      + " seen, such as the line end of Windows: remove it";
+  }
+}

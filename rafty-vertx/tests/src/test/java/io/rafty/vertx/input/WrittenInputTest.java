@@ -1,0 +1,98 @@
+package io.rafty.vertx.input;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files and names as editors, Windows and files of variables leave them: the clean meaning, or a refusal. */
+class WrittenInputTest {
+
+  private static final String OPTIONS = "{\n  \"dataFolder\": \"données\" // a comment\n}\n";
+  private static final char BYTE_ORDER_MARK = 0xfeff;
+
+  @TempDir
+  private Path place;
+
+  private static String refusal(byte[] content) {
+    String message = assertThrows(IllegalArgumentException.class, () -> WrittenJson.ofFile("a.json", content))
+      .getMessage();
+    assertTrue(message.startsWith("file 'a.json' "), message);
+    return message;
+  }
+
+  @Test
+  void aByteOrderMarkAndTheLineEndsOfWindowsChangeNothing() {
+    assertEquals(new JsonObject().put("dataFolder", "données"),
+      WrittenJson.ofFile("a.json", (BYTE_ORDER_MARK + OPTIONS.replace("\n", "\r\n")).getBytes(UTF_8)));
+  }
+
+  @Test
+  void aFileInAnotherCharsetIsRefused() {
+    assertTrue(refusal(OPTIONS.getBytes(ISO_8859_1)).contains("not in UTF-8"));
+    assertTrue(refusal(OPTIONS.getBytes(UTF_16)).contains("UTF-16"));
+    assertTrue(refusal(OPTIONS.getBytes(UTF_16LE)).contains("UTF-16"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    {"security": {}, "security": {}} | line 1: Duplicate field 'security'
+    {"a": {"b": 1, "b": 2}}          | Duplicate field 'b'
+    {"port": 1,}                     | has a mistake in line 1
+    {"port": 1}, "host": "h"}        | line 1
+    {"port": 1} {"port": 2}          | after its object has ended
+    []                               | has no object
+    ' '                              | is empty
+    """)
+  void aMistakeInJsonIsNamed(String text, String cause) {
+    String message = refusal(text.getBytes(UTF_8));
+    assertTrue(message.contains(cause), message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"data ", "data\r", " data/a", "data\t/a", "$HOME/a", "a/${ID}", "%APPDATA%"})
+  void aFolderWithAMistakeInItsNameIsNotCreatedButOneThatExistsIsUsed(String name) throws IOException {
+    Path folder = place.resolve(name);
+    String message = assertThrows(LogUnavailableException.class, FolderDisk.of(folder)::lock).getMessage();
+    assertTrue(message.contains("dataFolder") && !message.contains("\r"), message);
+    assertFalse(Files.exists(folder));
+    Files.createDirectories(folder);
+    Disk disk = FolderDisk.of(folder.resolve("snapshots"));
+    disk.lock();
+    disk.close();
+  }
+
+  @Test
+  void onlyAShellKnowsTheTildeAndQuotes() {
+    for (String name : List.of("~/rafty", "\"data\"", "'data'")) {
+      assertTrue(WrittenPath.mistake("--data", Path.of(name)).orElseThrow().contains("only a shell"), name);
+    }
+    assertEquals(Optional.empty(), WrittenPath.mistake("--data", place.resolve("my data/a~1")));
+  }
+
+  @Test
+  void anArgumentThatTheLocaleHasGarbledIsRefusedWithoutBeingShown() {
+    String message = assertThrows(IllegalArgumentException.class,
+      () -> WrittenText.checkArguments(List.of("put", "secret" + (char) 0xfffd))).getMessage();
+    assertTrue(message.startsWith("argument 2 ") && message.contains("LC_ALL") && !message.contains("secret"), message);
+  }
+}
