@@ -114,7 +114,10 @@ final class Founding {
     for (Map.Entry<String, JoinResponse> answer : new TreeMap<>(answers).entrySet()) {
       ServerId server = answer.getValue().server();
       String id = server.name();
-      if (members.put(id, founder(server, answer.getKey())) != null) {
+      // as the server spells its address, or it would seem to have moved
+      String address = answer.getValue().peers().stream().filter(peer -> Addresses.same(peer, answer.getKey()))
+        .findFirst().orElse(answer.getKey());
+      if (members.put(id, founder(server, address)) != null) {
         return "two servers have the id '" + id + "': give each its own";
       }
     }
