@@ -3,7 +3,9 @@ package io.rafty.vertx.http;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.KeyStoreOptionsBase;
 import io.vertx.core.net.SSLOptions;
+import io.vertx.core.net.TrustOptions;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
@@ -16,9 +18,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Checks that keys and certificates are usable. Vert.x would accept others, and then fail at every connection. Files
@@ -37,10 +42,10 @@ public final class KeyCheck {
   public static Future<Void> check(Vertx vertx, SSLOptions tls) {
     return vertx.executeBlocking(() -> {
       if (tls.getTrustOptions() != null) {
-        tls.getTrustOptions().getTrustManagerFactory(vertx);
+        checkAuthorities(tls.getTrustOptions(), vertx);
       }
       if (tls.getKeyCertOptions() != null) {
-        check(tls.getKeyCertOptions().getKeyManagerFactory(vertx).getKeyManagers());
+        checkKeys(tls.getKeyCertOptions().getKeyManagerFactory(vertx).getKeyManagers());
       }
       for (Buffer revoked : tls.getCrlValues()) {
         if (CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(revoked.getBytes()))
@@ -53,6 +58,16 @@ public final class KeyCheck {
     });
   }
 
+  /** Only a store can have been read without an error, and yet have nothing. */
+  private static void checkAuthorities(TrustOptions trust, Vertx vertx) throws Exception {
+    TrustManagerFactory factory = trust.getTrustManagerFactory(vertx);
+    if (trust instanceof KeyStoreOptionsBase && (factory == null || Stream.of(factory.getTrustManagers())
+      .noneMatch(manager -> manager instanceof X509TrustManager known && known.getAcceptedIssuers().length > 0))) {
+      throw new IllegalArgumentException("the trust store has no certificate that Java sees: make it with keytool"
+        + " -importcert, or use PEM");
+    }
+  }
+
   private static void checkSuites(Set<String> suites) throws NoSuchAlgorithmException {
     if (!suites.isEmpty()) {
       Set<String> unknown = new TreeSet<>(suites);
@@ -63,7 +78,7 @@ public final class KeyCheck {
     }
   }
 
-  private static void check(KeyManager[] managers) throws GeneralSecurityException {
+  static void checkKeys(KeyManager[] managers) throws GeneralSecurityException {
     for (KeyManager manager : managers) {
       if (manager instanceof X509KeyManager known) {
         for (String type : SIGNATURES.keySet()) {

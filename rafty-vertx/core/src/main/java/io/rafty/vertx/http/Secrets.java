@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
@@ -8,24 +9,36 @@ import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The secrets in one file. The first one is sent, all are accepted. They never appear in logs. */
 final class Secrets {
 
-  static final Secrets NONE = new Secrets(List.of());
-
   static final String SCHEME = "Bearer";
   private static final int SHORTEST = 32;
+  /** What a file of variables puts around a value. */
+  private static final Pattern DRESSED = Pattern.compile("(?:[A-Z_]+=)?([\"']?)(.{" + SHORTEST + ",}?)\\1");
+
+  static final Secrets NONE = new Secrets(List.of());
 
   private final List<byte[]> all;
+  private final List<byte[]> bare;
 
   private Secrets(List<byte[]> all) {
     this.all = all;
+    this.bare = all.stream().map(secret -> bare(new String(secret, StandardCharsets.UTF_8))).toList();
+  }
+
+  /** A secret is sent as it is written, and accepted with or without quotes and the name of a variable. */
+  private static byte[] bare(String secret) {
+    Matcher parts = DRESSED.matcher(secret);
+    return (parts.matches() ? parts.group(2) : secret).getBytes(StandardCharsets.UTF_8);
   }
 
   /** Parses a file. The error message never quotes the file. */
   static Secrets of(String path, Buffer file) {
-    List<String> lines = file.toString(StandardCharsets.UTF_8).lines().map(String::trim)
+    List<String> lines = WrittenText.ofFile(path, file.getBytes()).lines().map(String::trim)
       .filter(line -> !line.isEmpty()).toList();
     if (lines.isEmpty() || !lines.stream().allMatch(Secrets::isGood)) {
       throw new IllegalArgumentException("file '" + path + "' must have one secret per line, of at least " + SHORTEST
@@ -58,9 +71,12 @@ final class Secrets {
 
   /** True if the text is one of the secrets. The time this takes does not reveal how much is right. */
   boolean has(String candidate) {
-    byte[] bytes = candidate.getBytes(StandardCharsets.UTF_8);
+    return has(all, candidate.getBytes(StandardCharsets.UTF_8)) || has(bare, bare(candidate));
+  }
+
+  private static boolean has(List<byte[]> secrets, byte[] bytes) {
     boolean found = false;
-    for (byte[] secret : all) {
+    for (byte[] secret : secrets) {
       found |= MessageDigest.isEqual(secret, bytes);
     }
     return found;

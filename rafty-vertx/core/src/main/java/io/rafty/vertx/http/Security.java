@@ -7,27 +7,21 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.ClientSSLOptions;
-import io.vertx.core.net.JksOptions;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.KeyStoreOptionsBase;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.PfxOptions;
 import io.vertx.core.net.SSLOptions;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,10 +32,12 @@ import java.util.stream.Stream;
  */
 public final class Security {
 
-  /** The contents of the files by name, and the secrets in some of them. */
-  private record Material(Map<String, Buffer> files, Secrets servers, Secrets clients, Secrets operators) {
+  /** The contents of the files by name, and the secrets and keys in some of them. */
+  private record Material(Map<String, Buffer> files, Secrets servers, Secrets clients, Secrets operators,
+                          Optional<KeyCertOptions> keys, Optional<TrustOptions> trust) {
 
-    private static final Material NONE = new Material(Map.of(), Secrets.NONE, Secrets.NONE, Secrets.NONE);
+    private static final Material NONE = new Material(Map.of(), Secrets.NONE, Secrets.NONE, Secrets.NONE,
+      Optional.empty(), Optional.empty());
 
     private Buffer of(String path) {
       return files.getOrDefault(path, Buffer.buffer());
@@ -98,7 +94,8 @@ public final class Security {
         return Future.succeededFuture(false);
       }
       Material before = material;
-      material = read;
+      // a new object even for the same files, since keys that the options hold may have changed
+      material = new Material(read.files, read.servers, read.clients, read.operators, read.keys, read.trust);
       return check().compose(good -> update()).map(true).recover(failure -> {
         material = before;
         return update().transform(restored -> Future.failedFuture(failure));
@@ -152,14 +149,29 @@ public final class Security {
     List<String> paths = Stream.concat(named.filter(path -> !path.isEmpty()), options.getSsl().getCrlPaths().stream())
       .distinct().toList();
     List<Future<Buffer>> contents = paths.stream().map(path -> vertx.fileSystem().readFile(path)).toList();
-    return Future.all(contents).map(all -> {
+    return Future.all(contents).compose(all -> {
       Map<String, Buffer> files = new HashMap<>();
       for (int i = 0; i < paths.size(); i++) {
         files.put(paths.get(i), contents.get(i).result());
       }
-      return new Material(files, secrets(options.getSecretPath(), files), secrets(options.getClientSecretPath(), files),
-        secrets(options.getOperatorSecretPath(), files));
+      if (files.equals(material.files)) {
+        return Future.succeededFuture(material);
+      }
+      return vertx.executeBlocking(() -> parse(files));
     });
+  }
+
+  private Material parse(Map<String, Buffer> files) {
+    Function<String, KeyFile> file = path -> new KeyFile(path, files.getOrDefault(path, Buffer.buffer()));
+    KeyFile password = file.apply(options.getStorePasswordPath());
+    Optional<KeyCertOptions> keys = Optional.of(options.getKeyPath())
+      .filter(path -> options.isTls() && options.getKeyCertOptions().isEmpty())
+      .map(path -> file.apply(path).keys(vertx, file.apply(options.getCertPath()), password));
+    Optional<TrustOptions> trust = Optional.of(options.getTrustPath())
+      .filter(path -> options.isTls() && options.getTrustOptions().isEmpty())
+      .map(path -> file.apply(path).authorities(vertx, password));
+    return new Material(files, secrets(options.getSecretPath(), files), secrets(options.getClientSecretPath(), files),
+      secrets(options.getOperatorSecretPath(), files), keys, trust);
   }
 
   private static Secrets secrets(String path, Map<String, Buffer> files) {
@@ -211,26 +223,10 @@ public final class Security {
   }
 
   private KeyCertOptions keyCert() {
-    return options.getKeyCertOptions().or(() -> store(options.getKeyPath()))
-      .orElseGet(() -> new PemKeyCertOptions().addKeyValue(material.of(options.getKeyPath()))
-        .addCertValue(material.of(options.getCertPath())));
+    return material.keys.or(options::getKeyCertOptions).orElseThrow();
   }
 
   private TrustOptions trust() {
-    return options.getTrustOptions().or(() -> store(options.getTrustPath()))
-      .orElseGet(() -> new PemTrustOptions().addCertValue(material.of(options.getTrustPath())));
-  }
-
-  /** Empty for PEM. */
-  private Optional<KeyStoreOptionsBase> store(String path) {
-    Buffer file = material.of(path);
-    String password = material.of(options.getStorePasswordPath()).toString(StandardCharsets.UTF_8).lines().findFirst()
-      .orElse("");
-    String name = path.toLowerCase(Locale.ROOT);
-    if (name.endsWith(".p12") || name.endsWith(".pfx")) {
-      return Optional.of(new PfxOptions().setValue(file).setPassword(password));
-    }
-    return name.endsWith(".jks") ? Optional.of(new JksOptions().setValue(file).setPassword(password))
-      : Optional.empty();
+    return material.trust.or(options::getTrustOptions).orElseThrow();
   }
 }

@@ -1,14 +1,11 @@
 package io.rafty.vertx.tool;
 
+import io.rafty.vertx.http.KeyFile;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.net.JksOptions;
-import io.vertx.core.net.KeyStoreOptionsBase;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
-import io.vertx.core.net.PfxOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -17,7 +14,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -90,11 +86,12 @@ final class Credentials {
   /** The errors quote no value, which may be a secret. */
   private Map<String, String> headers() {
     Map<String, String> sent = new LinkedHashMap<>();
-    secret.ifPresent(file -> sent.put("Authorization", "Bearer " + read(file).toString().strip().lines().findFirst()
+    secret.ifPresent(file -> sent.put("Authorization", "Bearer " + parse("--secret-file",
+      () -> WrittenText.ofFile(file.toString(), read(file).getBytes())).strip().lines().findFirst()
       .map(String::strip).filter(line -> line.matches("[!-~]+")).orElseThrow(() -> new ToolException(ExitCode.NO_INPUT,
         file + " has no secret: its first line must be printable ASCII without spaces"))));
     for (String header : headers) {
-      Matcher parts = HEADER.matcher(header);
+      Matcher parts = HEADER.matcher(header.strip());
       if (!parts.matches()) {
         throw new ToolException(ExitCode.USAGE, "--header is malformed: write NAME:VALUE, in printable ASCII");
       }
@@ -104,17 +101,18 @@ final class Credentials {
   }
 
   private SSLSocketFactory sockets() {
-    if (certificate.isPresent() != key.filter(file -> store(file).isEmpty()).isPresent()) {
+    if (certificate.isPresent() != key.filter(file -> !new KeyFile(file.toString(), Buffer.buffer()).isStore())
+      .isPresent()) {
       throw new ToolException(ExitCode.USAGE, "give both --key and --cert for PEM, or --key alone for a key store");
     }
-    String password = passwordFile.flatMap(file -> read(file).toString().lines().findFirst()).orElse("");
+    KeyFile password = file(passwordFile);
     // Vert.x parses the files, so that all formats work that a server accepts
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)
       .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(key.map(file -> keys(vertx, file, password)).orElse(null),
-        authorities.map(file -> trust(vertx, file, password)).orElse(null), null);
+      context.init(key.map(file -> keys(vertx, password)).orElse(null),
+        authorities.map(file -> trust(vertx, password)).orElse(null), null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java has no TLS", e);
@@ -123,38 +121,28 @@ final class Credentials {
     }
   }
 
-  private KeyManager[] keys(Vertx vertx, Path file, String password) {
-    Buffer content = read(file);
-    Optional<Buffer> chain = certificate.map(Credentials::read);
-    return parse("--key " + file + certificate.map(name -> " with --cert " + name).orElse(""), () -> (chain.isPresent()
-      ? new PemKeyCertOptions().addKeyValue(content).addCertValue(chain.get())
-      : store(file).orElseThrow().setValue(content).setPassword(password))
-      .getKeyManagerFactory(vertx).getKeyManagers());
+  private KeyManager[] keys(Vertx vertx, KeyFile password) {
+    return parse("--key", () -> file(key).keys(vertx, file(certificate), password).getKeyManagerFactory(vertx)
+      .getKeyManagers());
   }
 
-  private static TrustManager[] trust(Vertx vertx, Path file, String password) {
-    Buffer content = read(file);
-    Optional<KeyStoreOptionsBase> store = store(file);
-    return parse("--ca " + file, () -> (store.isEmpty() ? new PemTrustOptions().addCertValue(content)
-      : store.get().setValue(content).setPassword(password)).getTrustManagerFactory(vertx).getTrustManagers());
+  private TrustManager[] trust(Vertx vertx, KeyFile password) {
+    return parse("--ca", () -> file(authorities).authorities(vertx, password).getTrustManagerFactory(vertx)
+      .getTrustManagers());
   }
 
   private static <T> T parse(String option, Callable<T> parser) {
     try {
       return parser.call();
+    } catch (ToolException e) {
+      throw e;
     } catch (Exception e) {
-      throw new ToolException(ExitCode.NO_INPUT, option + " cannot be used (" + e.getMessage()
-        + "): name a PEM file, or a key store and its --password-file", e);
+      throw new ToolException(ExitCode.NO_INPUT, option + ": " + e.getMessage(), e);
     }
   }
 
-  /** Empty for PEM. */
-  private static Optional<KeyStoreOptionsBase> store(Path file) {
-    String name = file.toString().toLowerCase(Locale.ROOT);
-    if (name.endsWith(".p12") || name.endsWith(".pfx")) {
-      return Optional.of(new PfxOptions());
-    }
-    return name.endsWith(".jks") ? Optional.of(new JksOptions()) : Optional.empty();
+  private static KeyFile file(Optional<Path> path) {
+    return new KeyFile(path.map(Path::toString).orElse(""), path.map(Credentials::read).orElseGet(Buffer::buffer));
   }
 
   private static Buffer read(Path file) {

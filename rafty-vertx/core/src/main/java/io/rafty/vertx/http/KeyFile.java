@@ -1,0 +1,131 @@
+package io.rafty.vertx.http;
+
+import io.rafty.vertx.input.WrittenText;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.JksOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.KeyStoreOptionsBase;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.PfxOptions;
+import io.vertx.core.net.TrustOptions;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/**
+ * A file with a key or with certificates, for servers and for the command line. Its methods block, and return only what
+ * they have proved usable; an {@link IllegalArgumentException} names the file, and the formats that work. Not for
+ * applications.
+ *
+ * @param name    the file's name, whose ending tells a key store from PEM
+ * @param content its bytes
+ */
+public record KeyFile(String name, Buffer content) {
+
+  private static final String KEYS = "use an RSA or EC key without a password in PEM (openssl pkey -in OLD -out NEW"
+    + " removes one), or a key store: .p12, .pfx or .jks";
+  private static final String AUTHORITIES = "use certificates in PEM, or a store made with keytool -importcert. Java"
+    + " sees no certificate in one made with openssl pkcs12 -nokeys";
+
+  /** True if the file is a key store, and false for PEM. */
+  public boolean isStore() {
+    return name.toLowerCase(Locale.ROOT).matches("(?s).*\\.(p12|pfx|jks)");
+  }
+
+  /** The key in this file. One in PEM needs its {@code certificate}; a store may need a {@code password}. */
+  public KeyCertOptions keys(Vertx vertx, KeyFile certificate, KeyFile password) {
+    KeyCertOptions keys = isStore() ? store(password, true) : new PemKeyCertOptions()
+      .addKeyValue(pem("PRIVATE KEY", KEYS)).addCertValue(certificate.pem("CERTIFICATE", "use a certificate in PEM"));
+    return proved(isStore() ? "" : " with '" + certificate.name + "'", KEYS, () -> {
+      KeyCheck.checkKeys(keys.getKeyManagerFactory(vertx).getKeyManagers());
+      return keys;
+    });
+  }
+
+  /** The authorities in this file. A store may need a {@code password}. */
+  public TrustOptions authorities(Vertx vertx, KeyFile password) {
+    TrustOptions trust = isStore() ? store(password, false)
+      : new PemTrustOptions().addCertValue(pem("CERTIFICATE", AUTHORITIES));
+    return proved("", AUTHORITIES, () -> {
+      trust.getTrustManagerFactory(vertx);
+      return trust;
+    });
+  }
+
+  private <T> T proved(String with, String formats, Callable<T> proof) {
+    try {
+      return proof.call();
+    } catch (Exception e) {
+      throw new IllegalArgumentException("file '" + name + "'" + with + " cannot be used (" + e.getMessage() + "): "
+        + formats, e);
+    }
+  }
+
+  private Buffer pem(String label, String formats) {
+    String text = content.toString(StandardCharsets.ISO_8859_1);
+    if (text.contains("ENCRYPTED") && label.endsWith("KEY")) {
+      throw refusal("has a key with a password", formats);
+    }
+    if (!text.contains(label + "-----")) {
+      throw refusal(text.isBlank() ? "is empty" : text.replace("\0", "").contains(label + "-----") ? "is in UTF-16"
+        : "has no block BEGIN " + label, text.contains("\0") ? formats + ", saved as UTF-8" : formats);
+    }
+    return content;
+  }
+
+  private KeyStoreOptionsBase store(KeyFile password, boolean forKey) {
+    boolean jks = name.toLowerCase(Locale.ROOT).endsWith(".jks");
+    String why = "";
+    for (String candidate : password.passwords()) {
+      try {
+        KeyStore store = KeyStore.getInstance(jks ? "JKS" : "PKCS12");
+        store.load(new ByteArrayInputStream(content.getBytes()), candidate.toCharArray());
+        if (!has(store, forKey)) {
+          throw refusal(forKey ? "has no private key" : "has no trusted certificate", forKey ? KEYS : AUTHORITIES);
+        }
+        return (jks ? new JksOptions() : new PfxOptions()).setValue(content).setPassword(candidate);
+      } catch (IOException | GeneralSecurityException e) {
+        why = why.isEmpty() ? String.valueOf(e.getMessage()) : why;
+      }
+    }
+    throw refusal("cannot be opened as " + (jks ? "JKS" : "PKCS#12") + (password.name.isEmpty() ? " without a password"
+      : " with the password in '" + password.name + "'") + " (" + why + ")", "check the file and its password");
+  }
+
+  /** Java also trusts the certificate that belongs to a key. */
+  private static boolean has(KeyStore store, boolean key) throws GeneralSecurityException {
+    for (String alias : Collections.list(store.aliases())) {
+      if (store.getCertificate(alias) != null && (!key || store.isKeyEntry(alias))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The first line as it is, and then without what an editor may have added. */
+  private List<String> passwords() {
+    String line = content.toString(StandardCharsets.UTF_8).lines().findFirst().orElse("");
+    Optional<String> clean = WrittenText.ofFile(name, content.getBytes()).lines().findFirst();
+    return Stream.of(line, clean.orElse(""), clean.orElse("").strip()).distinct().toList();
+  }
+
+  private IllegalArgumentException refusal(String cause, String formats) {
+    return new IllegalArgumentException("file '" + name + "' " + cause + ": " + formats);
+  }
+
+  /** The content is secret. */
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,36 @@
+package io.rafty.vertx.http;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SecretsTest {
+
+  private static final String SECRET = "0123456789abcdef".repeat(2);
+  private static final char BYTE_ORDER_MARK = 0xfeff;
+
+  private static Secrets inAFile(String content) {
+    return Secrets.of("secret", Buffer.buffer(content));
+  }
+
+  @Test
+  void serversAgreeOnASecretHoweverTheirFilesWereWritten() {
+    List<String> files = List.of(SECRET, BYTE_ORDER_MARK + SECRET + " \r\n", "\"" + SECRET + "\"", "SECRET=" + SECRET,
+      "RAFTY_SECRET='" + SECRET + "'");
+    for (String one : files) {
+      String sent = new String(inAFile(one).first().orElseThrow(), StandardCharsets.UTF_8);
+      files.forEach(other -> assertTrue(inAFile(other).has(sent), one + " at " + other));
+      assertFalse(inAFile(one).has(sent.replace('0', '1')));
+    }
+  }
+
+  @Test
+  void whatIsLeftOfASecretIsNeverShort() {
+    Secrets secrets = inAFile("A".repeat(31) + "=b");
+    assertFalse(secrets.has("b") || secrets.has("") || secrets.has("B".repeat(31) + "=b"));
+  }
+}

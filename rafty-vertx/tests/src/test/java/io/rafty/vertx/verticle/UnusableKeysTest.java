@@ -1,0 +1,88 @@
+package io.rafty.vertx.verticle;
+
+import static io.rafty.vertx.Waiting.await;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.Security;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Files with keys are proved usable before a server takes them, and a refusal names the file. */
+@ExtendWith(VertxExtension.class)
+class UnusableKeysTest {
+
+  private static final char BYTE_ORDER_MARK = 0xfeff;
+
+  private Vertx vertx;
+  private TestKeys keys;
+
+  @BeforeEach
+  void makeKeys(Vertx given, @TempDir Path folder) throws IOException, InterruptedException, GeneralSecurityException {
+    vertx = given;
+    keys = TestKeys.in(folder);
+  }
+
+  private Future<Security> load(String key, String trust) {
+    return Security.load(vertx, new SecurityOptions().setKeyPath(keys.path(key).toString())
+      .setCertPath(key.endsWith(".pem") ? keys.path("server.cert.pem").toString() : "")
+      .setTrustPath(keys.path(trust).toString()).setStorePasswordPath(keys.path("password").toString()));
+  }
+
+  private static void isRefused(Future<?> attempt, String cause) {
+    String message = await(attempt.map("it was accepted").otherwise(Throwable::getMessage));
+    assertTrue(message.contains(cause), message);
+  }
+
+  @Test
+  void aStoreMustHaveWhatItIsFor() {
+    isRefused(load("trust.p12", "trust.p12"), "trust.p12' has no private key");
+  }
+
+  @Test
+  void aReloadKeepsTheAuthoritiesIfTheNewStoreHasNone() throws IOException, GeneralSecurityException {
+    Security security = await(load("server.p12", "trust.p12"));
+    byte[] good = Files.readAllBytes(keys.path("trust.p12"));
+    KeyStore empty = KeyStore.getInstance("PKCS12");
+    empty.load(null, null);
+    try (OutputStream out = Files.newOutputStream(keys.path("trust.p12"))) {
+      empty.store(out, TestKeys.PASSWORD.toCharArray());
+    }
+    isRefused(security.reload(), "trust.p12' has no trusted certificate");
+    Files.write(keys.path("trust.p12"), good);
+    assertFalse(await(security.reload()), "the good one is still in use");
+  }
+
+  @Test
+  void aPasswordWorksAsWindowsSavesIt() throws IOException {
+    Files.writeString(keys.path("password"), BYTE_ORDER_MARK + TestKeys.PASSWORD + " \r\n");
+    await(load("server.p12", "trust.jks"));
+    Files.writeString(keys.path("password"), "another");
+    isRefused(load("server.p12", "trust.jks"), "server.p12' cannot be opened as PKCS#12 with the password in");
+  }
+
+  @Test
+  void theMistakeOfAFileInPemIsNamed() throws IOException {
+    isRefused(load("stranger.key.pem", "ca.pem"), "server.cert.pem' cannot be used");
+    isRefused(load("ca.pem", "ca.pem"), "ca.pem' has no block BEGIN PRIVATE KEY");
+    Files.writeString(keys.path("other.pem"), "-----BEGIN ENCRYPTED PRIVATE KEY-----");
+    isRefused(load("other.pem", "ca.pem"), "other.pem' has a key with a password");
+    Files.writeString(keys.path("other.pem"), "");
+    isRefused(load("server.key.pem", "other.pem"), "other.pem' is empty");
+    Files.writeString(keys.path("other.pem"), Files.readString(keys.path("ca.pem")), StandardCharsets.UTF_16);
+    isRefused(load("server.key.pem", "other.pem"), "other.pem' is in UTF-16");
+  }
+}
