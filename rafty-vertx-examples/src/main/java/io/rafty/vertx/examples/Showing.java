@@ -1,6 +1,7 @@
 package io.rafty.vertx.examples;
 
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.page.ClusterPage;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.HostAndPort;
@@ -22,7 +23,7 @@ final class Showing {
     // tag::open[]
     ClusterPage.create(vertx, node).operators(Showing::isLocal).mount(router, "/cluster");
     // end::open[]
-    router.get("/").handler(context -> context.redirect("cluster/"));
+    Routes.reading(router, "/").handler(context -> context.redirect("cluster/"));
   }
 
   /**

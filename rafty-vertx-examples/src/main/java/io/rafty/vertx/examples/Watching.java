@@ -4,6 +4,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.health.RaftHealth;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
 import io.vertx.core.Vertx;
@@ -25,15 +26,15 @@ final class Watching {
     // tag::meters[]
     RaftMeters.create(node, registry, new RaftMetersOptions().setHistograms(true));
     // end::meters[]
-    router.get("/metrics").handler(context ->
+    Routes.reading(router, "/metrics").handler(context ->
       context.response().putHeader(HttpHeaders.CONTENT_TYPE, PROMETHEUS_TEXT).end(registry.scrape()));
     // tag::health[]
     HealthChecks live = HealthChecks.create(vertx).register("rafty", RaftHealth.liveness(node));
     HealthChecks ready = HealthChecks.create(vertx).register("rafty", RaftHealth.readiness(node));
     HealthChecks cluster = HealthChecks.create(vertx).register("rafty", 5_000, RaftHealth.cluster(node));
-    router.get("/health/live").handler(HealthCheckHandler.createWithHealthChecks(live));
-    router.get("/health/ready").handler(HealthCheckHandler.createWithHealthChecks(ready));
-    router.get("/health/cluster").handler(HealthCheckHandler.createWithHealthChecks(cluster));
+    Routes.reading(router, "/health/live").handler(HealthCheckHandler.createWithHealthChecks(live));
+    Routes.reading(router, "/health/ready").handler(HealthCheckHandler.createWithHealthChecks(ready));
+    Routes.reading(router, "/health/cluster").handler(HealthCheckHandler.createWithHealthChecks(cluster));
     // end::health[]
   }
 }

@@ -6,6 +6,7 @@ import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.TypedNode;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -53,6 +54,7 @@ public final class StoreServer {
   // end::job[]
 
   private static void routes(Router router, RaftNode node) {
+    router.route("/values/*").handler(Routes::requireUtf8);
     router.get("/values/:key").handler(context -> node.read(Buffer.buffer(key(context))).map(Store.ANSWER::decode)
       .map(value -> value.orElseThrow(() -> new HttpException(404, "there is no such key")))
       .onSuccess(context::end).onFailure(context::fail));

@@ -2,6 +2,7 @@ package io.rafty.vertx.examples.web;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.IdempotencyKey;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -30,6 +31,7 @@ final class FlagRoutes {
 
   static void mount(Router router, RaftNode node) {
     FlagRoutes routes = new FlagRoutes(node);
+    router.route("/flags/*").handler(Routes::requireUtf8);
     router.get("/flags").handler(routes::all);
     router.get("/flags/:name").handler(routes::one);
     router.put("/flags/:name").handler(BodyHandler.create(false).setBodyLimit(MAX_BODY)).handler(routes::set);

@@ -110,7 +110,7 @@ public final class GroupRouter {
 
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
-    router.get(GroupName.ROOT).handler(context -> context.json(list()));
+    Routes.reading(router, GroupName.ROOT).handler(context -> context.json(list()));
     router.route(GroupName.ROOT + "/:group").handler(context -> find(context).ifPresent(group -> context.next()));
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::clients));
   }

@@ -43,7 +43,7 @@ final class OperatorRoutes {
 
   void mount(Router router, Security security) {
     SecretGate operators = SecretGate.operators(security);
-    router.get("/members").handler(context -> context.json(node.state().configuration().toJson()));
+    Routes.reading(router, "/members").handler(context -> context.json(node.state().configuration().toJson()));
     post(router, "/members", operators, body -> change(MembershipChange.fromBuffer(body)));
     post(router, "/leader", operators, this::transfer);
     post(router, "/skip", operators, body -> node.skip(entry(body)).map(Configuration::toBuffer));

@@ -138,11 +138,11 @@ public final class RaftRouter {
     router.post("/command").handler(this::command);
     router.post("/query").handler(this::query);
     new OperatorRoutes(node, limits, (context, answer) -> answer(context, JSON, answer)).mount(router, security);
-    router.get("/status").handler(context -> {
+    Routes.reading(router, "/status").handler(context -> {
       context.response().putHeader(RouteExchange.OFFER_HEADER, RouteExchange.CONTENT_TYPE);
       context.json(node.state().toJson());
     });
-    router.get("/status/cluster").handler(context -> answer(context, JSON, clusterStatus()));
+    Routes.reading(router, "/status/cluster").handler(context -> answer(context, JSON, clusterStatus()));
   }
 
   /** Concurrent callers share one round of questions, so that they cannot flood the members. */

@@ -3,26 +3,34 @@ package io.rafty.vertx.kv;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.TypedNode;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * The routes {@code GET}, {@code PUT} and {@code DELETE /kv/{key}} of a {@link KeyValueStateMachine}, on any server of
- * the cluster. The {@code ETag} is the version of the key; {@code If-Match: "version"} and {@code If-None-Match: *}
- * make a write conditional. Reads are linearizable, so they are never stale.
+ * The routes {@code GET}, {@code HEAD}, {@code PUT} and {@code DELETE /kv/{key}} of a {@link KeyValueStateMachine}, on
+ * any server of the cluster. The {@code ETag} is the version of the key; {@code If-Match} and {@code If-None-Match}
+ * make a request conditional. Reads are linearizable, so they are never stale.
  */
 public final class KvRoutes {
+
+  private static final int ATTEMPTS = 16;
+  private static final List<HttpMethod> READING = List.of(HttpMethod.GET, HttpMethod.HEAD);
 
   private final TypedNode<KvCommand, KvResult> node;
 
@@ -38,7 +46,7 @@ public final class KvRoutes {
   public static void mount(Router router, ReplicatedMachine machine, int maxValueBytes) {
     KvRoutes routes = new KvRoutes(machine);
     // the gate has no route of its own, for which the router would match the path and parse the query once more
-    router.get("/kv/:key").handler(routes::get);
+    Routes.reading(router, "/kv/:key").handler(routes::get);
     router.put("/kv/:key").handler(BrowserGate.origins())
       .handler(context -> Bodies.read(context, maxValueBytes, body -> routes.put(context, body)));
     router.delete("/kv/:key").handler(BrowserGate.origins()).handler(routes::delete);
@@ -50,42 +58,74 @@ public final class KvRoutes {
   }
 
   private void get(RoutingContext context) {
-    answer(context, node.read(KvCommand.get(context.pathParam("key"))));
+    checked(context, condition -> read(context).onSuccess(found -> {
+      if (found.status() != KvResult.Status.OK) {
+        answer(context, found);
+      } else if (!condition.matches(found.version())) {
+        answer(context, KvResult.of(KvResult.Status.CONDITION_FAILED, found.version()));
+      } else if (condition.matchesNone(found.version())) {
+        answer(context, found);
+      } else {
+        context.response().putHeader(HttpHeaderNames.ETAG, Precondition.tag(found.version())).setStatusCode(304).end();
+      }
+    }).onFailure(failure -> Statuses.fail(context, failure)));
+  }
+
+  private Future<KvResult> read(RoutingContext context) {
+    return node.read(KvCommand.get(context.pathParam("key")));
   }
 
   private void put(RoutingContext context, Buffer body) {
-    write(context, version -> KvCommand.put(context.pathParam("key"), body, version));
+    if (context.request().headers().contains(HttpHeaderNames.CONTENT_RANGE)) {
+      Statuses.fail(context, new MalformedMessageException("Content-Range is not supported: put the whole value"));
+    } else {
+      write(context, version -> KvCommand.put(context.pathParam("key"), body, version));
+    }
   }
 
   private void delete(RoutingContext context) {
     write(context, version -> KvCommand.delete(context.pathParam("key"), version));
   }
 
-  private void write(RoutingContext context, LongFunction<KvCommand> ofVersion) {
-    OptionalLong version = condition(context);
-    if (version.isEmpty()) {
-      Statuses.fail(context, new MalformedMessageException("use If-Match: \"version\" with an ETag from here, or"
-        + " If-None-Match: *, not both"));
-      return;
+  private static void checked(RoutingContext context, Consumer<Precondition> then) {
+    if (Routes.hasUtf8Path(context)) {
+      try {
+        then.accept(Precondition.of(context.request().headers()));
+      } catch (MalformedMessageException e) {
+        Statuses.fail(context, e);
+      }
     }
-    Buffer command = KvCommand.CODEC.encode(ofVersion.apply(version.getAsLong()));
-    answer(context, IdempotencyKey.request(context, node.machine(), command).map(KvResult.CODEC::decode));
   }
 
-  /** The version that the headers require; empty if they are not valid. */
-  private static OptionalLong condition(RoutingContext context) {
-    String ifMatch = context.request().getHeader(HttpHeaderNames.IF_MATCH);
-    String ifNoneMatch = context.request().getHeader(HttpHeaderNames.IF_NONE_MATCH);
-    if (ifNoneMatch != null && ifMatch == null && ifNoneMatch.trim().equals("*")) {
-      return OptionalLong.of(KvCommand.ABSENT);
+  private void write(RoutingContext context, LongFunction<KvCommand> ofVersion) {
+    checked(context, condition -> {
+      OptionalLong version = condition.asVersion();
+      if (version.isEmpty() && context.request().headers().contains(IdempotencyKey.HEADER)) {
+        throw new MalformedMessageException("with " + IdempotencyKey.HEADER + ", the condition must be one ETag from"
+          + " here in If-Match, or If-None-Match: *");
+      }
+      answer(context, version.isPresent() ? request(context, ofVersion.apply(version.getAsLong()))
+        : readAndWrite(context, condition, ofVersion, ATTEMPTS));
+    });
+  }
+
+  private Future<KvResult> request(RoutingContext context, KvCommand command) {
+    return IdempotencyKey.request(context, node.machine(), KvCommand.CODEC.encode(command)).map(KvResult.CODEC::decode);
+  }
+
+  /** A command can only name one version. So this finds the present one, and writes if the key still has that. */
+  private Future<KvResult> readAndWrite(RoutingContext context, Precondition condition,
+                                        LongFunction<KvCommand> ofVersion, int attempts) {
+    if (attempts == 0) {
+      return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, "the key has changed "
+        + ATTEMPTS + " times while its condition was checked: retry a little later"));
     }
-    if (ifMatch == null && ifNoneMatch == null) {
-      return OptionalLong.of(KvCommand.ANY);
-    }
-    if (ifMatch != null && ifNoneMatch == null && ifMatch.trim().matches("\"[1-9][0-9]{0,17}\"")) {
-      return OptionalLong.of(Long.parseLong(ifMatch.trim().replace("\"", "")));
-    }
-    return OptionalLong.empty();
+    return read(context).map(KvResult::version).compose(version ->
+      !condition.matches(version) || !condition.matchesNone(version)
+        ? Future.succeededFuture(KvResult.of(KvResult.Status.CONDITION_FAILED, version))
+        : request(context, ofVersion.apply(version)).compose(result ->
+          result.status() == KvResult.Status.CONDITION_FAILED
+            ? readAndWrite(context, condition, ofVersion, attempts - 1) : Future.succeededFuture(result)));
   }
 
   private static void answer(RoutingContext context, Future<KvResult> end) {
@@ -94,10 +134,10 @@ public final class KvRoutes {
 
   private static void answer(RoutingContext context, KvResult result) {
     if (result.version() != KvCommand.ABSENT) {
-      context.response().putHeader(HttpHeaderNames.ETAG, "\"" + result.version() + "\"");
+      context.response().putHeader(HttpHeaderNames.ETAG, Precondition.tag(result.version()));
     }
     int status = switch (result.status()) {
-      case OK -> context.request().method().name().equals("GET") ? 200 : 204;
+      case OK -> READING.contains(context.request().method()) ? 200 : 204;
       case CREATED -> 201;
       case NOT_FOUND -> 404;
       case CONDITION_FAILED -> 412;

@@ -1,5 +1,7 @@
 package io.rafty.vertx.server;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -43,8 +45,12 @@ public record Routers(Router peers, Router clients) {
 
   private static Router router(Vertx vertx) {
     Router router = Router.router(vertx);
-    MISTAKES_OF_CALLERS.forEach(status ->
-      router.errorHandler(status, context -> Statuses.fail(context, mistake(status, context))));
+    MISTAKES_OF_CALLERS.forEach(status -> router.errorHandler(status, context -> {
+      if (status == 405 && !context.response().headWritten()) {
+        context.response().putHeader(HttpHeaderNames.ALLOW, Routes.allowed(router, context.normalizedPath()));
+      }
+      Statuses.fail(context, mistake(status, context));
+    }));
     return router;
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.page;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -121,7 +122,7 @@ public final class ClusterPage {
     Router routes = new PageFile(vertx, "cluster.html").mount(router, path);
     poller = Optional.of(new ClusterPoller(vertx, node, pages.orElse(member -> member.address() + path + "/"), interval,
       maxViewers));
-    routes.get("/state").handler(this::state);
+    Routes.reading(routes, "/state").handler(this::state);
     routes.get("/events").handler(this::events);
     new PageActions(node, operators).mount(routes);
   }

@@ -2,6 +2,7 @@ package io.rafty.vertx.page;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.http.Routes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
@@ -42,8 +43,8 @@ final class PageFile {
       throw new IllegalArgumentException("'" + path + "' is not a valid path for the page; write one such as /cluster");
     }
     Router routes = Router.router(vertx);
-    routes.get("/").handler(this::serve);
-    router.get(path).handler(PageFile::withSlash);
+    Routes.reading(routes, "/").handler(this::serve);
+    Routes.reading(router, path).handler(PageFile::withSlash);
     router.route(path + "/*").subRouter(routes);
     return routes;
   }

@@ -15,8 +15,17 @@ import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -76,9 +85,52 @@ class KvRoutesTest {
   void anInvalidOrTooLargeRequestChangesNothing() {
     send(HttpMethod.PUT, "k", "a", Map.of());
     assertEquals(400, status(HttpMethod.PUT, "b", Map.of("If-Match", "nonsense")));
-    assertEquals(400, status(HttpMethod.PUT, "b", Map.of("If-Match", "\"1\"", "If-None-Match", "*")));
+    assertEquals(412, status(HttpMethod.PUT, "b", Map.of("If-Match", "\"1\"", "If-None-Match", "*")));
+    assertEquals(400, status(HttpMethod.PUT, "b", Map.of("Content-Range", "bytes 0-0/2")));
+    assertEquals(400, status(HttpMethod.PUT, "b", Map.of("If-Match", "*", "Idempotency-Key", "once")));
     assertEquals(413, status(HttpMethod.PUT, "b".repeat(1001), Map.of()));
     assertEquals("a", send(HttpMethod.GET, "k", "", Map.of()).bodyAsString());
+  }
+
+  @Test
+  void conditionsAreEvaluatedAsRfc9110Says() {
+    assertEquals(412, status(HttpMethod.PUT, "a", Map.of("If-Match", "*")));
+    assertEquals(201, status(HttpMethod.PUT, "a", Map.of("If-None-Match", "\"1\"")));
+    for (String row : List.of("PUT If-Match 204 *", "PUT If-Match 204 \"1\", TAG", "PUT If-Match 412 W/TAG",
+      "PUT If-Match 412 \"a,b\"", "PUT If-Match 400 TAG TAG", "PUT If-None-Match 412 W/TAG",
+      "PUT If-None-Match 204 \"1\"", "GET If-None-Match 304 TAG", "HEAD If-None-Match 304 *",
+      "GET If-None-Match 200 \"1\"", "GET If-Match 412 \"1\"", "GET If-Match 200 TAG", "DELETE If-Match 204 *")) {
+      String[] cells = row.split(" ", 4);
+      String tag = send(HttpMethod.PUT, "k", "a", Map.of()).getHeader("ETag");
+      assertEquals(Integer.parseInt(cells[2]),
+        status(HttpMethod.valueOf(cells[0]), "", Map.of(cells[1], cells[3].replace("TAG", tag))), row);
+    }
+  }
+
+  @Test
+  void headIsAnsweredLikeGetAndAWrongMethodIsToldTheRightOnes() {
+    String tag = send(HttpMethod.PUT, "k", "a", Map.of()).getHeader("ETag");
+    HttpResponse<Buffer> head = send(HttpMethod.HEAD, "k", "", Map.of());
+    assertEquals(List.of(200, tag), List.of(head.statusCode(), head.getHeader("ETag")));
+    assertEquals(200, await(client.head(port, "127.0.0.1", "/status").send()).statusCode());
+    assertEquals("DELETE, GET, HEAD, PUT", send(HttpMethod.POST, "k", "", Map.of()).getHeader("Allow"));
+    assertEquals("POST", await(client.get(port, "127.0.0.1", "/command").send()).getHeader("Allow"));
+  }
+
+  @Test
+  void differentBytesAreNeverTheSameKey() {
+    RandomGenerator random = new SplittableRandom(1);
+    List<String> pieces = List.of("a", "%2F", "%25", "%2B", "%20", "%C3", "%A9", "%E9", "%FF", "%EF%BF%BD",
+      "%ED%A0%80");
+    Set<String> stored = new HashSet<>();
+    for (int i = 0; i < 300; i++) {
+      String key = random.ints(1 + random.nextInt(3), 0, pieces.size()).mapToObj(pieces::get)
+        .collect(Collectors.joining());
+      String text = URLDecoder.decode(key, StandardCharsets.UTF_8);
+      boolean valid = URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20").equals(key);
+      assertEquals(!valid ? 400 : stored.add(key) ? 201 : 204, send(HttpMethod.PUT, key, "", Map.of()).statusCode(),
+        key);
+    }
   }
 
   @Test

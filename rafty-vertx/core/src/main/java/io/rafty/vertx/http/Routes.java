@@ -1,0 +1,102 @@
+package io.rafty.vertx.http;
+
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** What RFC 9110 and RFC 3986 ask of routes, and Vert.x Web leaves to them. An application can use it in its own. */
+public final class Routes {
+
+  private Routes() {
+  }
+
+  /** A route for GET that also answers HEAD. */
+  public static Route reading(Router router, String path) {
+    return router.get(path).method(HttpMethod.HEAD);
+  }
+
+  /**
+   * A handler that answers 400 unless the path is escaped UTF-8. Vert.x Web reads any other byte as a character that
+   * stands for all of them, and an unescaped one as Latin-1, so that a parameter would name another key.
+   */
+  public static void requireUtf8(RoutingContext context) {
+    if (hasUtf8Path(context)) {
+      context.next();
+    }
+  }
+
+  /** True if the path is escaped UTF-8. Otherwise, this has answered the request. */
+  public static boolean hasUtf8Path(RoutingContext context) {
+    String path = context.request().path();
+    boolean valid = isUtf8(path);
+    if (!valid) {
+      Statuses.fail(context, new MalformedMessageException("the path is not escaped UTF-8: write each character"
+        + " beyond ASCII as the escapes of its bytes in UTF-8, such as %C3%A9"));
+    }
+    return valid;
+  }
+
+  private static boolean isUtf8(String path) {
+    for (int i = 0; i < path.length(); i++) {
+      if (path.charAt(i) >= 0x80) {
+        return false;
+      }
+    }
+    try {
+      return path.indexOf('%') < 0 || StandardCharsets.UTF_8.newDecoder().decode(unescaped(path)).length() > 0;
+    } catch (CharacterCodingException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      return false;
+    }
+  }
+
+  private static ByteBuffer unescaped(String path) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    int at = 0;
+    while (at < path.length()) {
+      boolean escape = path.charAt(at) == '%';
+      bytes.write(escape ? HexFormat.fromHexDigits(path, at + 1, at + 3) : path.charAt(at));
+      at += escape ? 3 : 1;
+    }
+    return ByteBuffer.wrap(bytes.toByteArray());
+  }
+
+  /** The value of the header {@code Allow} for a path. Routes with regular expressions are not seen. */
+  public static String allowed(Router router, String path) {
+    SortedSet<String> methods = new TreeSet<>();
+    collect(router, "", path, methods);
+    return String.join(", ", methods);
+  }
+
+  private static void collect(Router router, String above, String path, SortedSet<String> into) {
+    for (Route route : router.getRoutes()) {
+      String pattern = above + pattern(Objects.requireNonNullElse(route.getPath(), "/"));
+      if (route.getSubRouter() != null) {
+        collect(route.getSubRouter(), pattern, path, into);
+      } else if ((route.getPath() != null || !route.isRegexPath())
+        && path.matches(pattern + (route.getPath() != null && route.isExactPath() ? "/?" : "(/.*)?"))) {
+        Objects.requireNonNullElse(route.methods(), Set.<HttpMethod>of()).forEach(method -> into.add(method.name()));
+      }
+    }
+  }
+
+  private static String pattern(String path) {
+    StringBuilder pattern = new StringBuilder();
+    for (String part : path.split("/", -1)) {
+      if (!part.isEmpty()) {
+        pattern.append('/').append(part.startsWith(":") ? "[^/]+" : Pattern.quote(part));
+      }
+    }
+    return pattern.toString();
+  }
+}
