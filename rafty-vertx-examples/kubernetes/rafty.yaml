@@ -64,9 +64,9 @@ spec:
   replicas: 3
   # all at once: the first server alone would wait for the others, and never be ready
   podManagementPolicy: Parallel
-  # from the last to the first, each when the one before is ready, so caught up
+  # a rolling update would delete a pod while another one is down: the script 'roll' beside this file evicts them
   updateStrategy:
-    type: RollingUpdate
+    type: OnDelete
   # what a server has voted and acknowledged must outlive its pod
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
@@ -77,13 +77,17 @@ spec:
     metadata:
       labels: {app: rafty}
     spec:
-      # longer than a server takes to hand over and close
+      # longer than preStop, and a server takes to hand over and close
       terminationGracePeriodSeconds: 30
+      # Kubernetes would set RAFTY_PORT and RAFTY_CLIENT_PORT for the two Services
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        # or each mount would open the private files to the group
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       # servers that share a machine are lost together
       topologySpreadConstraints:
@@ -105,8 +109,13 @@ spec:
             - name: RAFTY_ID
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            - {name: RAFTY_ADDRESS, value: "$(RAFTY_ID).rafty:8081"}
-            - {name: RAFTY_PEERS, value: "rafty-0.rafty:8081,rafty-1.rafty:8081,rafty-2.rafty:8081"}
+            - name: NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            # full names, which need no search: change cluster.local if your cluster has another domain
+            - {name: DOMAIN, value: "rafty.$(NAMESPACE).svc.cluster.local"}
+            - {name: RAFTY_ADDRESS, value: "$(RAFTY_ID).$(DOMAIN):8081"}
+            - {name: RAFTY_PEERS, value: "rafty-0.$(DOMAIN):8081,rafty-1.$(DOMAIN):8081,rafty-2.$(DOMAIN):8081"}
             # clients and probes have no certificates, so their port asks for none
             - {name: RAFTY_CLIENT_PORT, value: "8080"}
             # with keys: - {name: RAFTY_TLS, value: /keys}
@@ -124,6 +133,10 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+          # requests still arrive until every proxy knows that the pod stops
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           # reading a large log takes its time, and is being alive
           startupProbe:
             httpGet:

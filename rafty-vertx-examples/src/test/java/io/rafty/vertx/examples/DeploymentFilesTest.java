@@ -191,10 +191,14 @@ class DeploymentFilesTest {
     for (int i = 0; i < at(set, "spec").getInteger("replicas"); i++) {
       String pod = set.getJsonObject("metadata").getString("name") + "-" + i;
       Map<String, String> environment = ofTheImage();
+      Map<String, String> fields = Map.of("metadata.name", pod, "metadata.namespace", "default");
       container.getJsonArray("env").stream().map(JsonObject.class::cast).forEach(each ->
-        environment.put(each.getString("name"), each.getString("value", pod).replace("$(RAFTY_ID)", pod)));
+        environment.put(each.getString("name"), each.containsKey("value")
+          ? Pattern.compile("\\$\\((\\w+)\\)").matcher(each.getString("value"))
+            .replaceAll(variable -> environment.get(variable.group(1)))
+          : fields.get(at(each, "valueFrom.fieldRef").getString("fieldPath"))));
       servers.add(options(environment));
-      addresses.add(pod + "." + service + ":8081");
+      addresses.add(pod + "." + service + ".default.svc.cluster.local:8081");
     }
     assertEquals(addresses, servers.stream().map(RaftOptions::getAddress).toList());
     servers.forEach(server -> {
@@ -247,7 +251,8 @@ class DeploymentFilesTest {
         assertTrue(file.startsWith(folder + "/"), file);
         assertTrue(page.contains(" --from-file=" + Path.of(file).getFileName()), file);
       }
-      assertTrue(page.contains("DNS:" + server.getAddress().split(":")[0]), server.getAddress());
+      assertTrue(page.contains("DNS:*." + server.getAddress().split("[.]", 2)[1].split(":")[0]),
+        server.getAddress());
       assertTrue(security.isRequireCertificates() && !security.isRequireClientCertificates());
       assertTrue(security.getReloadInterval() > 0, "new keys are loaded");
     }
