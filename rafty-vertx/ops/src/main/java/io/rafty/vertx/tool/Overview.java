@@ -36,7 +36,13 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       case "STOPPED" -> ExitCode.STOPPED;
       default -> ExitCode.UNAVAILABLE;
     };
-    return new Overview(code, json.getString("headline").strip(), json.getString("next").strip(), table, json);
+    return new Overview(code, worded(json.getString("headline").strip()), json.getString("next").strip(), table, json);
+  }
+
+  /** "1 more" would read as if one were lost already. Programs may rely on that wording in JSON. */
+  private static String worded(String headline) {
+    return headline.replaceFirst("can lose (\\d+) more$", "would survive the loss of $1 servers")
+      .replace("loss of 1 servers", "loss of 1 server");
   }
 
   private static List<JsonObject> servers(JsonObject json) {

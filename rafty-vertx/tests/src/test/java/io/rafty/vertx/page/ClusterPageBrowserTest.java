@@ -71,7 +71,7 @@ class ClusterPageBrowserTest {
 
   private void open(String id) {
     browser.open(servers.page(id));
-    browser.until("document.querySelector('#headline').innerText === 'Works; can lose 1 more'"
+    browser.until("document.querySelector('#headline').innerText === 'Works; would survive the loss of 1 server'"
       + " && document.querySelectorAll('[data-look=gone]').length === 0 && document.querySelector('.feed li')");
   }
 

@@ -57,7 +57,7 @@ class OperatorTest {
   void statusFollowsAClusterThatLosesItsMajorityAndGetsItBack() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b", "c")) {
       servers.startTogether("a", "b", "c");
-      servers.rafty("b", "status", "--wait").ends(ExitCode.OK).prints("Works; can lose 1 more",
+      servers.rafty("b", "status", "--wait").ends(ExitCode.OK).prints("Works; would survive the loss of 1 server",
         "SERVER +ADDRESS +ROLE +TERM +LAG +DISK +FREE +VERSION +NOTE",
         "[abc] +127\\S+ +leader +\\d+ +\\d +\\S+ +\\S+ +" + RaftyVersion.current());
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ClusterPageStatesTrial {
 
-  private static final String WELL = "Works; can lose 1 more";
+  private static final String WELL = "Works; would survive the loss of 1 server";
   private static final String AT_RISK = "Works; the next loss stops it";
 
   @TempDir
