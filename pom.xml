@@ -267,6 +267,27 @@
             </executions>
           </plugin>
           <plugin>
+            <!-- No main class, new or old, may depend on the default locale, charset or time zone. -->
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>3.11</version>
+            <executions>
+              <execution>
+                <id>no-default-locale</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <bundledSignatures>
+                    <bundledSignature>jdk-unsafe-17</bundledSignature>
+                  </bundledSignatures>
+                  <failOnMissingClasses>false</failOnMissingClasses>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-checkstyle-plugin</artifactId>
             <version>3.6.0</version>
             <dependencies>

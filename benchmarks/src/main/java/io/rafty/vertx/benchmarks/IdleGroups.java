@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -66,7 +67,8 @@ final class IdleGroups {
     pause(seconds);
     long terms = terms();
     figures(groups + " idle groups on each of " + SERVERS + " servers", seconds, groups);
-    System.out.printf("  %s; leaders: %s%n", terms == terms() ? "no election meanwhile" : "ELECTIONS MEANWHILE",
+    System.out.printf(Locale.ROOT,
+      "  %s; leaders: %s%n", terms == terms() ? "no election meanwhile" : "ELECTIONS MEANWHILE",
       servers.stream().map(server -> server.nodes().values().stream().filter(node -> node.state().isLeader()).count())
         .toList());
     RaftyContender.await(vertx.close());
@@ -99,10 +101,12 @@ final class IdleGroups {
   private void figures(String what, int seconds, int groups) throws IOException, InterruptedException {
     double cores = Usage.during(1_000L * seconds, List.of()).process() / (seconds * 1e9);
     long heap = heapAfterCollection();
-    System.out.printf("%s: %.1f %% of one core, heap %.1f MB, %d threads, %d files open, disk %.1f MB%n", what,
+    System.out.printf(Locale.ROOT,
+      "%s: %.1f %% of one core, heap %.1f MB, %d threads, %d files open, disk %.1f MB%n", what,
       100 * cores, heap / 1e6, Thread.activeCount(), openFiles(), diskBytes() / 1e6);
     if (groups > 0) {
-      System.out.printf("  for each node: %.3f %% of one core, heap %.1f KB%n", 100 * cores / (groups * SERVERS),
+      System.out.printf(Locale.ROOT,
+        "  for each node: %.3f %% of one core, heap %.1f KB%n", 100 * cores / (groups * SERVERS),
         heap / 1e3 / (groups * SERVERS));
     }
   }

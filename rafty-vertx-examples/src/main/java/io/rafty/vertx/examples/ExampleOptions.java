@@ -2,12 +2,13 @@ package io.rafty.vertx.examples;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.input.WrittenText;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -66,13 +67,16 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
     if (args.contains("--help") || args.contains("-h")) {
       return new ExampleOptions(true, false, List.of());
     }
+    try {
+      WrittenText.checkArguments(args);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(e.getMessage());
+    }
     boolean metrics = args.contains(METRICS);
     Map<String, String> given = commandLine(args.stream().filter(arg -> !arg.equals(METRICS)).toList());
     boolean many = given.containsKey("servers") || given.containsKey("base-port");
     if (!many) {
-      OF_ONE.forEach(name -> Optional.ofNullable(environment.get("RAFTY_" + name.toUpperCase().replace('-', '_')))
-        .filter(value -> !value.isBlank())
-        .ifPresent(value -> given.putIfAbsent(name, value)));
+      ExampleVariables.read(OF_ONE, environment).forEach(given::putIfAbsent);
     }
     boolean one = given.containsKey("id");
     for (String name : new TreeSet<>(given.keySet())) {
@@ -130,7 +134,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       .setAddress(given.getOrDefault("address", ""))
       .setPeers(peers(given.getOrDefault("peers", "")))
       .setSecurity(security(given))
-      .setDataFolder(given.getOrDefault("data", Path.of("data", id).toString()));
+      .setDataFolder(given.getOrDefault("data", "data" + File.separator + id));
     try {
       return options.validate();
     } catch (IllegalArgumentException e) {

@@ -2,11 +2,13 @@ package io.rafty.vertx.examples;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,14 +53,22 @@ public final class KeyValueClient {
   }
 
   static int run(PrintStream out, PrintStream err, String... args) {
+    try {
+      WrittenText.checkArguments(List.of(args));
+    } catch (IllegalArgumentException e) {
+      err.println(e.getMessage());
+      return MISUSED;
+    }
     Top top = new Top();
     CommandLine line = new CommandLine(top)
       .addSubcommand(new PutCommand(top, out))
       .addSubcommand(new GetCommand(top, out, err))
       .addSubcommand(new WatchCommand(top, out, err))
       .addSubcommand(new BenchCommand(top, out));
-    line.setOut(new PrintWriter(out, true));
-    line.setErr(new PrintWriter(err, true));
+    // a value such as @home is not the name of a file with arguments
+    line.setExpandAtFiles(false);
+    line.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
+    line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
     line.setExecutionExceptionHandler((failure, command, parsed) -> {
       err.println(failure.getMessage() == null ? failure.toString() : failure.getMessage());
       return code(failure);
@@ -116,7 +126,7 @@ public final class KeyValueClient {
     private Optional<Path> tls = Optional.empty();
 
     List<String> servers() {
-      return servers;
+      return servers.stream().map(String::strip).filter(server -> !server.isEmpty()).toList();
     }
 
     long timeout() {

@@ -5,11 +5,13 @@ import io.rafty.vertx.SecurityOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
+import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,7 +28,6 @@ public final class KeyValueExample {
   private static final int FAILED = 1;
   private static final int MISUSED = 2;
   private static final int LOST = 3;
-  private static final long START_SECONDS = 60;
   private static final long STOP_SECONDS = 10;
   private static final long REDRAW_MILLIS = 200;
   private static final long PRINT_MILLIS = 1000;
@@ -67,14 +68,13 @@ public final class KeyValueExample {
       out.print(ExampleOptions.USAGE);
       return 0;
     }
-    boolean service = options.servers().size() == 1 && System.console() == null;
+    boolean service = options.servers().size() == 1 && !onTerminal();
     NODES.setLevel(service ? Level.INFO : Level.SEVERE);
     // no file is served from the class path, so Vert.x need not prepare a cache for them
     Vertx vertx = Vertx.vertx(new VertxOptions()
       .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
     try {
-      ExampleServers servers = ExampleServers.start(vertx, options.servers(), options.metrics())
-        .await(START_SECONDS, TimeUnit.SECONDS);
+      ExampleServers servers = ExampleServers.start(vertx, options.servers(), options.metrics()).await();
       long redraw = show(vertx, servers, options.servers(), out);
       // on its own thread: the shutdown hook waits for the event loops
       servers.ended().onFailure(failure -> new Thread(() -> {
@@ -85,16 +85,24 @@ public final class KeyValueExample {
       return 0;
     } catch (ExampleServers.StartFailure e) {
       err.println(e.getMessage());
-    } catch (TimeoutException e) {
-      err.println("The servers did not start within " + START_SECONDS + " seconds.");
     }
     vertx.close();
     return FAILED;
   }
 
+  /** Java 22 to 24 have a console even if the output is redirected, and a method to tell. */
+  private static boolean onTerminal() {
+    Console console = System.console();
+    try {
+      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
+    } catch (ReflectiveOperationException e) {
+      return true;
+    }
+  }
+
   private static long show(Vertx vertx, ExampleServers servers, List<RaftOptions> options, PrintStream out) {
     out.println(welcome(options));
-    boolean terminal = System.console() != null;
+    boolean terminal = onTerminal();
     LiveView view = new LiveView(terminal,
       options.stream().collect(Collectors.toMap(RaftOptions::getNodeId, RaftOptions::getAddress)));
     return vertx.setPeriodic(0, terminal ? REDRAW_MILLIS : PRINT_MILLIS, timer -> {
@@ -108,14 +116,14 @@ public final class KeyValueExample {
     SecurityOptions tls = options.get(0).getSecurity();
     String own = tls.isClientPortOwn() ? "" : " --cert " + tls.getCertPath() + " --key " + tls.getKeyPath();
     String keys = tls.isTls() ? " --cacert " + tls.getTrustPath() + own : "";
-    return """
+    return String.format(Locale.ROOT, """
       Try, in another terminal:
         curl -i%3$s -X PUT -d hello %1$s/kv/greeting
         curl -i%3$s %1$s/kv/greeting
         curl%3$s %1$s/status
       The cluster as a page: %1$s/cluster/
       Ctrl-C stops. The data stays in %2$s.
-      """.formatted((tls.isTls() ? "https://" : "http://") + forClients(options.get(0)), folders, keys);
+      """, (tls.isTls() ? "https://" : "http://") + forClients(options.get(0)), folders, keys);
   }
 
   private static String forClients(RaftOptions options) {

@@ -6,6 +6,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Printable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -65,7 +66,7 @@ final class LiveView {
     List<String> lines = new ArrayList<>();
     lines.add(line("SERVER", "ROLE", "TERM", "COMMIT", "APPLIED", "ADDRESS", "NOTE"));
     for (NodeState state : states) {
-      String role = state.running() ? state.role().name().toLowerCase() : "stopped";
+      String role = state.running() ? state.role().name().toLowerCase(Locale.ROOT) : "stopped";
       lines.add(line(state.id(), role, state.term(), state.commitIndex(), state.lastApplied(), address(state),
         state.note()));
     }
@@ -74,7 +75,7 @@ final class LiveView {
   }
 
   private static String line(Object... cells) {
-    return ROW.formatted(cells).stripTrailing();
+    return String.format(Locale.ROOT, ROW, cells).stripTrailing();
   }
 
   private String address(NodeState state) {

@@ -73,6 +73,17 @@ class ExampleOptionsTest {
   }
 
   @Test
+  void aMisspeltVariableIsRefusedButThoseOfOtherProgramsAreNot() {
+    for (String variable : List.of("RAFTY_PEER", "RAFTY_PERES", "rafty_peers", "RAFTY_SEEDS", "RAFTY_PEERS ")) {
+      assertEquals("unknown variable " + variable + ": did you mean RAFTY_PEERS?", assertThrows(UsageException.class,
+        () -> ExampleOptions.parse(List.of(), Map.of("RAFTY_ID", "b", variable, "a:1"))).getMessage());
+    }
+    Map<String, String> environment = Map.of("RAFTY_ID", "b", "RAFTY_SERVERS", "a:1", "RAFTY_CA", "ca.pem",
+      "RAFTY_PORT", "tcp://10.0.0.1:8081", "RAFTY_SERVICE_HOST", "10.0.0.1", "RAFTY_HOST", "b\r");
+    assertEquals("b:8081", ExampleOptions.parse(List.of(), environment).servers().get(0).getAddress());
+  }
+
+  @Test
   void theCommandLineWinsOverTheEnvironment() {
     Map<String, String> environment = Map.of("RAFTY_ID", "b", "RAFTY_PORT", "9002");
     RaftOptions one = ExampleOptions.parse(List.of("--id", "c"), environment).servers().get(0);

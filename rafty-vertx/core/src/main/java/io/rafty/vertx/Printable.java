@@ -1,5 +1,7 @@
 package io.rafty.vertx;
 
+import java.util.Locale;
+
 /**
  * Makes text from elsewhere, such as names, addresses and error messages, safe for logs, messages and terminals.
  * Characters that would move the cursor, end the line, change the writing direction or be invisible are written as
@@ -21,7 +23,7 @@ public final class Printable {
         shown.appendCodePoint(letter);
       } else {
         for (char unit : Character.toChars(letter)) {
-          shown.append(String.format("\\u%04x", (int) unit));
+          shown.append(String.format(Locale.ROOT, "\\u%04x", (int) unit));
         }
       }
     });

@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public record Machine(String date, String hardware, String software, String argu
       if (!warning.isEmpty()) {
         System.err.println("warning: " + warning);
       }
-      return new Machine(LocalDate.now().toString(),
+      return new Machine(LocalDate.now(ZoneOffset.UTC).toString(),
         processor() + ", " + SYSTEM.getAvailableProcessors() + " cores, "
           + Math.round(SYSTEM.getTotalMemorySize() / (double) (1 << 30)) + " GiB of memory",
         SYSTEM.getName() + " " + SYSTEM.getVersion() + ", files on " + fileSystem + ", JDK " + Runtime.version(),

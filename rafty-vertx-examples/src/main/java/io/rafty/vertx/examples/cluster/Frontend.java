@@ -3,6 +3,7 @@ package io.rafty.vertx.examples.cluster;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rafty.vertx.health.ClusterManagerHealth;
+import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.metrics.ClusterManagerMeters;
 import io.rafty.vertx.page.ClusterManagerPage;
 import io.vertx.core.Future;
@@ -12,6 +13,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
+import java.util.Locale;
 
 /** Passes {@code GET /hello/NAME} to the {@link Greeter} of any node. Also serves probes, Prometheus and the page. */
 final class Frontend extends VerticleBase {
@@ -28,14 +30,14 @@ final class Frontend extends VerticleBase {
       vertx.eventBus().request(Greeter.ADDRESS, request.pathParam("name")).onComplete(
         reply -> text(request, 200, reply.body() + "\n"), failure -> text(request, 503, failure.getMessage() + "\n")));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    router.get("/metrics").handler(request -> text(request, 200, registry.scrape()));
+    Routes.reading(router, "/metrics").handler(request -> text(request, 200, registry.scrape()));
     // tag::monitoring[]
-    router.get("/health/ready").handler(HealthCheckHandler.create(vertx)
+    Routes.reading(router, "/health/ready").handler(HealthCheckHandler.create(vertx)
       .register("cluster", ClusterManagerHealth.readiness(vertx)));
     ClusterManagerMeters.create(vertx, registry);
     ClusterManagerPage.create(vertx).mount(router, "/cluster");
     // end::monitoring[]
-    return listen(router, firstPort).onSuccess(server -> System.out.printf(
+    return listen(router, firstPort).onSuccess(server -> System.out.printf(Locale.ROOT,
       "Try http://%1$s:%2$s/hello/Ann and http://%1$s:%2$s/cluster/%n", host, server.actualPort()));
   }
 

@@ -4,6 +4,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
+import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.vertx.config.ConfigRetriever;
@@ -11,6 +12,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.file.FileSystemException;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 
@@ -19,6 +21,8 @@ import io.vertx.ext.web.Router;
  * RaftOptions} in {@code raft}: the address is that of this server, with the path {@code /raft}.
  */
 public final class WebApplication extends VerticleBase {
+
+  private static final String CONFIG = "conf/config.json";
 
   // tag::verticle[]
   private RaftNode node;
@@ -63,7 +67,11 @@ public final class WebApplication extends VerticleBase {
   /** Reads {@code conf/config.json}, system properties and the environment, as vertx-config does. */
   public static void main(String[] args) {
     Vertx vertx = Vertx.vertx();
-    ConfigRetriever.create(vertx).getConfig()
+    // by default, vertx-config would ignore a file with a mistake, and a second field of one name
+    vertx.fileSystem().readFile(CONFIG).map(file -> WrittenJson.ofFile(CONFIG, file.getBytes()))
+      .recover(failure -> failure instanceof FileSystemException ? Future.succeededFuture()
+        : Future.failedFuture(failure))
+      .compose(checked -> ConfigRetriever.create(vertx).getConfig())
       .compose(config -> vertx.deployVerticle(new WebApplication(), new DeploymentOptions().setConfig(config)))
       .onFailure(failure -> {
         System.err.println(failure.getMessage());

@@ -117,7 +117,7 @@ final class Survey {
       String id = member.id();
       Condition condition = running(id).map(this::condition).orElseGet(() -> absence(id));
       return new ServerStatus(member, leader.filter(report -> report.id().equals(id)).isPresent(), condition,
-        summary(id, condition), detail(id), next(id, condition).formatted(id),
+        summary(id, condition), detail(id), next(id, condition).replace("%s", id),
         Optional.ofNullable(reports.get(id)).map(Report::json));
     }).toList();
   }

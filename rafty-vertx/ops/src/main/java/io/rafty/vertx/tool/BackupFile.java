@@ -32,9 +32,11 @@ final class BackupFile {
     refuseOtherFile(file);
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), what,
       Files.size(file))) {
-      Disk disk = FolderDisk.readOnly(file.toAbsolutePath().getParent(), bar::add);
+      // a disk follows no link, but the operator has named this one
+      Path real = file.toRealPath();
+      Disk disk = FolderDisk.readOnly(real.getParent(), bar::add);
       try {
-        return SnapshotScan.of(disk, file.getFileName().toString(), data);
+        return SnapshotScan.of(disk, real.getFileName().toString(), data);
       } finally {
         disk.close();
       }

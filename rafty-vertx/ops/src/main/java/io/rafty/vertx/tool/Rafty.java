@@ -4,6 +4,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.UnknownFormatException;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +55,11 @@ public final class Rafty {
 
   static int run(ToolContext real, String... args) {
     ToolContext context = real.printable();
+    try {
+      WrittenText.checkArguments(List.of(args));
+    } catch (IllegalArgumentException e) {
+      return complain(context, false, new ToolException(ExitCode.USAGE, String.valueOf(e.getMessage())));
+    }
     CommandLine line = new CommandLine(new Top());
     List<String> words = commandFirst(args);
     commands(context, words.isEmpty() ? "" : words.get(0)).forEach(line::addSubcommand);
@@ -61,7 +67,7 @@ public final class Rafty {
     line.getSubcommands().values().forEach(Rafty::describe);
     // after 'backup -', standard output carries nothing but the backup
     boolean json = List.of(args).contains(Format.OPTION) && !List.of(args).containsAll(List.of("backup", "-"));
-    int code = line.setOut(real.out()).setErr(real.err()).setExpandAtFiles(false)
+    int code = line.setOut(real.out()).setErr(real.err()).setExpandAtFiles(false).setInterpolateVariables(false)
       .registerConverter(Duration.class, Deadline::parse)
       .setDefaultValueProvider(option -> ServerOptions.fromEnvironment(option, context.variables()).orElse(null))
       .setParameterExceptionHandler((mistake, all) -> complain(context, json, explain(mistake)))

@@ -43,7 +43,7 @@ final class ServerOptions {
     return Optional.of(argument instanceof OptionSpec option ? option.longestName() : "")
       .filter(WITH_VARIABLE::contains)
       .map(name -> variables.get("RAFTY_" + name.substring(2).replace('-', '_').toUpperCase(Locale.ROOT)))
-      .filter(value -> !value.isBlank());
+      .map(String::strip).filter(value -> !value.isEmpty());
   }
 
   List<Server> servers() {

@@ -1,5 +1,7 @@
 package io.rafty.vertx.sim.story;
 
+import java.util.Locale;
+
 /**
  * One thing that happened.
  *
@@ -71,7 +73,7 @@ public record StoryEvent(long micros, Kind kind, Who who, String other, String t
   /** One line of the story: time, server, role and term, what happened. */
   @Override
   public String toString() {
-    String state = who.role().isEmpty() ? "" : who.role().toLowerCase() + " of " + who.term();
-    return String.format("%9.3f s  %-5s  %-17s  %s", micros / 1e6, who.id(), state, text);
+    String state = who.role().isEmpty() ? "" : who.role().toLowerCase(Locale.ROOT) + " of " + who.term();
+    return String.format(Locale.ROOT, "%9.3f s  %-5s  %-17s  %s", micros / 1e6, who.id(), state, text);
   }
 }
