@@ -38,7 +38,7 @@ final class ExampleVariables {
       String name = clean.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
       if (options.contains(name) && variable.equals(variable(name))) {
         if (WrittenText.isGarbled(value)) {
-          throw new UsageException(String.valueOf(WrittenText.notInLocale(variable).getMessage()));
+          throw new UsageException(WrittenText.notInLocale(variable));
         }
         values.put(name, EXACT.contains(name) ? value : value.strip());
         return;
@@ -69,7 +69,7 @@ final class ExampleVariables {
     }
     String rest = one.substring(start, one.length() - end);
     String otherRest = other.substring(start, other.length() - end);
-    return rest.length() <= 1 && otherRest.length() <= 1
-      || rest.length() == 2 && new StringBuilder(rest).reverse().toString().equals(otherRest);
+    return Math.max(rest.length(), otherRest.length()) <= 1
+      || (rest.length() == 2 && new StringBuilder(rest).reverse().toString().equals(otherRest));
   }
 }

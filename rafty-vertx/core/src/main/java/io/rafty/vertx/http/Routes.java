@@ -42,7 +42,7 @@ public final class Routes {
     boolean valid = isUtf8(path);
     if (!valid) {
       Statuses.fail(context, new MalformedMessageException("the path is not escaped UTF-8: write each character"
-        + " beyond ASCII as the escapes of its bytes in UTF-8, such as %C3%A9"));
+        + " beyond ASCII as the percent escapes of its bytes in UTF-8"));
     }
     return valid;
   }

@@ -18,8 +18,8 @@ public final class WrittenPath {
       return Path.of(written);
     } catch (InvalidPathException e) {
       String what = option + " '" + Printable.of(written) + "'";
-      throw written.chars().allMatch(letter -> letter < 0x80)
-        ? new IllegalArgumentException(what + " is not a path: " + e.getReason(), e) : WrittenText.notInLocale(what);
+      throw new IllegalArgumentException(written.chars().allMatch(letter -> letter < 0x80)
+        ? what + " is not a path: " + e.getReason() : WrittenText.notInLocale(what), e);
     }
   }
 
@@ -32,13 +32,12 @@ public final class WrittenPath {
       return Optional.empty();
     }
     if (!written.isAbsolute() && WrittenText.isGarbled(System.getProperty("user.dir", ""))) {
-      return Optional.of(WrittenText.notInLocale(option + " '" + written + "' is in the working folder, whose name")
-        .getMessage());
+      return Optional.of(WrittenText.notInLocale(option + " '" + written + "' is in the working folder, whose name"));
     }
     for (Path path = written; path != null && !Files.exists(path); path = path.getParent()) {
       String name = String.valueOf(path.getFileName());
       if (WrittenText.isGarbled(name)) {
-        return Optional.of(WrittenText.notInLocale(option + " '" + written + "'").getMessage());
+        return Optional.of(WrittenText.notInLocale(option + " '" + written + "'"));
       } else if (WrittenText.hasInvisible(name)) {
         return Optional.of(WrittenText.invisible("in " + option + " '" + Printable.of(written.toString())
           + "', the name", name));
@@ -51,7 +50,7 @@ public final class WrittenPath {
   }
 
   private static boolean isForAShell(String name, boolean first) {
-    return first && (name.startsWith("~") || name.startsWith("\"") || name.startsWith("'"))
+    return (first && name.matches("[~\"'].*"))
       || name.matches("\\$\\w+|.*\\$[{(]\\w+[})].*|%\\w+%");
   }
 }

@@ -38,16 +38,16 @@ public final class WrittenText {
   public static void checkArguments(List<String> arguments) {
     for (int i = 0; i < arguments.size(); i++) {
       if (isGarbled(arguments.get(i))) {
-        throw notInLocale("argument " + (i + 1));
+        throw new IllegalArgumentException(notInLocale("argument " + (i + 1)));
       }
     }
   }
 
-  /** The refusal of something that has characters which the locale does not have. */
-  public static IllegalArgumentException notInLocale(String what) {
-    return new IllegalArgumentException(what + " has characters that the charset of the locale, "
+  /** The cause for a refusal of something that has characters which the locale does not have. */
+  public static String notInLocale(String what) {
+    return what + " has characters that the charset of the locale, "
       + System.getProperty("sun.jnu.encoding", "unknown") + ", does not have: set LC_ALL=C.UTF-8, and write them in"
-      + " UTF-8");
+      + " UTF-8";
   }
 
   /** True if the text begins or ends with a space, or has a character that cannot be seen, such as a line's end. */

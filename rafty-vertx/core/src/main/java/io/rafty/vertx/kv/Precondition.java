@@ -60,7 +60,8 @@ record Precondition(List<String> match, List<String> noneMatch) {
 
   /** {@code If-Match} compares strongly, so a weak tag never matches. */
   boolean matches(long version) {
-    return match.isEmpty() || version != KvCommand.ABSENT && (match.contains(EXISTING) || match.contains(tag(version)));
+    return match.isEmpty()
+      || (version != KvCommand.ABSENT && (match.contains(EXISTING) || match.contains(tag(version))));
   }
 
   boolean matchesNone(long version) {

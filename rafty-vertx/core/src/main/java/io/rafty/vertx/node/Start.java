@@ -70,7 +70,8 @@ final class Start {
     if (WrittenText.hasInvisible(id)) {
       return Optional.of(new IllegalArgumentException(WrittenText.invisible("the nodeId", id)));
     }
-    return WrittenText.isGarbled(id) ? Optional.of(WrittenText.notInLocale("the nodeId '" + id + "'"))
+    return WrittenText.isGarbled(id)
+      ? Optional.of(new IllegalArgumentException(WrittenText.notInLocale("the nodeId '" + id + "'")))
       : Optional.empty();
   }
 
