@@ -18,6 +18,8 @@ enum Guarantee {
   ISOLATED_FIRST,
   /** Three to five voters, and no loss of the majority, while deaths are a node timeout apart. */
   MAJORITY,
+  /** In a rolling update, a node that is ready stays so until its own turn. */
+  STAYS_READY,
   /** Leaving, lookups, messages to the dead, and their removal are bounded in time. */
   IN_TIME,
   /** After the faults there is one cluster, of exactly the live nodes and their consumers. */

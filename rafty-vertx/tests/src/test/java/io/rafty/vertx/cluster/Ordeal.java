@@ -4,6 +4,7 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.sim.Network.Weather;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +105,28 @@ enum Ordeal {
         fleet.some(fleet.random.nextInt(fleet.nodes().size())).forEach(SimNode::leave);
         fleet.run(moment(fleet, 3000));
       }
+    }
+  },
+
+  /** A rolling update, in which the other nodes stay ready. Then all leave their data to one that is still joining. */
+  ROLLING {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.neverApart();
+      begin(fleet, fleet.random.nextInt(1, 7));
+      for (SimNode old : fleet.staying()) {
+        fleet.start(1);
+        fleet.awaitJoins();
+        old.leave();
+        staysReady(fleet, 100 + moment(fleet, 2000));
+      }
+      begin(fleet, 0);
+      List<SimNode> last = fleet.staying();
+      SimNode heir = fleet.start(1).get(0);
+      fleet.runUntil(NODE_TIMEOUT, () -> last.stream().allMatch(node -> node.host.state(Directory.GROUP).orElseThrow()
+        .configuration().members().stream().anyMatch(member -> Replica.nodeAddress(member).equals(heir.address))));
+      fleet.run(moment(fleet, 8));
+      last.forEach(SimNode::leave);
     }
   },
 
@@ -216,6 +239,16 @@ enum Ordeal {
     fleet.start(nodes);
     fleet.settle();
     fleet.work();
+  }
+
+  private static void staysReady(Fleet fleet, long millis) {
+    fleet.runUntil(millis, () -> {
+      for (SimNode node : fleet.staying()) {
+        String trouble = node.manager.overview().trouble();
+        fleet.check(trouble.isEmpty(), Guarantee.STAYS_READY, () -> node + " is not ready: " + trouble);
+      }
+      return false;
+    });
   }
 
   /** New nodes take an address for dead after 30 seconds, unless they hear from it; they give up after 60. */

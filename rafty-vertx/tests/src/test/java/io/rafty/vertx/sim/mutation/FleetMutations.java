@@ -80,10 +80,10 @@ final class FleetMutations {
       bug("a lookup does not wait for an election", "directory/Lookups", "!own.confirmedAfter(question.time)",
         "!own.confirmedAfter(question.time) && own.node().state().leaderId().isPresent()", "STORM",
         "CONSUMER_FOUND|OWN_ORDER"),
-      bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "RUSH",
+      bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "ROLLING",
         "HEALS"),
-      bug("any node that leaves ends the data", "shared/DataGroup", "nodes -> wasLast()", "nodes -> true", "CHURN",
-        "LOCKS_AND_COUNTERS|MAJORITY"),
+      bug("any node that leaves ends the data", "shared/DataGroup", "nodes -> wasLast()", "nodes -> true", "ROLLING",
+        "STAYS_READY"),
       bug("the survivor of two waits for a displaced voter", "group/LostMajority", "other.address().isEmpty() || ", "",
         "PAIR", "HEALS"));
   }
