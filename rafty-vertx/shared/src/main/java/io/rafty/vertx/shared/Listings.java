@@ -1,6 +1,7 @@
 package io.rafty.vertx.shared;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -10,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Reads the entries or keys of maps from {@link Pages}, with pauses. A few listings begin at a time, and only one goes
@@ -20,14 +21,17 @@ final class Listings {
 
   static final int AT_ONCE = 32;
 
+  /** A reader may take so long for a page. Other listings wait for it. */
+  static final long PATIENCE_MILLIS = 10_000;
+
   private static final class Listing {
 
     private final Query query;
-    private final Consumer<Change> taker;
+    private final Function<List<Change>, Future<?>> taker;
     private final Promise<Long> done;
     private long cursor;
 
-    private Listing(Query query, Consumer<Change> taker, Promise<Long> done) {
+    private Listing(Query query, Function<List<Change>, Future<?>> taker, Promise<Long> done) {
       this.query = query;
       this.taker = taker;
       this.done = done;
@@ -46,8 +50,11 @@ final class Listings {
     this.pace = new Pace(() -> Optional.of(access.env()));
   }
 
-  /** Passes on each entry of one moment, which is after this call. Completes with the revision of that moment. */
-  Future<Long> read(Query query, Consumer<Change> taker) {
+  /**
+   * Passes on the pages of one moment, which is after this call, each when the taker is done with the one before.
+   * Completes with the revision of that moment.
+   */
+  Future<Long> read(Query query, Function<List<Change>, Future<?>> taker) {
     if (waiting.size() >= Limits.REQUESTS) {
       return Future.failedFuture(overloaded(waiting.size() + " calls wait to read a whole map"));
     }
@@ -101,16 +108,26 @@ final class Listings {
       if (listing.done.future().isComplete()) {
         return Future.succeededFuture(false);
       }
-      int bytes = 0;
-      for (Change entry : page.changes()) {
-        listing.taker.accept(entry);
-        bytes += (int) entry.size();
-      }
-      if (page.status() == Status.OK) {
-        listing.done.tryComplete(page.number());
-      }
-      return pace.spend(Pace.units(page.changes().size(), bytes)).map(page.status() != Status.OK);
+      int bytes = (int) page.changes().stream().mapToLong(Change::size).sum();
+      return inTime(listing.taker.apply(page.changes())).compose(taken -> {
+        if (page.status() == Status.OK) {
+          listing.done.tryComplete(page.number());
+        }
+        return pace.spend(Pace.units(page.changes().size(), bytes)).map(page.status() != Status.OK);
+      });
     }).onFailure(listing.done::tryFail);
+  }
+
+  /** Brings a taker's answer back to this context, or fails without it. */
+  private Future<?> inTime(Future<?> taken) {
+    if (taken.succeeded()) {
+      return Future.succeededFuture();
+    }
+    Promise<Void> back = access.env().promise();
+    Env.Timer limit = access.env().schedule(PATIENCE_MILLIS, () -> back.tryFail(overloaded("the reader of a map has"
+      + " not taken a page for " + PATIENCE_MILLIS + " ms, so its thread is blocked or too busy")));
+    taken.onComplete(result -> back.tryComplete(), back::tryFail);
+    return back.future().andThen(over -> limit.cancel());
   }
 
   private void end(Listing listing) {

@@ -3,6 +3,9 @@ package io.rafty.vertx.shared;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.shareddata.AsyncMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * A map that all servers share. Beyond the promises of an {@link AsyncMap}, reads are linearizable, and a write is
@@ -25,6 +28,19 @@ public interface RaftMap<K, V> extends AsyncMap<K, V> {
 
   /** As {@link #state(Object)}, for all keys. */
   Future<MapState<K, V>> state();
+
+  /**
+   * Reads the entries as they were at one moment, in pages of about 64 KiB, without a copy of the whole map.
+   *
+   * @param reader called on the context of the {@link RaftSharedData}; it gets the next page when its result has
+   *               succeeded. Other reads of large maps on this server wait meanwhile, so it must not wait for one
+   * @return fails as {@link io.rafty.vertx.RaftNode#read}, as the reader does, or with {@code OVERLOADED} if the reader
+   *     takes ten seconds for a page
+   */
+  Future<Void> scan(Function<List<Map.Entry<K, V>>, Future<?>> reader);
+
+  /** As {@link #scan}, without the values. */
+  Future<Void> scanKeys(Function<List<K>, Future<?>> reader);
 
   /**
    * Reports each change that is made after this call has succeeded, as {@link #watch(Object, long, Handler)} does.

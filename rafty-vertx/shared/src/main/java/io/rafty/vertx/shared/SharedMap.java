@@ -175,6 +175,22 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
   }
 
   @Override
+  public Future<Void> scan(Function<List<Map.Entry<K, V>>, Future<?>> reader) {
+    return scan(new Query.Entries(name, ""), entry -> Map.entry(key(entry), value(entry)), reader);
+  }
+
+  @Override
+  public Future<Void> scanKeys(Function<List<K>, Future<?>> reader) {
+    return scan(new Query.Keys(name), this::key, reader);
+  }
+
+  private <T> Future<Void> scan(Query query, Function<Change, T> decode, Function<List<T>, Future<?>> reader) {
+    return access.enter(() -> access.scan(query,
+      page -> page.isEmpty() ? Future.succeededFuture() : reader.apply(page.stream().map(decode).toList()))
+      .mapEmpty());
+  }
+
+  @Override
   public Future<MapState<K, V>> state() {
     return access.enter(() -> read(""));
   }

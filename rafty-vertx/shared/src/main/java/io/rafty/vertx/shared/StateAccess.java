@@ -11,8 +11,10 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -163,6 +165,14 @@ final class StateAccess {
 
   /** As {@link #read} for {@link Query.Entries} or {@link Query.Keys}. Completes with the revision of what it found. */
   Future<Long> list(Query query, Consumer<Change> taker) {
+    return scan(query, page -> {
+      page.forEach(taker);
+      return Future.succeededFuture();
+    });
+  }
+
+  /** The same, a page at a time, and only as fast as the taker's results complete. */
+  Future<Long> scan(Query query, Function<List<Change>, Future<?>> taker) {
     return listings.read(query, taker);
   }
 

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +94,22 @@ class ClusterDataTest {
       Thread caller = Thread.currentThread();
       map.get("probe").map(probe -> ((Probe) probe).decodedOn == caller && Thread.currentThread() == caller)
         .onComplete(same);
+    }))));
+  }
+
+  @Test
+  void aMapOfManyPagesIsReadWholeAndDecodedByTheCaller() {
+    start("", "");
+    AsyncMap<Object, Object> map = map(0);
+    List<String> keys = IntStream.range(0, 100).mapToObj(i -> "k".repeat(3_000) + i).toList();
+    await(Future.all(keys.stream().map(key -> map.put(key, new Probe())).toList()));
+
+    assertEquals(Set.copyOf(keys), await(map.keys()));
+    assertEquals(Set.copyOf(keys), await(map.entries()).keySet());
+    assertEquals(keys.size(), await(Future.<Long>future(here -> running.get(0).runOnContext(hop -> {
+      Thread caller = Thread.currentThread();
+      map.values().map(all -> all.stream().filter(probe -> ((Probe) probe).decodedOn == caller).count())
+        .onComplete(here);
     }))));
   }
 

@@ -10,6 +10,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.shared.SharedReply.Status;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -69,6 +70,40 @@ class ListingsTest {
 
     assertEquals(ENTRIES, solo.ended(second).result().size());
     assertTrue(readMeanwhile.result() < ENTRIES / 10, "only its first page");
+  }
+
+  @Test
+  void aScanGoesOnlyAsFastAsItsReaderAndTheNextLargeMapWaitsForIt() {
+    Promise<Void> busy = Promise.promise();
+    List<String> keys = new ArrayList<>();
+    Future<Void> scan = map("a").scan(page -> {
+      page.forEach(entry -> keys.add(entry.getKey()));
+      return keys.size() == page.size() ? Future.succeededFuture() : busy.future();
+    });
+    Future<List<String>> next = map("b").values();
+    solo.clock.pass(1_000);
+    assertTrue(decoded.size() < ENTRIES / 2, "two pages of the one, and one of the other");
+
+    busy.complete();
+
+    assertEquals(ENTRIES, solo.ended(next).result().size());
+    assertTrue(scan.succeeded());
+    assertEquals(List.copyOf(solo.ended(map("a").keys()).result()), keys);
+  }
+
+  @Test
+  void aReaderThatIsStuckIsRefusedAndMakesWay() {
+    List<List<String>> pages = new ArrayList<>();
+    Future<Void> scan = map("a").scanKeys(page -> {
+      pages.add(page);
+      return pages.size() == 1 ? Future.succeededFuture() : Promise.promise().future();
+    });
+    Future<List<String>> next = map("b").values();
+
+    solo.clock.pass(Listings.PATIENCE_MILLIS + 100);
+
+    assertEquals(RejectedException.Reason.OVERLOADED, assertInstanceOf(RejectedException.class, scan.cause()).reason());
+    assertEquals(ENTRIES, solo.ended(next).result().size());
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.group.Failures;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.RaftMap;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -14,6 +15,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -45,9 +47,15 @@ public final class ClusterData {
   public <K, V> AsyncMap<K, V> map(String name) {
     return new ClusterMap<>(new ClusterMap.Store() {
       @Override
-      public <T> Future<T> call(long bytes, Function<AsyncMap<Buffer, Buffer>, Future<T>> work) {
+      public <T> Future<T> call(long bytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
         return onRaft(Intake.Kind.DATA, bytes,
           () -> current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES)).compose(work));
+      }
+
+      @Override
+      public Executor caller() {
+        Env context = Env.of(application);
+        return context::execute;
       }
     });
   }

@@ -1,18 +1,19 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
-import static java.util.stream.Collectors.toSet;
-
+import io.rafty.vertx.shared.RaftMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A map of objects on a map of bytes. Objects are encoded during the call, and decoded on the caller's context. */
@@ -22,7 +23,10 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   interface Store {
 
     /** Runs work that holds so many bytes on Raft's thread. The result completes on the caller's context. */
-    <T> Future<T> call(long bytes, Function<AsyncMap<Buffer, Buffer>, Future<T>> work);
+    <T> Future<T> call(long bytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work);
+
+    /** The context of the present caller. */
+    Executor caller();
   }
 
   private final Store store;
@@ -141,31 +145,26 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   @Override
   public Future<Set<K>> keys() {
-    return store.call(0, AsyncMap::keys).map(keys -> keys.stream().map(Serialization::<K>decode).collect(toSet()));
+    Set<K> keys = new HashSet<>();
+    PageRelay<Buffer> relay = new PageRelay<>(store.caller(), key -> keys.add(Serialization.decode(key)));
+    return store.call(0, map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
   }
 
-  /** Drops the bytes of each value once it is decoded: the heap may have no room for two more copies of a map. */
   @Override
   public Future<List<V>> values() {
-    return store.call(0, AsyncMap::values).map(stored -> {
-      List<V> values = new ArrayList<>(stored.size());
-      for (int i = 0; i < stored.size(); i++) {
-        values.add(Serialization.decode(stored.set(i, null)));
-      }
-      return values;
-    });
+    List<V> values = new ArrayList<>();
+    return scan(entry -> values.add(Serialization.decode(entry.getValue()))).map(values);
   }
 
-  /** Drops the bytes as {@link #values} does. */
   @Override
   public Future<Map<K, V>> entries() {
-    return store.call(0, AsyncMap::entries).map(stored -> {
-      Map<K, V> entries = new HashMap<>();
-      for (Iterator<Map.Entry<Buffer, Buffer>> rest = stored.entrySet().iterator(); rest.hasNext(); rest.remove()) {
-        Map.Entry<Buffer, Buffer> next = rest.next();
-        entries.put(Serialization.decode(next.getKey()), Serialization.decode(next.getValue()));
-      }
-      return entries;
-    });
+    Map<K, V> entries = new HashMap<>();
+    return scan(entry -> entries.put(Serialization.decode(entry.getKey()), Serialization.decode(entry.getValue())))
+      .map(entries);
+  }
+
+  private Future<Void> scan(Consumer<Map.Entry<Buffer, Buffer>> decode) {
+    PageRelay<Map.Entry<Buffer, Buffer>> relay = new PageRelay<>(store.caller(), decode);
+    return store.call(0, map -> map.scan(relay::pass)).compose(read -> relay.finish());
   }
 }
