@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -35,6 +37,7 @@ import java.util.function.Supplier;
 public final class Sidecar {
 
   private static final int CALLS_PER_TURN = 500;
+  private static final long CLOSE_MILLIS = 2_000;
 
   /** A resolver of its own would need a temporary folder, which the application may have moved or turned off. */
   private record BorrowedFiles(FileResolver lender) implements FileResolver {
@@ -160,9 +163,23 @@ public final class Sidecar {
       .map(all -> all.stream().map(InetAddress::getHostAddress).toList());
   }
 
+  /**
+   * Vert.x 5.2 may never finish closing an HTTP client that is still connecting to a silent address. Then its event
+   * loops are stopped by force, which closes all sockets. A closing Vertx has no timers.
+   */
   public Future<Void> close() {
     closed = true;
     open.forEach(call -> call.tryFail(Failures.left()));
-    return own.close();
+    Promise<Void> over = Promise.promise();
+    own.close().onComplete(done -> over.tryComplete());
+    CompletableFuture.delayedExecutor(CLOSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
+      if (!over.future().isComplete()) {
+        VertxInternal stuck = (VertxInternal) own;
+        stuck.eventLoopGroup().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        stuck.acceptorEventLoopGroup().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        answer(over::tryComplete);
+      }
+    });
+    return over.future();
   }
 }
