@@ -81,12 +81,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
-          # only a restart of the survivors ends a lost majority. Longer than joinTimeout, and than a short outage
-          livenessProbe:
-            httpGet: {path: /health/ready, port: http}
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 12
+          # no livenessProbe: a pod that is not ready may have the last copy of some data
       volumes:
         - {name: config, configMap: {name: greetings}}
 ---

@@ -3,6 +3,7 @@ package io.rafty.vertx.examples;
 import static io.rafty.vertx.examples.DeploymentFilesTest.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SecurityOptions;
@@ -94,9 +95,7 @@ class ClusteredApplicationTest {
       .map(JsonObject.class::cast).collect(Collectors.toMap(is -> is.getString("name"), is -> is.getString("value"))));
     assertEquals(http, at(file.get("Service greetings"), "spec.ports").getInteger("port"));
     assertEquals(http, at(policy, "ingress.ports").getInteger("port"));
-    JsonObject liveness = at(container, "livenessProbe");
-    assertTrue(1000 * liveness.getLong("periodSeconds") * (liveness.getLong("failureThreshold") - 1)
-      > options.getJoinTimeout());
+    assertFalse(container.containsKey("livenessProbe"), "a restart may discard data");
     long preStop = Long.parseLong(at(container, "lifecycle.preStop.exec").getJsonArray("command").getString(1));
     assertTrue(1000 * (at(deployment, "template.spec").getLong("terminationGracePeriodSeconds") - preStop)
       > options.getLeaveTimeout());
@@ -118,9 +117,10 @@ class ClusteredApplicationTest {
     first.process().toHandle().destroy();
     first.process().inputReader().lines().forEach(first.printed()::add);
     second.prints("has left; nodes: 1");
-    for (String probe : List.of("readinessProbe", "livenessProbe")) {
-      assertEquals(at(container, "ports").getString("name"), at(container, probe + ".httpGet").getString("port"));
-      assertTrue(second.get(at(container, probe + ".httpGet").getString("path")).contains("\"nodes\":1"));
+    JsonObject probe = at(container, "readinessProbe.httpGet");
+    assertEquals(at(container, "ports").getString("name"), probe.getString("port"));
+    assertTrue(second.get(probe.getString("path")).contains("\"nodes\":1"));
+    for (int turn = 0; turn < 2; turn++) {
       assertTrue(second.get("/hello/Bob").startsWith("Hello Bob, from " + second.process().pid() + "@"));
     }
     assertTrue(second.get("/metrics").contains("\nrafty_cluster_nodes "));
