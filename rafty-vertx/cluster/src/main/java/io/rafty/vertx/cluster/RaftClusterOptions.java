@@ -237,7 +237,8 @@ public final class RaftClusterOptions {
 
   /**
    * How many nodes must find each other to found a cluster. With more than half of all nodes, a cut network at the
-   * start cannot lead to two clusters. With 0, any number will do once all addresses have answered.
+   * start cannot lead to two clusters. With 0, any number will do once all addresses have answered, but with
+   * {@code dns}, more than half of them must.
    */
   public int getExpectedNodes() {
     return expectedNodes;

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.Future;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When simulated nodes that find no cluster found one. */
@@ -54,6 +57,47 @@ class FoundingTest {
     assertFalse(fresh.joined());
     fleet.settle();
     assertEquals(1, fleet.rosters.founded());
+  }
+
+  @Test
+  void aRollingUpdateThatIsLockedOutNeverBecomesReadyByItself() {
+    fleet.options.setJoinTimeout(2 * DEFAULT_JOIN_TIMEOUT);
+    SimNode old = fleet.start(1).get(0);
+    fleet.settle();
+    SimNode fresh = fleet.start(1).get(0);
+    fleet.isolate(List.of(fresh));
+
+    fleet.run(2 * DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
+
+    String trouble = fresh.manager.overview().trouble();
+    assertTrue(trouble.contains(old.address) && trouble.contains("'expectedNodes'"), trouble);
+    fleet.settle();
+    assertEquals(1, fleet.rosters.founded());
+  }
+
+  @ParameterizedTest(name = "{0} nodes with expectedNodes {1}")
+  @CsvSource({"2, 0", "1, 1"})
+  void mostOfTheNodesInDnsOrTheExpectedOnesStartWithoutADeadOne(int running, int expectedNodes) {
+    fleet.options.setExpectedNodes(expectedNodes);
+    fleet.dns(1, asker -> Fleet.addresses(fleet.nodes())
+      .map(live -> Stream.concat(live.stream(), Stream.of("dead:7700")).toList()));
+    List<SimNode> nodes = fleet.start(running);
+
+    fleet.run(DEFAULT_JOIN_TIMEOUT / 2 + NODE_TIMEOUT);
+
+    assertTrue(nodes.stream().allMatch(SimNode::joined));
+  }
+
+  @Test
+  void aClusterStartsThoughDnsTakesLongerThanTheNodeTimeout() {
+    // as on a real host, all who ask during a lookup get its result
+    fleet.dns(1, asker -> Future.future(found -> asker.host.env().schedule(7000 - fleet.now() % 7000,
+      () -> Fleet.addresses(fleet.nodes()).onComplete(found))));
+    List<SimNode> two = fleet.start(2);
+
+    fleet.run(DEFAULT_JOIN_TIMEOUT - NODE_TIMEOUT);
+
+    assertTrue(two.stream().allMatch(SimNode::joined));
   }
 
   @Test

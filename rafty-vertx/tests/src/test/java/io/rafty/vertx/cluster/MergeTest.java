@@ -465,7 +465,7 @@ class MergeTest {
 
   /** The new process gives up waiting for the others, and founds a cluster. */
   private SimNode restartApart(SimNode killed) {
-    fleet.options.setJoinTimeout(4 * NODE_TIMEOUT);
+    fleet.options.setJoinTimeout(4 * NODE_TIMEOUT).setExpectedNodes(1);
     SimNode restarted = fleet.startAt(killed.address);
     fleet.isolate(List.of(restarted));
     fleet.awaitJoins();

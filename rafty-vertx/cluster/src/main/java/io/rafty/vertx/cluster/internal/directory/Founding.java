@@ -65,6 +65,10 @@ public final class Founding {
       return Optional.of("only the nodes at " + roll.answers().keySet() + " answer, and option 'expectedNodes' is "
         + options.getExpectedNodes());
     }
+    if (mayHideACluster(roll, wasMember)) {
+      return Optional.of("it waits for " + roll.silent() + ", where a cluster may be: check the firewall or network"
+        + " policy. If these are dead, take them out of DNS, or set option 'expectedNodes'");
+    }
     long wait = waitForSilent(wasMember);
     if (silentSince.values().stream().anyMatch(since -> now - since < wait)) {
       return Optional.of("it waits for " + roll.silent() + ", where a cluster may be: check the firewall or network"
@@ -76,11 +80,24 @@ public final class Founding {
       .or(() -> Optional.of("nodes keep coming and going").filter(why -> now - unchangedSince < patience(roll)));
   }
 
+  /**
+   * True if half of what DNS lists is silent. So it looks in a rolling update whose new nodes are locked out: if they
+   * became ready, the old ones would be stopped with all data.
+   */
+  private boolean mayHideACluster(RollCall roll, boolean wasMember) {
+    RaftClusterOptions options = self.options();
+    return !options.getDns().isEmpty() && options.getExpectedNodes() == 0 && !isHasty(wasMember)
+      && roll.silent().size() >= present.size();
+  }
+
+  private boolean isHasty(boolean wasMember) {
+    return wasMember || self.options().getOnLostMajority() == OnLostMajority.CONTINUE;
+  }
+
   /** The other half of the join timeout is for founding the cluster, and for nodes that have started earlier. */
   private long waitForSilent(boolean wasMember) {
     RaftClusterOptions options = self.options();
-    boolean brief = wasMember || options.getOnLostMajority() == OnLostMajority.CONTINUE;
-    return Math.min(options.getJoinTimeout() / 2, brief ? options.getNodeTimeout() : Long.MAX_VALUE);
+    return Math.min(options.getJoinTimeout() / 2, isHasty(wasMember) ? options.getNodeTimeout() : Long.MAX_VALUE);
   }
 
   /** How long to wait for more nodes: with DNS, a member may not be listed yet. */

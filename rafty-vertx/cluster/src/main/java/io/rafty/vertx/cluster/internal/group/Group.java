@@ -155,7 +155,8 @@ public final class Group<M extends StateMachine> {
     nextSurvey = host.env().now() + timing.nodeTimeout();
     Optional<Replica<M>> caller = replica;
     Future<List<String>> candidates = owner.candidates();
-    host.atMost(caller.isEmpty() ? timing.nodeTimeout() : timing.answer(), candidates).compose(over -> {
+    // Without a replica there is nobody else to ask, however slow discovery is.
+    (caller.isEmpty() ? candidates : host.atMost(timing.answer(), candidates)).transform(over -> {
       Set<String> addresses = new TreeSet<>(candidates.succeeded() ? candidates.result() : List.of());
       caller.stream().flatMap(own -> own.configuration().everybody().stream()).map(Replica::nodeAddress)
         .forEach(lost ? addresses::add : addresses::remove);
