@@ -188,6 +188,25 @@ class DataGroupTest {
   }
 
   @Test
+  void aNewNodeStartsOnlyWhenItsSlowCopyIsComplete() {
+    eachSeed(() -> {
+      List<SimNode> old = start(3);
+      pass(1);
+      SimNode leader = fleet.leader(Directory.GROUP).orElseThrow();
+      counts(1, old.get(old.get(0).equals(leader) ? 1 : 0));
+      SimNode next = fleet.start(1).get(0);
+      fleet.block(fleet.leader(DataGroup.NAME).orElseThrow(), next);
+
+      fleet.run(Fleet.NODE_TIMEOUT + 1000);
+      assertTrue(next.connected() && !next.joined());
+
+      fleet.heal();
+      fleet.awaitJoins();
+      assertEquals("", next.manager.overview().trouble());
+    });
+  }
+
+  @Test
   void allNodesWithDataLeaveItToOneThatIsStillJoining() {
     eachSeed(() -> {
       List<SimNode> old = start(1 + (int) fleet.world.seed() % 6);

@@ -95,8 +95,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   /** After a failure, the caller must {@link #leave}. */
   public Future<Void> join() {
-    Env.Timer limit = host.env().schedule(options.getJoinTimeout(), () -> joined.tryFail(new ClusterException(
-      Reason.NOT_JOINED, "this node has not joined a cluster in " + options.getJoinTimeout() + " ms: " + trouble())));
+    Env.Timer limit = host.env().schedule(options.getJoinTimeout(), this::stopWaiting);
     Env.Timer hint = host.env().schedule(options.getNodeTimeout(),
       () -> host.log(Env.Level.INFO, "this node has not joined yet: " + trouble()));
     data.open().onSuccess(opened -> tick()).onFailure(joined::tryFail);
@@ -104,6 +103,16 @@ public final class ClusterNode implements Group.Owner<Directory> {
       limit.cancel();
       hint.cancel();
     });
+  }
+
+  /** A node that only lacks the shared data starts without it: after a restart, the copy would begin again. */
+  private void stopWaiting() {
+    if (view.connected()) {
+      joined.tryComplete();
+    } else {
+      joined.tryFail(new ClusterException(Reason.NOT_JOINED, "this node has not joined a cluster in "
+        + options.getJoinTimeout() + " ms: " + trouble()));
+    }
   }
 
   /** Why this node is not ready; empty if it is. */
@@ -167,8 +176,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (data.state() == DataGroup.State.SET_ASIDE && !options.getDataFolder().isEmpty()) {
       joined.tryFail(data.unavailable());
     }
-    // A rolling restart stops the next old node when this one is up, so it should have the shared data by then.
-    if (view.connected() && (data.ready() || host.env().now() - listedSince.get() > options.getNodeTimeout())) {
+    // Verticles use the shared data when they start, and a rolling restart stops the next old node when this one is up.
+    if (view.connected() && (data.ready()
+      || !data.isCopying() && host.env().now() - listedSince.get() > options.getNodeTimeout())) {
       joined.tryComplete();
     }
   }

@@ -171,6 +171,12 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     };
   }
 
+  /** True while a new replica gets its data. It knows no voters until its first snapshot has arrived. */
+  public boolean isCopying() {
+    return group.replica().filter(own -> !own.established() && (own.node().state().leaderId().isPresent()
+      || !durable && own.configuration().voters().isEmpty())).isPresent();
+  }
+
   /** The shared data for one operation. Callers are served in order. */
   public Future<RaftSharedData> current() {
     if (waiting.isEmpty() && usable().isPresent()) {
@@ -221,8 +227,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     Replica<SharedStateMachine> own = group.replica().get();
     Configuration members = own.configuration();
-    if (own.hasMajority() || members.voters().isEmpty()
-      || !own.established() && own.node().state().leaderId().isPresent()) {
+    if (own.hasMajority() || members.voters().isEmpty() || isCopying()) {
       return "it is still being copied between the nodes; retry later";
     }
     return "this node reaches no majority of its voters, last seen at " + members.everybody().stream()
