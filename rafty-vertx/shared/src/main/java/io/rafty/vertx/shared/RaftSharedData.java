@@ -191,7 +191,7 @@ public final class RaftSharedData {
   /** A map with any keys and values. Two keys are the same if their bytes are. */
   public <K, V> Future<RaftMap<K, V>> getAsyncMap(String name, Codec<K> keys, Codec<V> values) {
     return access.enter(() -> Future.succeededFuture(
-      new SharedMap<>(access, StateAccess.name("map/", name), keys, values)));
+      new SharedMap<>(access, StateAccess.name(SharedMap.KIND, name), keys, values)));
   }
 
   /** The registry of services. */

@@ -20,6 +20,9 @@ import java.util.function.Supplier;
 /** A map in the shared state. As in every {@link io.vertx.core.shareddata.AsyncMap}, no value is {@code null}. */
 final class SharedMap<K, V> implements RaftMap<K, V> {
 
+  /** The prefix of the names of maps in the shared state. */
+  static final String KIND = "map/";
+
   private final StateAccess access;
   private final String name;
   private final Codec<K> keys;

@@ -148,6 +148,15 @@ public final class SharedStateMachine implements StateMachine {
   }
 
   /**
+   * The size of a map's value in this server's copy of the state, which may be behind; 0 if there is none. The answer
+   * to each call on that key carries the value, so this tells how many such calls a server can afford at a time. Must
+   * be called on the node's context.
+   */
+  public int valueBytes(String map, Buffer key) {
+    return state.maps().get(SharedMap.KIND + map, Bytes.toKey(key)).map(entry -> entry.bytes().length).orElse(0);
+  }
+
+  /**
    * Whether a new snapshot would give much memory back, if snapshots are kept in {@link InMemorySnapshots}: because the
    * state has shrunk since the last one, or was restored from one that it shares nothing with. The node itself takes a
    * snapshot only after many commands; {@link io.rafty.vertx.RaftNode#snapshot()} takes one now. Must be called on the

@@ -61,6 +61,8 @@ public final class CrowdedNode {
       case "put" -> many(numbers, i -> map().compose(map ->
         map.put(name + "k".repeat(numbers[2]) + i, new byte[numbers[3]], numbers[4])));
       case "get" -> many(numbers, i -> map().compose(map -> map.get(name + i)));
+      case "same" -> many(numbers, i -> map().compose(map -> map.get(name + 0)));
+      case "absent" -> many(numbers, i -> map().compose(map -> map.putIfAbsent(name + 0, new byte[1])));
       case "entries" -> many(numbers, i -> map().compose(AsyncMap::entries));
       case "clear" -> many(numbers, i -> map().compose(AsyncMap::clear));
       case "count" -> many(numbers, i -> vertx.sharedData().getCounter(name + i).compose(Counter::incrementAndGet));

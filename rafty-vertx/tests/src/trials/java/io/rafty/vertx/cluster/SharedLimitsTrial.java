@@ -155,6 +155,15 @@ class SharedLimitsTrial {
   }
 
   @Test
+  void aBurstOfCallsThatReturnTheLargestValueIsServedOrRefused() throws IOException {
+    start(256);
+    all("put 1 1 0 262000 " + HOUR, "ok");
+    all("same 10000 10000", "OVERLOADED", "ok");
+    all("absent 2000 2000", "OVERLOADED", "ok");
+    assertUnharmed();
+  }
+
+  @Test
   void aNodeWithALargeHeapDoesNotFillASmallOne() throws IOException {
     start(512, 96);
     int entries = outcomes(nodes.subList(0, 1), "put 50000 64 0 700 " + HOUR, "ok", "FULL").get("ok");
@@ -177,20 +186,22 @@ class SharedLimitsTrial {
 
   @Test
   void smallEntriesTakeLessThanTwiceTheirSizeAndGiveItBack() throws IOException {
-    fillAndExpire("put 30000 64 0 700 30000");
+    fillAndExpire("put 30000 64 0 700 ");
   }
 
   @Test
   void largeEntriesTakeLessThanTwiceTheirSizeAndGiveItBack() throws IOException {
-    fillAndExpire("put 350 4 0 65536 15000");
+    fillAndExpire("put 350 4 0 65536 ");
   }
 
   /** With a heap whose share is more than the 64 MiB of option maxBytes. */
   private void fillAndExpire(String put) throws IOException {
     start(512);
     int idle = Collections.min(heaps(0));
-    all(put, "ok", "FULL");
+    all(put + HOUR, "ok", "FULL");
     assertTrue(Collections.max(heaps(0)) <= 128);
+    // Only now is the time to live short: how long the filling takes depends on the machine.
+    all(put + 5000, "FULL", "ok");
     while (nodes.get(0).ask("size") > 0) {
       nodes.get(0).ask("heap 3000");
     }

@@ -31,8 +31,10 @@ import io.rafty.vertx.cluster.internal.shared.NodeLocks;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
+import io.rafty.vertx.shared.SharedStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
@@ -362,6 +364,11 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   public Future<RaftSharedData> sharedData() {
     return data.current();
+  }
+
+  /** As {@link SharedStateMachine#valueBytes}. */
+  public int valueBytes(String map, Buffer key) {
+    return data.group().replica().map(own -> own.machine().valueBytes(map, key)).orElse(0);
   }
 
   public Future<FencedLock> lock(String name, long timeoutMillis) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.cluster.internal.vertx;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.vertx.Intake.Weight;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftMap;
@@ -20,6 +21,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps, counters and locks as Vert.x knows them. Each call moves to Raft's thread, and its result back to the caller's
@@ -45,19 +47,7 @@ public final class ClusterData {
   }
 
   public <K, V> AsyncMap<K, V> map(String name) {
-    return new ClusterMap<>(new ClusterMap.Store() {
-      @Override
-      public <T> Future<T> call(long bytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
-        return onRaft(Intake.Kind.DATA, bytes,
-          () -> current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES)).compose(work));
-      }
-
-      @Override
-      public Executor caller() {
-        Env context = Env.of(application);
-        return context::execute;
-      }
-    });
+    return new ClusterMap<>(new MapStore(name));
   }
 
   public Counter counter(String name) {
@@ -67,21 +57,21 @@ public final class ClusterData {
   /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
   public Future<Lock> lock(String name, long timeoutMillis) {
     Promise<Void> lost = Env.of(application).promise();
-    return onRaft(Intake.Kind.LOCK, 0, () -> node.lock(name, timeoutMillis).map(held -> {
+    return onRaft(Intake.Kind.LOCK, Weight.NONE, () -> node.lock(name, timeoutMillis).map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
       return new ClusterLock(held, lost.future());
     }), Lock::release);
   }
 
-  private <T> Future<T> onRaft(Intake.Kind kind, long bytes, Supplier<Future<T>> work) {
-    return onRaft(kind, bytes, work, result -> { });
+  private <T> Future<T> onRaft(Intake.Kind kind, Weight weight, Supplier<Future<T>> work) {
+    return onRaft(kind, weight, work, result -> { });
   }
 
   /** Passes a result to {@code unclaimed} if the caller's context has ended in the meantime. */
-  private <T> Future<T> onRaft(Intake.Kind kind, long bytes, Supplier<Future<T>> work, Consumer<T> unclaimed) {
+  private <T> Future<T> onRaft(Intake.Kind kind, Weight weight, Supplier<Future<T>> work, Consumer<T> unclaimed) {
     try {
       Promise<T> promise = Env.of(application).promise();
-      intake.submit(kind, bytes, work, (result, failure) -> {
+      intake.submit(kind, weight, work, (result, failure) -> {
         if (failure != null) {
           deliver(promise, Future.failedFuture(failure));
         } else if (!deliver(promise, Future.succeededFuture(result))) {
@@ -101,6 +91,43 @@ public final class ClusterData {
       return true;
     } catch (RejectedExecutionException contextEnded) {
       return false;
+    }
+  }
+
+  private final class MapStore implements ClusterMap.Store {
+
+    private final String name;
+
+    private MapStore(String name) {
+      this.name = name;
+    }
+
+    private Future<RaftMap<Buffer, Buffer>> map() {
+      return current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES));
+    }
+
+    @Override
+    public <T> Future<T> call(Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
+      return onRaft(Intake.Kind.DATA, Weight.NONE, () -> map().compose(work));
+    }
+
+    @Override
+    public <T> Future<T> call(Buffer key, long valueBytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
+      Weight weight = new Weight(key.length() + valueBytes, () -> node.valueBytes(name, key));
+      Consumer<T> arrived = answer -> intake.unread(-bytes(answer));
+      return onRaft(Intake.Kind.DATA, weight,
+        () -> map().compose(work).onSuccess(answer -> intake.unread(bytes(answer))), arrived)
+        .onSuccess(arrived::accept);
+    }
+
+    private static long bytes(@Nullable Object answer) {
+      return answer instanceof Buffer value ? value.length() : 0;
+    }
+
+    @Override
+    public Executor caller() {
+      Env context = Env.of(application);
+      return context::execute;
     }
   }
 
@@ -133,13 +160,13 @@ public final class ClusterData {
     @Override
     public Future<Void> unlock() {
       released = true;
-      return onRaft(Intake.Kind.RELEASE, 0, held::unlock);
+      return onRaft(Intake.Kind.RELEASE, Weight.NONE, held::unlock);
     }
 
     @Override
     public void release() {
       released = true;
-      intake.submit(Intake.Kind.RELEASE, 0, held::unlock, (done, failure) -> { });
+      intake.submit(Intake.Kind.RELEASE, Weight.NONE, held::unlock, (done, failure) -> { });
     }
   }
 
@@ -152,7 +179,8 @@ public final class ClusterData {
     }
 
     private <T> Future<T> call(Function<Counter, Future<T>> work) {
-      return onRaft(Intake.Kind.DATA, 0, () -> current.get().compose(data -> data.getCounter(name)).compose(work));
+      return onRaft(Intake.Kind.DATA, Weight.NONE,
+        () -> current.get().compose(data -> data.getCounter(name)).compose(work));
     }
 
     @Override

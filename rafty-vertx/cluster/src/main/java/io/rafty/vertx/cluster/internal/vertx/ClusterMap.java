@@ -22,8 +22,11 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   /** The map of bytes. */
   interface Store {
 
-    /** Runs work that holds so many bytes on Raft's thread. The result completes on the caller's context. */
-    <T> Future<T> call(long bytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work);
+    /** Runs work on Raft's thread. The result completes on the caller's context. */
+    <T> Future<T> call(Function<RaftMap<Buffer, Buffer>, Future<T>> work);
+
+    /** The same for work on one key, which holds values of so many bytes. */
+    <T> Future<T> call(Buffer key, long valueBytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work);
 
     /** The context of the present caller. */
     Executor caller();
@@ -47,14 +50,6 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
     return withKey(key, bytes -> work.apply(bytes, Serialization.encode(value)));
   }
 
-  private static long bytes(Buffer... held) {
-    long bytes = 0;
-    for (Buffer each : held) {
-      bytes += each.length();
-    }
-    return bytes;
-  }
-
   private V orNull(Buffer value) {
     return value == null ? null : Serialization.decode(value);
   }
@@ -70,84 +65,85 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
    */
   private Future<Boolean> ifEqual(Buffer key, Buffer expected, Buffer tried, Function<Buffer, Future<Boolean>> write) {
     return write.apply(tried).compose(written -> written ? Future.succeededFuture(true)
-      : store.call(bytes(key), map -> map.get(key))
+      : store.call(key, 0, map -> map.get(key))
         .compose(stored -> Objects.deepEquals(orNull(expected), orNull(stored))
           ? ifEqual(key, expected, stored, write) : Future.succeededFuture(false)));
   }
 
   @Override
   public Future<V> get(K key) {
-    return withKey(key, k -> store.call(bytes(k), map -> map.get(k))).map(this::orNull);
+    return withKey(key, k -> store.call(k, 0, map -> map.get(k))).map(this::orNull);
   }
 
   @Override
   public Future<Void> put(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.put(k, v)));
+    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.put(k, v)));
   }
 
   @Override
   public Future<Void> put(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.put(k, v, ttl)));
+    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.put(k, v, ttl)));
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.putIfAbsent(k, v))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.putIfAbsent(k, v))).map(this::orNull);
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.putIfAbsent(k, v, ttl)))
+    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.putIfAbsent(k, v, ttl)))
       .map(this::orNull);
   }
 
   @Override
   public Future<V> remove(K key) {
-    return withKey(key, k -> store.call(bytes(k), map -> map.remove(k))).map(this::orNull);
+    return withKey(key, k -> store.call(k, 0, map -> map.remove(k))).map(this::orNull);
   }
 
   @Override
   public Future<Boolean> removeIfPresent(K key, V value) {
-    return withKey(key, k -> ifEqual(k, value, old -> store.call(bytes(k, old), map -> map.removeIfPresent(k, old))));
+    return withKey(key, k ->
+      ifEqual(k, value, old -> store.call(k, old.length(), map -> map.removeIfPresent(k, old))));
   }
 
   @Override
   public Future<V> replace(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.replace(k, v))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.replace(k, v))).map(this::orNull);
   }
 
   @Override
   public Future<V> replace(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(bytes(k, v), map -> map.replace(k, v, ttl))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.replace(k, v, ttl))).map(this::orNull);
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
-    return withEntry(key, newValue, (k, v) ->
-      ifEqual(k, oldValue, old -> store.call(bytes(k, old, v), map -> map.replaceIfPresent(k, old, v))));
+    return withEntry(key, newValue, (k, v) -> ifEqual(k, oldValue,
+      old -> store.call(k, old.length() + v.length(), map -> map.replaceIfPresent(k, old, v))));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
-    return withEntry(key, newValue, (k, v) ->
-      ifEqual(k, oldValue, old -> store.call(bytes(k, old, v), map -> map.replaceIfPresent(k, old, v, ttl))));
+    return withEntry(key, newValue, (k, v) -> ifEqual(k, oldValue,
+      old -> store.call(k, old.length() + v.length(), map -> map.replaceIfPresent(k, old, v, ttl))));
   }
 
   @Override
   public Future<Void> clear() {
-    return store.call(0, AsyncMap::clear);
+    return store.call(AsyncMap::clear);
   }
 
   @Override
   public Future<Integer> size() {
-    return store.call(0, AsyncMap::size);
+    return store.call(AsyncMap::size);
   }
 
   @Override
   public Future<Set<K>> keys() {
     Set<K> keys = new HashSet<>();
     PageRelay<Buffer> relay = new PageRelay<>(store.caller(), key -> keys.add(Serialization.decode(key)));
-    return store.call(0, map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
+    return store.call(map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
   }
 
   @Override
@@ -165,6 +161,6 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
   private Future<Void> scan(Consumer<Map.Entry<Buffer, Buffer>> decode) {
     PageRelay<Map.Entry<Buffer, Buffer>> relay = new PageRelay<>(store.caller(), decode);
-    return store.call(0, map -> map.scan(relay::pass)).compose(read -> relay.finish());
+    return store.call(map -> map.scan(relay::pass)).compose(read -> relay.finish());
   }
 }

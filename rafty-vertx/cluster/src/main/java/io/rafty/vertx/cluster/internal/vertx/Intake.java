@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -19,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class Intake {
 
-  /** So many calls on maps and counters are with Raft at a time, with at most so many bytes. */
+  /** So many calls on maps and counters are with Raft at a time, with about so many bytes in both directions. */
   static final int OPEN_CALLS = 2_048;
   static final int OPEN_BYTES = 2 << 20;
 
@@ -28,6 +29,9 @@ final class Intake {
 
   /** A call that has waited for so long is refused. */
   static final long PATIENCE_MILLIS = 10_000;
+
+  /** An answer of up to so many bytes is never refused: small calls go on beside a caller that is blocked. */
+  static final int SMALL_ANSWER = 4 << 10;
 
   private static final int CALLS_PER_TURN = 500;
 
@@ -41,13 +45,29 @@ final class Intake {
     RELEASE
   }
 
-  private record Call<T>(Kind kind, long bytes, long since, Supplier<Future<T>> work, Completable<T> result) {
+  /**
+   * The bytes of a call.
+   *
+   * @param payload its key and values
+   * @param answer  what its answer will probably carry; asked on Raft's thread, when the call's turn has come
+   */
+  record Weight(long payload, LongSupplier answer) {
+
+    static final Weight NONE = new Weight(0, () -> 0);
+
+    private long whileWaiting() {
+      return CALL_BYTES + payload;
+    }
+  }
+
+  private record Call<T>(Kind kind, Weight weight, long since, Supplier<Future<T>> work, Completable<T> result) {
   }
 
   private final Env env;
   private final long room;
   private final Queue<Call<?>> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong unreadBytes = new AtomicLong();
   /** True while a turn is due, or will be when an open call ends. */
   private final AtomicBoolean awake = new AtomicBoolean();
   private volatile boolean closed;
@@ -55,7 +75,7 @@ final class Intake {
   private long openBytes;
   private boolean blocked;
 
-  /** Calls of up to {@code room} bytes may wait. */
+  /** Calls of up to {@code room} bytes may wait, and answers of as many. */
   Intake(Env env, long room) {
     this.env = env;
     this.room = room;
@@ -63,20 +83,25 @@ final class Intake {
   }
 
   /** Runs work on Raft's thread, or fails {@code result} without running it. May be called from any thread. */
-  <T> void submit(Kind kind, long payloadBytes, Supplier<Future<T>> work, Completable<T> result) {
-    long bytes = CALL_BYTES + payloadBytes;
+  <T> void submit(Kind kind, Weight weight, Supplier<Future<T>> work, Completable<T> result) {
+    long bytes = weight.whileWaiting();
     long before = waitingBytes.getAndAdd(bytes);
     if (kind != Kind.RELEASE && before > 0 && before + bytes > room) {
       waitingBytes.addAndGet(-bytes);
       result.fail(overloaded("calls of " + before + " bytes wait for the cluster, and this node has room for " + room));
       return;
     }
-    waiting.add(new Call<>(kind, bytes, env.now(), work, result));
+    waiting.add(new Call<>(kind, weight, env.now(), work, result));
     if (closed) {
       close();
     } else if (awake.compareAndSet(false, true)) {
       wake();
     }
+  }
+
+  /** Counts bytes of answers that wait for their callers; negative when they have arrived. From any thread. */
+  void unread(long bytes) {
+    unreadBytes.addAndGet(bytes);
   }
 
   private static RejectedException overloaded(String why) {
@@ -115,16 +140,22 @@ final class Intake {
   }
 
   private <T> void begin(Call<T> call) {
-    waitingBytes.addAndGet(-call.bytes);
+    waitingBytes.addAndGet(-call.weight.whileWaiting());
     if (call.kind != Kind.RELEASE && env.now() - call.since > PATIENCE_MILLIS) {
       call.result.fail(overloaded("this call has waited behind others for more than " + PATIENCE_MILLIS + " ms"));
       return;
     }
+    long answer = call.weight.answer.getAsLong();
+    if (answer > SMALL_ANSWER && unreadBytes.get() > room) {
+      call.result.fail(overloaded("answers of more than " + room + " bytes wait for callers whose threads are busy"));
+      return;
+    }
     Future<T> outcome = Future.succeededFuture().compose(begun -> call.work.get());
     if (call.kind == Kind.DATA) {
+      long bytes = call.weight.whileWaiting() + answer;
       openCalls++;
-      openBytes += call.bytes;
-      outcome.onComplete(over -> ended(call.bytes));
+      openBytes += bytes;
+      outcome.onComplete(over -> ended(bytes));
     }
     outcome.onComplete(call.result);
   }
@@ -141,7 +172,7 @@ final class Intake {
   private void close() {
     closed = true;
     for (Call<?> call = waiting.poll(); call != null; call = waiting.poll()) {
-      waitingBytes.addAndGet(-call.bytes);
+      waitingBytes.addAndGet(-call.weight.whileWaiting());
       call.result.fail(Failures.left());
     }
   }

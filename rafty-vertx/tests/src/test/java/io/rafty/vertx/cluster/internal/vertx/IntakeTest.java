@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.internal.vertx.Intake.Kind;
+import io.rafty.vertx.cluster.internal.vertx.Intake.Weight;
 import io.rafty.vertx.node.PassingTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,8 +34,12 @@ class IntakeTest {
   private final List<Promise<Integer>> begun = new ArrayList<>();
 
   private List<Future<Integer>> burst(Kind kind, int calls, int bytes) {
+    return burst(kind, calls, new Weight(bytes, () -> 0));
+  }
+
+  private List<Future<Integer>> burst(Kind kind, int calls, Weight weight) {
     return IntStream.range(0, calls).mapToObj(number -> Future.<Integer>future(result ->
-      intake.submit(kind, bytes, () -> Future.future(begun::add), result))).toList();
+      intake.submit(kind, weight, () -> Future.future(begun::add), result))).toList();
   }
 
   private void answerAll() {
@@ -69,6 +74,30 @@ class IntakeTest {
     time.pass(100);
 
     assertEquals(4, begun.size());
+  }
+
+  @Test
+  void fewerCallsWithLargeAnswersAreOpenAtATime() {
+    burst(Kind.DATA, 100, new Weight(0, () -> Intake.OPEN_BYTES / 4));
+    time.pass(100);
+
+    assertEquals(4, begun.size());
+  }
+
+  @Test
+  void largeAnswersAreRefusedWhileCallersDoNotTakeThem() {
+    Weight large = new Weight(0, () -> Intake.SMALL_ANSWER + 1);
+    intake.unread(Integer.MAX_VALUE);
+    Future<Integer> refused = burst(Kind.DATA, 1, large).get(0);
+    burst(Kind.DATA, 1, new Weight(0, () -> Intake.SMALL_ANSWER));
+    time.pass(100);
+    assertOverloaded(refused);
+
+    intake.unread(-Integer.MAX_VALUE);
+    burst(Kind.DATA, 1, large);
+    time.pass(100);
+
+    assertEquals(2, begun.size());
   }
 
   @Test
