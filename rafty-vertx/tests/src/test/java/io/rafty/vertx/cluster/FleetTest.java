@@ -4,12 +4,14 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Timing;
+import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 import java.util.Set;
@@ -86,6 +88,24 @@ class FleetTest {
     fleet.heal();
     fleet.run(1000);
     assertEquals(Set.of("n1", "n2", "n3"), receivers(sender));
+  }
+
+  /** A test of Vert.x counts these reports, to learn that all nodes know of the removal. */
+  @Test
+  void aNodeReportsTheRemovalOfItsOwnConsumerOnce() {
+    SimNode owner = clusterOf(2).get(0);
+    Consumers.Consumer consumer = owner.await(node -> Future.succeededFuture(fleet.consumers.add(node, "a", false)))
+      .result();
+    fleet.settle();
+    receivers(owner);
+    int before = owner.selectors.get("a").size();
+    owner.run(() -> fleet.consumers.remove(consumer));
+    fleet.runUntil(NODE_TIMEOUT, () -> owner.selectors.get("a").size() < before);
+    List<RegistrationInfo> reported = owner.selectors.get("a");
+
+    fleet.runUntil(NODE_TIMEOUT, () -> fleet.consumers.openCall().isEmpty());
+
+    assertSame(reported, owner.selectors.get("a"));
   }
 
   @Test

@@ -83,9 +83,14 @@ public final class Directory implements StateMachine {
   private Map<String, Map<String, String>> maps = Map.of();
   private DataPlan dataPlan = DataPlan.NONE;
   private Consumer<Collection<Registration>> watcher = touched -> { };
+  private String watchingNode = "";
 
-  /** Calls the watcher on every change, with the registrations that have come or gone. */
-  public void watch(Consumer<Collection<Registration>> newWatcher) {
+  /**
+   * Calls the watcher on every change, with the registrations that have come or gone. Not with those that its own node
+   * adds or removes: it has reported them already.
+   */
+  public void watch(String nodeId, Consumer<Collection<Registration>> newWatcher) {
+    watchingNode = nodeId;
     watcher = newWatcher;
   }
 
@@ -168,7 +173,8 @@ public final class Directory implements StateMachine {
   private void change(Listing node, Change change) {
     if (change instanceof Change.Register register) {
       Registration consumer = register.registration();
-      if (register.added() ? node.registrations.add(consumer) : node.registrations.remove(consumer)) {
+      boolean changed = register.added() ? node.registrations.add(consumer) : node.registrations.remove(consumer);
+      if (changed && !node.id().equals(watchingNode)) {
         watcher.accept(List.of(consumer));
       }
     } else if (change instanceof Change.Describe describe) {

@@ -121,10 +121,10 @@ public final class View {
   /** Shows the directory of a replica that lists this node. */
   public void connect(Replica<Directory> replica) {
     if (directory != replica.machine()) {
-      directory.watch(ignored -> { });
+      directory.watch(self.id(), ignored -> { });
       directory.nodes().forEach(node -> touch(node.registrations()));
       directory = replica.machine();
-      directory.watch(this::touch);
+      directory.watch(self.id(), this::touch);
       directory.nodes().forEach(node -> touch(node.registrations()));
     }
     // A cluster that was founded anew still lists the dead for a while, though they are not members.
