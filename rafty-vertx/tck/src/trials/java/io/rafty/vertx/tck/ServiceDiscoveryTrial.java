@@ -14,6 +14,8 @@ public class ServiceDiscoveryTrial extends DiscoveryImplTestBase {
   @Before
   public void start() {
     vertx = Vertx.builder().withClusterManager(new Managers().create()).buildClustered().await();
+    // The tests give a write 100 ms instead of awaiting it, and the first call on shared data starts a Raft group.
+    vertx.sharedData().getAsyncMap("first").compose(map -> map.put("key", "value")).await();
     discovery = new DiscoveryImpl(vertx, new ServiceDiscoveryOptions()
       .setBackendConfiguration(JsonObject.of("backend-name", DefaultServiceDiscoveryBackend.class.getName())));
   }
