@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +40,7 @@ final class Batches {
   private final Supplier<RequestOptions> post;
   private final PeerLimits limits;
   private final Outage outage;
+  private final BooleanSupplier inUse;
   /** A response may be held back until its last answer, so quick requests share nothing with slow ones. */
   private final Line commands = new Line();
   private final Line bulk = new Line();
@@ -46,7 +48,9 @@ final class Batches {
   /** The size of the smallest batch that was too large, until one of that size passes. */
   private int refused = Integer.MAX_VALUE;
 
-  Batches(Context context, HttpClient client, Supplier<RequestOptions> post, PeerLimits limits, Outage outage) {
+  Batches(Context context, HttpClient client, Supplier<RequestOptions> post, PeerLimits limits, Outage outage,
+          BooleanSupplier inUse) {
+    this.inUse = inUse;
     this.context = context;
     this.client = client;
     this.post = post;
@@ -78,7 +82,10 @@ final class Batches {
   }
 
   private void ended(Batch batch, Batch.End end) {
-    if (end.status() == TOO_LARGE) {
+    if (!inUse.getAsBoolean()) {
+      // an exchange has got through meanwhile, and nothing would take a report back
+      refused = Integer.MAX_VALUE;
+    } else if (end.status() == TOO_LARGE) {
       refused = Math.min(refused, batch.bytes());
       outage.report(BODY_LIMIT);
     } else if (!end.why().isEmpty()) {

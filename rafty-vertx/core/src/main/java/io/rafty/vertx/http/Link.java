@@ -82,7 +82,8 @@ final class Link implements ClientExchange.Owner {
     this.target = target();
     // a wrong key or secret is reported at once
     this.outage = new Outage(vertx, security.options().guardsConnections() ? 0 : 2 * limits.connectTimeout());
-    this.batches = new Batches(context, client, () -> post(target.orElseThrow(), Batch.ROUTE), limits, outage);
+    this.batches = new Batches(context, client, () -> post(target.orElseThrow(), Batch.ROUTE), limits, outage,
+      () -> heldBack);
   }
 
   private Optional<PeerAddress> target() {

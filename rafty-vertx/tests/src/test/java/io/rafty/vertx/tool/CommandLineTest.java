@@ -42,7 +42,7 @@ class CommandLineTest {
     Program.run("status", "-s", "host").fails(ExitCode.USAGE, "write HOST:PORT");
     Program.run("status", "-g", "../x").fails(ExitCode.USAGE, "not a valid name of a group");
     Program.run("status", "--key", "key.pem").fails(ExitCode.USAGE, "both --key and --cert");
-    Program.run("status", "--ca", "pom.xml").fails(ExitCode.NO_INPUT, "--ca pom.xml cannot be used");
+    Program.run("status", "--ca", "pom.xml").fails(ExitCode.NO_INPUT, "--ca: file 'pom.xml' has no block BEGIN");
     Program.Shell.with(Map.of("RAFTY_TIMEOUT", "soon")).run("lead").fails(ExitCode.USAGE, "'soon' is not a time");
     assertFalse(Program.run("lead", "--header", "sesame").fails(ExitCode.USAGE, "NAME:VALUE").err().contains("sesame"));
     assertEquals("USAGE", Program.run("--json", "skip").json().getString("error"));
