@@ -161,7 +161,7 @@ class StrangersTest {
   @Test
   void anOperatorAddsMembersThatDoNotExist() {
     Map<String, String> reasons = Map.of("nonsense", "MALFORMED", "localhost", "MALFORMED", HOST, "MALFORMED", "",
-      "MALFORMED", "http://" + address(3), "MALFORMED", "localhost:" + ports.get(0), "CHANGE_NOT_MADE", address(0),
+      "MALFORMED", "http://" + address(3), "MALFORMED", "localhost:" + ports.get(0), "INVALID_CHANGE", address(0),
       "INVALID_CHANGE", address(3), "CHANGE_NOT_MADE");
     reasons.forEach((address, reason) -> {
       String change = MembershipChange.NONE.adding("server9", address).toJson().encode();
