@@ -237,8 +237,8 @@ public final class RaftClusterOptions {
 
   /**
    * How many nodes must find each other to found a cluster. With more than half of all nodes, a cut network at the
-   * start cannot lead to two clusters. With 0, any number will do once all addresses have answered, but with
-   * {@code dns}, more than half of them must.
+   * start cannot lead to two clusters. With 0, any number will do once all addresses have answered, or more than half
+   * of the {@code peers}. With {@code dns}, nodes start beside dead addresses only if these are fewer than this.
    */
   public int getExpectedNodes() {
     return expectedNodes;

@@ -59,29 +59,40 @@ class FoundingTest {
     assertEquals(1, fleet.rosters.founded());
   }
 
-  @Test
-  void aRollingUpdateThatIsLockedOutNeverBecomesReadyByItself() {
-    fleet.options.setJoinTimeout(2 * DEFAULT_JOIN_TIMEOUT);
-    SimNode old = fleet.start(1).get(0);
+  @ParameterizedTest(name = "{0} old nodes and {1} new ones, with expectedNodes {2}")
+  @CsvSource({"1, 1, 0", "1, 2, 0", "2, 9, 0", "1, 1, 1", "2, 2, 2", "3, 7, 2"})
+  void nodesThatAreLockedOutNeverBecomeReadyByThemselves(int running, int added, int expectedNodes) {
+    fleet.options.setJoinTimeout(2 * DEFAULT_JOIN_TIMEOUT).setExpectedNodes(expectedNodes);
+    SimNode old = fleet.start(running).get(0);
     fleet.settle();
-    SimNode fresh = fleet.start(1).get(0);
-    fleet.isolate(List.of(fresh));
+    List<SimNode> fresh = fleet.start(added);
+    fleet.isolate(fresh);
 
     fleet.run(2 * DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
 
-    String trouble = fresh.manager.overview().trouble();
-    assertTrue(trouble.contains(old.address) && trouble.contains("'expectedNodes'"), trouble);
+    String trouble = fresh.get(0).manager.overview().trouble();
+    assertTrue(trouble.contains(old.address) && trouble.contains("'expectedNodes' to " + (running + 1)), trouble);
     fleet.settle();
     assertEquals(1, fleet.rosters.founded());
   }
 
-  @ParameterizedTest(name = "{0} nodes with expectedNodes {1}")
-  @CsvSource({"2, 0", "1, 1"})
-  void mostOfTheNodesInDnsOrTheExpectedOnesStartWithoutADeadOne(int running, int expectedNodes) {
+  @ParameterizedTest(name = "with expectedNodes {0}, they start: {1}")
+  @CsvSource({"0, false", "2, true"})
+  void halfOfThePeersStartOnlyIfNoMoreAreExpected(int expectedNodes, boolean start) {
     fleet.options.setExpectedNodes(expectedNodes);
+    List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700", "d:7700");
+
+    fleet.run(DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
+
+    two.forEach(node -> assertEquals(start, node.joined()));
+  }
+
+  @Test
+  void theExpectedNodesStartWithoutADeadOneInDns() {
+    fleet.options.setExpectedNodes(2);
     fleet.dns(1, asker -> Fleet.addresses(fleet.nodes())
       .map(live -> Stream.concat(live.stream(), Stream.of("dead:7700")).toList()));
-    List<SimNode> nodes = fleet.start(running);
+    List<SimNode> nodes = fleet.start(2);
 
     fleet.run(DEFAULT_JOIN_TIMEOUT / 2 + NODE_TIMEOUT);
 

@@ -91,13 +91,17 @@ enum Ordeal {
     }
   },
 
-  /** With default options, a cluster grows and shrinks by any factor. Network policies admit its new nodes late. */
+  /**
+   * A cluster grows and shrinks by any factor, and network policies admit its new nodes late. Three of four seeds have
+   * default options.
+   */
   AUTOSCALING {
     @Override
     void inflict(Fleet fleet) {
       fleet.options.setJoinTimeout(RaftClusterOptions.DEFAULT_JOIN_TIMEOUT);
       fleet.data.neverApart();
       begin(fleet, fleet.random.nextInt(1, 4));
+      fleet.options.setExpectedNodes(fleet.world.seed() % 4 == 0 ? 2 : 0);
       for (int round = 0; round < 2; round++) {
         List<SimNode> old = fleet.staying();
         admitLate(fleet, old, fleet.start(fleet.random.nextInt(1, fleet.any(List.of(3, 6, 12)))));
@@ -251,7 +255,10 @@ enum Ordeal {
     });
   }
 
-  /** New nodes take an address for dead after 30 seconds, unless they hear from it; they give up after 60. */
+  /**
+   * New nodes give up after 60 seconds. With {@code expectedNodes}, they take fewer addresses than that for dead after
+   * 30, unless they hear from them.
+   */
   private static void admitLate(Fleet fleet, List<SimNode> old, List<SimNode> fresh) {
     BiConsumer<SimNode, SimNode> policy = fleet.random.nextBoolean() ? fleet::reject : fleet::block;
     String directions = fleet.any(List.of("in", "out", "in and out"));
@@ -264,7 +271,8 @@ enum Ordeal {
         old.forEach(node -> policy.accept(node, newcomer));
       }
     }
-    fleet.run(fleet.random.nextInt(directions.equals("in and out") ? 28_000 : 45_000));
+    boolean takenForDead = directions.equals("in and out") && old.size() < fleet.options.getExpectedNodes();
+    fleet.run(fleet.random.nextInt(takenForDead ? 28_000 : 45_000));
   }
 
   /** Races need short pauses, timeouts long ones. */

@@ -69,6 +69,8 @@ final class FleetMutations {
         "AUTOSCALING", "LOCKS_AND_COUNTERS"),
       bug("a node that calls is taken for dead", "ClusterNode", "founding.heardFrom(callerHost);", "", "AUTOSCALING",
         "LOCKS_AND_COUNTERS"),
+      bug("a long silence is taken for no node", "directory/Founding",
+        "roll.silent().size() >= options.getExpectedNodes()", "false", "AUTOSCALING", "LOCKS_AND_COUNTERS"),
       bug("a merger discards data", "shared/DataGroup", "(durable || origin.equals(used))", "durable", "MERGER",
         "LOCKS_AND_COUNTERS"),
       bug("messages go to a process that has ended", "ClusterNode", "lookout.tick();", "", "CHURN", "IN_TIME"),

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 
 /**
  * Decides whether a node that has found no cluster founds one: only the new node with the smallest address does, once
- * all addresses have answered that they are in none. Behind a silent one may be a cluster, so it is awaited for long.
+ * all addresses have answered that they are in none. Behind a silent one may be a cluster, so time alone never proves
+ * it dead: the options must say that the silent ones are too few to matter.
  */
 public final class Founding {
 
@@ -67,7 +68,9 @@ public final class Founding {
     }
     if (mayHideACluster(roll, wasMember)) {
       return Optional.of("it waits for " + roll.silent() + ", where a cluster may be: check the firewall or network"
-        + " policy. If these are dead, take them out of DNS, or set option 'expectedNodes'");
+        + " policy. If these are dead, " + (options.getDns().isEmpty()
+        ? "take them out of 'peers', or set option 'expectedNodes' to " + present.size()
+        : "take them out of DNS, or set option 'expectedNodes' to " + (roll.silent().size() + 1)));
     }
     long wait = waitForSilent(wasMember);
     if (silentSince.values().stream().anyMatch(since -> now - since < wait)) {
@@ -81,13 +84,17 @@ public final class Founding {
   }
 
   /**
-   * True if half of what DNS lists is silent. So it looks in a rolling update whose new nodes are locked out: if they
-   * became ready, the old ones would be stopped with all data.
+   * True if the silent addresses may be the running application, and these nodes new ones that are locked out: if they
+   * became ready, the old ones could be stopped with all data. DNS lists any number of new nodes, so only {@code
+   * expectedNodes} tells how many an application has; a fixed list tells it by itself.
    */
   private boolean mayHideACluster(RollCall roll, boolean wasMember) {
     RaftClusterOptions options = self.options();
-    return !options.getDns().isEmpty() && options.getExpectedNodes() == 0 && !isHasty(wasMember)
-      && roll.silent().size() >= present.size();
+    if (roll.silent().isEmpty() || isHasty(wasMember)) {
+      return false;
+    }
+    return options.getDns().isEmpty() ? options.getExpectedNodes() == 0 && roll.silent().size() >= present.size()
+      : roll.silent().size() >= options.getExpectedNodes();
   }
 
   private boolean isHasty(boolean wasMember) {
