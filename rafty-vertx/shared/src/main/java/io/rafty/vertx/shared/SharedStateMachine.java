@@ -157,6 +157,21 @@ public final class SharedStateMachine implements StateMachine {
   }
 
   /**
+   * Whether this server's copy of the state has an entry of a map, or a counter that is not 0. Must be called on the
+   * node's context.
+   */
+  public boolean hasValues() {
+    return state.maps().all().size() > 0 || state.counters().size() > 0;
+  }
+
+  /**
+   * Whether this server's copy of the state has a holder of a lock or permit. Must be called on the node's context.
+   */
+  public boolean hasHolders() {
+    return state.semaphores().all().size() > 0;
+  }
+
+  /**
    * Whether a new snapshot would give much memory back, if snapshots are kept in {@link InMemorySnapshots}: because the
    * state has shrunk since the last one, or was restored from one that it shares nothing with. The node itself takes a
    * snapshot only after many commands; {@link io.rafty.vertx.RaftNode#snapshot()} takes one now. Must be called on the

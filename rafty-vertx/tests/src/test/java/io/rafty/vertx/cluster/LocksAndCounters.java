@@ -157,10 +157,15 @@ final class LocksAndCounters {
   void checkKept() {
     if (!together && fleet.options.getOnLostMajority() == OnLostMajority.WAIT) {
       List<String> held = fleet.nodes().stream().flatMap(node -> origin(node).stream()).toList();
-      ledgers.forEach((origin, ledger) -> fleet.check(ledger.keys.isEmpty() && ledger.counts.last() == 0
-        || held.contains(origin) || discarded.contains(origin), Guarantee.LOCKS_AND_COUNTERS,
+      ledgers.keySet().forEach(origin -> fleet.check(!hasValues(origin) || held.contains(origin)
+        || discarded.contains(origin), Guarantee.LOCKS_AND_COUNTERS,
         () -> "no node has kept the data of origin " + origin));
     }
+  }
+
+  private boolean hasValues(String origin) {
+    Ledger ledger = ledgers.get(together ? "the only one" : origin);
+    return ledger != null && (!ledger.keys.isEmpty() || ledger.counts.last() > 0);
   }
 
   private static Optional<String> origin(SimNode node) {
@@ -183,7 +188,8 @@ final class LocksAndCounters {
     if (waits && node.connected() && !data.text().isEmpty()) {
       withData.add(directory(node));
       Birth birth = births.get(data.origin());
-      origins.putIfAbsent(birth.directory, data.origin());
+      // Data without a value gives way in a merger.
+      origins.merge(birth.directory, data.origin(), (first, now) -> hasValues(first) ? first : now);
       fleet.check(!birth.replaces && origins.get(birth.directory).equals(data.origin()), Guarantee.LOCKS_AND_COUNTERS,
         () -> "the cluster of " + node + " has lost its data");
     }

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,6 +55,68 @@ class MergeTest {
     young.forEach(this::assertSetAside);
     fleet.nodes().forEach(node -> assertEquals(older + younger, node.told.size()));
     assertEquals(List.of(true, false), List.of(kept.isHeld(), lost.isHeld()));
+  }
+
+  @ParameterizedTest(name = "{0} older nodes at {1} and {2} younger ones at {3}, under {4}")
+  @CsvSource({"3, 0, 1, 7, WAIT", "1, 0, 3, 7, WAIT", "1, 7, 3, 0, WAIT", "3, 7, 2, 0, WAIT", "3, 0, 2, 0, WAIT",
+    "3, 0, 1, 7, CONTINUE"})
+  void aSideThatHasOnlyReadTakesTheDataOfTheOther(int older, int oldCount, int younger, int newCount,
+                                                  OnLostMajority choice) {
+    fleet.options.setOnLostMajority(choice);
+    SimNode old = clusterOf(older, oldCount).get(0);
+    SimNode young = clusterOf(younger, newCount).get(0);
+    List.of(old, young).forEach(node -> node.await(fleet.data::findKeys).await());
+    fleet.skipAnHour();
+
+    meet();
+
+    assertEquals(List.of(oldCount + newCount + 1L, oldCount + newCount + 2L), List.of(count(old), count(young)));
+    assertFalse(fleet.world.story(1000).contains("keeps its own unused"));
+    fleet.settle();
+  }
+
+  @Test
+  void anEstablishedClusterThatHasOnlyALockKeepsIt() {
+    SimNode old = clusterOf(3, 0).get(0);
+    FencedLock kept = old.await(node -> fleet.data.lock(node, 0)).await();
+    fleet.skipAnHour();
+    SimNode young = clusterOf(1, 7).get(0);
+
+    meet();
+
+    assertTrue(kept.isHeld());
+    assertSetAside(young);
+  }
+
+  @Test
+  void aSideThatHasOnlyALockLosesItAndGoesOn() {
+    clusterOf(3, 2);
+    SimNode young = clusterOf(2, 0).get(0);
+    FencedLock lost = young.await(node -> fleet.data.lock(node, 0)).await();
+
+    meet();
+
+    assertFalse(lost.isHeld());
+    assertEquals(3, count(young));
+  }
+
+  @Test
+  void aFirstWriteDuringTheMergerIsKept() {
+    for (int millis = 0; millis < 600; millis += 20) {
+      fleet = new Fleet(millis);
+      SimNode empty = clusterOf(3, 0).get(0);
+      empty.await(fleet.data::findKeys).await();
+      SimNode stray = clusterOf(1, 7).get(0);
+      fleet.heal();
+      fleet.network.weather(new Weather(0, 0, 10_000, 10_000, 0));
+      fleet.runUntil(2 * NODE_TIMEOUT, () -> !stray.connected());
+      fleet.run(millis);
+
+      empty.await(fleet.data::put);
+
+      meet();
+      fleet.data.checkKept();
+    }
   }
 
   @Test

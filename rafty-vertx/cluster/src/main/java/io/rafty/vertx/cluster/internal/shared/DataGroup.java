@@ -54,6 +54,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     OFFERING,
     /** This node holds data, but the cluster goes on with other. A person must choose. */
     SET_ASIDE,
+    /** This node holds other data than the cluster, but there is nothing in it. It takes the cluster's. */
+    YIELDING,
     /** This node is leaving. */
     CLOSED
   }
@@ -64,7 +66,6 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private static final int SAFE_VOTERS = 3;
 
   private static final int MOST_WAITING = 65_536;
-
 
   private record Caller(long deadline, Promise<RaftSharedData> promise) {
   }
@@ -132,13 +133,19 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     Optional<String> other = otherData();
     if (other.isPresent()) {
-      return plan.equals(DataPlan.NONE) || other.get().equals(used) && plan.yieldsTo(used, host.wallClock())
-        ? State.OFFERING : State.SET_ASIDE;
+      boolean offers = plan.equals(DataPlan.NONE) || other.get().equals(used) && plan.yieldsTo(used, host.wallClock());
+      return isEmpty(offers) ? State.YIELDING : offers ? State.OFFERING : State.SET_ASIDE;
     }
     if (!plan.open()) {
       return plan.equals(DataPlan.NONE) ? State.UNUSED : State.FORMING;
     }
     return access.filter(DataAccess::usable).isPresent() && isInUse() ? State.SERVING : State.WAITING;
+  }
+
+  /** True if the data in memory has no value. Locks count only where they could stay with their holders. */
+  private boolean isEmpty(boolean locksCount) {
+    return group.replica().filter(own -> !durable && own.hasMajority() && !own.machine().hasValues()
+      && !(locksCount && own.machine().hasHolders())).isPresent();
   }
 
   /** True if the present replica has been up to date, and calls go to it. */
@@ -159,7 +166,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   public boolean holdsOtherData() {
-    return otherData().isPresent();
+    return otherData().isPresent() && state() != State.YIELDING;
   }
 
   /** True if the cluster has no shared data, or this node has an up-to-date copy. */
@@ -167,7 +174,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return switch (state()) {
       case UNUSED, FORMING -> stored.isEmpty();
       case SERVING -> true;
-      case WAITING, OFFERING, SET_ASIDE, CLOSED -> false;
+      case WAITING, OFFERING, SET_ASIDE, YIELDING, CLOSED -> false;
     };
   }
 
@@ -240,6 +247,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     plannedAt = directory.get().isEmpty() ? host.env().now() : plannedAt;
     access.ifPresent(DataAccess::tick);
     changed();
+    // A node without a replica may bring data, which should be in service before the first write to this.
+    if (isEmpty(true) && addresses().size() > group.replica().orElseThrow().configuration().members().size()) {
+      group.surveySoon();
+    }
     if (!plan.equals(DataPlan.NONE) || !waiting.isEmpty() || group.replica().isPresent()) {
       group.tick();
     }
@@ -301,6 +312,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     switch (state()) {
       case OFFERING -> offer(otherData().orElseThrow());
       case SET_ASIDE -> keepAside();
+      case YIELDING -> giveUpEmptyData();
       default -> takePart(nodes, news);
     }
   }
@@ -315,7 +327,20 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
   }
 
+  private void giveUpEmptyData() {
+    Replica<SharedStateMachine> own = group.replica().orElseThrow();
+    if (proposal.isComplete()) {
+      proposal = own.confirm().onSuccess(current -> host.env().execute(() -> group.replica()
+        .filter(same -> same.equals(own) && state() == State.YIELDING)
+        .ifPresent(empty -> group.abandon("the cluster has other shared data, and that of this node is empty"))));
+    }
+  }
+
+  /** Waits a moment, in which the cluster takes this data if its own is empty. */
   private void keepAside() {
+    if (host.env().now() - plannedAt < self.timing().answer()) {
+      return;
+    }
     if (!durable && self.options().getOnLostMajority() == OnLostMajority.CONTINUE) {
       group.abandon("the cluster has other shared data, and option 'onLostMajority' is CONTINUE: this node discards"
         + " its own");
@@ -367,9 +392,17 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       .compose(decided -> nodes.confirm()));
   }
 
+  /**
+   * Empty data gives way to any that a node has set aside. The new plan is not open, so if a write gets in meanwhile,
+   * this data is offered again.
+   */
   @Override
   public void surveyed(RollCall roll) {
     roll.answers().values().forEach(handover::heard);
+    roll.answers().values().stream().filter(there -> there.aside() && !there.durable())
+      .flatMap(there -> there.seat(NAME).stream()).filter(seat -> !seat.leader().isEmpty() && !accepts(seat.cluster()))
+      .findFirst().filter(seat -> state() == State.SERVING && isEmpty(true))
+      .ifPresent(seat -> propose(plan, new DataPlan(seat.cluster().origin(), false)));
   }
 
   /** Begins with empty data only if every node has answered that it has none. */
