@@ -73,6 +73,6 @@ public record ClusterReport(Results results, List<String> managers) {
       return "not measured";
     }
     return isCount(name) ? COUNTS.stream().map(count -> Long.toString(Math.round(samples.get(0).get(count))))
-      .collect(Collectors.joining(" / ")) : Results.text(samples);
+      .collect(Collectors.joining(" / ")) : Results.text(samples).replaceFirst("^([\\d.]+) k ms$", "$1 s");
   }
 }
