@@ -56,6 +56,19 @@ public final class WrittenText {
       || !Printable.of(text).equals(text));
   }
 
+  /** The text without the spaces, line ends and byte order marks around it. */
+  public static String visible(String text) {
+    int from = 0;
+    int to = text.length();
+    while (from < to && (isSpace(text.charAt(from)) || text.charAt(from) == BYTE_ORDER_MARK)) {
+      from++;
+    }
+    while (from < to && isSpace(text.charAt(to - 1))) {
+      to--;
+    }
+    return text.substring(from, to);
+  }
+
   private static boolean isSpace(char letter) {
     return Character.isWhitespace(letter) || Character.isSpaceChar(letter);
   }

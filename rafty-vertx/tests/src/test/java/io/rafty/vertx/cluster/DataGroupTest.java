@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,13 +112,26 @@ class DataGroupTest {
       fleet.nodes().forEach(fleet::kill);
       fleet.swapFolders(peers.get(0), "lost");
       SimNode empty = fleet.startAt(peers.get(0));
-      fleet.awaitJoins();
-      refuses("Start 2 nodes", empty);
+      fleet.run(3 * Fleet.NODE_TIMEOUT);
+      assertFalse(empty.joined());
       SimNode second = fleet.startAt(peers.get(1));
       fleet.awaitJoins();
       refuses(peers.get(2), second);
       fleet.startAt(peers.get(2));
       counts(2, empty);
+    });
+  }
+
+  @Test
+  void dataInFoldersIsNotBegunByAMinorityOfThePeers() {
+    eachSeed(() -> {
+      List<String> peers = List.of("a:7700", "b:7700", "c:7700");
+      fleet.options.setDataFolder("data").setDns("").setPeers(peers);
+      List<SimNode> three = peers.stream().map(fleet::startAt).toList();
+      fleet.awaitJoins();
+      three.subList(1, 3).forEach(SimNode::leave);
+      pass(1);
+      refuses("Start 2 nodes", three.get(0));
     });
   }
 

@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters that were founded apart, and then meet. */
 class MergeTest {
@@ -504,6 +505,18 @@ class MergeTest {
     assertEquals(listed, node.told.size());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"shop ", " shop", "shop\r", "shop\r\n"})
+  void spacesAroundTheClusterNameMakeNoOtherCluster(String typed) {
+    fleet.options.setClusterName("shop");
+    SimNode node = clusterOf(1, 0).get(0);
+    fleet.options.setClusterName(typed);
+    clusterOf(1, 0);
+
+    meet();
+    assertEquals(2, node.told.size());
+  }
+
   private List<SimNode> those(List<SimNode> nodes, String group, Predicate<NodeState> wanted) {
     return nodes.stream().filter(node -> node.host.state(group).filter(wanted).isPresent()).toList();
   }
@@ -526,10 +539,10 @@ class MergeTest {
     return nodes;
   }
 
-  /** The new process gives up waiting for the others, and founds a cluster. */
+  /** DNS shows the new process none of the others, so it founds a cluster. */
   private SimNode restartApart(SimNode killed) {
-    fleet.options.setJoinTimeout(4 * NODE_TIMEOUT).setExpectedNodes(1);
     SimNode restarted = fleet.startAt(killed.address);
+    fleet.dns(1, asker -> Fleet.addresses(asker == restarted ? List.of(asker) : fleet.nodes()));
     fleet.isolate(List.of(restarted));
     fleet.awaitJoins();
     return restarted;

@@ -6,6 +6,7 @@ import io.rafty.vertx.cluster.FleetSeeds;
 import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Bugs in the cluster manager, each with the ordeal that must show it, and the guarantees that it may break first. */
 final class FleetMutations {
@@ -28,6 +29,10 @@ final class FleetMutations {
   }
 
   static List<Bug> all() {
+    return Stream.concat(ofTheDirectory().stream(), ofComingAndGoing().stream()).toList();
+  }
+
+  private static List<Bug> ofTheDirectory() {
     return List.of(
       bug("an event shows the latest nodes", "directory/View", "List.copyOf(nodes)", "reported", "CHURN",
         "SAME_EVENTS"),
@@ -62,7 +67,11 @@ final class FleetMutations {
       bug("a node leaves its listing behind", "directory/Enrollment", "Remove(self.id(), epoch)",
         "Remove(self.id(), 0)", "CHURN", "NO_STALE_CONSUMER"),
       bug("a node that wakes up overlooks its removal", "directory/Enrollment", ".flatMap(this::listing)", "", "STORM",
-        "SAME_EVENTS"),
+        "SAME_EVENTS"));
+  }
+
+  private static List<Bug> ofComingAndGoing() {
+    return List.of(
       bug("every new node founds", "directory/Founding", "!answer.getValue().nodeId().equals(self.id())", "false",
         "RUSH", "HEALS"),
       bug("a refused connection is taken for no node", "group/RollCall", "LOOPBACK.matcher(address).matches()", "true",

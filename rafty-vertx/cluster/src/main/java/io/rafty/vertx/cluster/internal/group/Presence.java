@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
@@ -54,11 +55,11 @@ public record Presence(String clusterName, String dns, String nodeId, String cal
 
   /** Why the node belongs to another application, if so. A pod may have got the address of one that has stopped. */
   public Optional<String> reasonToIgnore(RaftClusterOptions own) {
-    if (!clusterName.equals(own.getClusterName())) {
+    if (!WrittenText.visible(clusterName).equals(WrittenText.visible(own.getClusterName()))) {
       return Optional.of("its option 'clusterName' is not '" + own.getClusterName() + "'");
     }
-    boolean same = !clusterName.equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME) || mayBeShortFor(dns, own.getDns())
-      || mayBeShortFor(own.getDns(), dns);
+    boolean same = !WrittenText.visible(clusterName).equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME)
+      || mayBeShortFor(dns, own.getDns()) || mayBeShortFor(own.getDns(), dns);
     return same ? Optional.empty() : Optional.of("its option 'dns' is not '" + own.getDns() + "'. If both names stand"
       + " for one application, set option 'clusterName' on all nodes");
   }
