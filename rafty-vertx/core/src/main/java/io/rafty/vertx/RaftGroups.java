@@ -3,6 +3,7 @@ package io.rafty.vertx;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.input.WrittenPath;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
@@ -201,7 +202,9 @@ public final class RaftGroups extends VerticleBase {
       }
       RaftOptions bound = bound(server.bound);
       Routers routers = Routers.apart(onVertx);
-      return Future.succeededFuture(new NodeResources(bound, routers, guardedByTheServer -> { },
+      Future<?> own = server.disks.executeBlocking(
+        () -> WrittenPath.inItsOwnCase("the group's folder", bound.getDataFolder()), false);
+      return own.map(folder -> new NodeResources(bound, routers, guardedByTheServer -> { },
         () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
         () -> FileSnapshots.create(server.disks, bound.getDataFolder() + "/snapshots"),
         () -> server.peers.group(name, groupOptions.getPeers()), node -> serve(server, routers, node)));

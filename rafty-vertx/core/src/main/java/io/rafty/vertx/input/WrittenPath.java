@@ -1,6 +1,7 @@
 package io.rafty.vertx.input;
 
 import io.rafty.vertx.Printable;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -47,6 +48,21 @@ public final class WrittenPath {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Refuses a folder that exists under another case of its name, as on macOS and Windows: it belongs to another group.
+   * Blocks.
+   */
+  public static Path inItsOwnCase(String option, String written) throws IOException {
+    Path folder = of(option, written);
+    String name = String.valueOf(folder.getFileName());
+    String real = Files.exists(folder) ? String.valueOf(folder.toRealPath().getFileName()) : name;
+    if (!real.equals(name) && real.equalsIgnoreCase(name)) {
+      throw new IllegalArgumentException(option + " '" + written + "' is that of '" + real + "', since this file system"
+        + " ignores case: write the name as '" + real + "', or choose one that differs in more than case");
+    }
+    return folder;
   }
 
   private static boolean isForAShell(String name, boolean first) {

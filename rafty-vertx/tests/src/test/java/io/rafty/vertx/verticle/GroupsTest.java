@@ -56,6 +56,20 @@ class GroupsTest {
   }
 
   @Test
+  void aGroupDoesNotTakeTheFolderOfOneWhoseNameDiffersOnlyInCase() throws IOException {
+    world.deploy("orders");
+    world.undeploy(0, "orders");
+    if (!Files.exists(world.data(0, "Orders"))) {
+      // as a file system that ignores case would
+      Files.createSymbolicLink(world.data(0, "Orders"), world.data(0, "orders"));
+    }
+
+    String refusal = await(world.deploying(0, "Orders").map("deployed").otherwise(Throwable::getMessage));
+
+    assertTrue(refusal.contains("is that of 'orders'"), refusal);
+  }
+
+  @Test
   void fiftyGroupsShareThreeServers() throws IOException {
     String[] names = IntStream.range(0, MANY).mapToObj(number -> "group-" + number).toArray(String[]::new);
     world.deploy(names);
