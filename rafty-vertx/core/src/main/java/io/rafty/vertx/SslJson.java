@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.input.VertxVersion;
 import io.rafty.vertx.options.KnownOptions;
 import io.rafty.vertx.options.OptionBounds;
 import io.rafty.vertx.options.OptionKind;
@@ -60,8 +61,8 @@ final class SslJson {
     refuse(ssl.getKeyCertOptions() != null, SecurityJson.KEY_CERT);
     refuse(ssl.getTrustOptions() != null, SecurityJson.TRUST);
     // Vert.x ignores groups silently where Java has none
-    OptionBounds.require(ssl.getKeyExchangeGroups() == null
-      && ssl.getPqcEnforcementPolicy() == SSLOptions.DEFAULT_PQC_ENFORCEMENT_POLICY, "security.ssl",
+    OptionBounds.require(VertxVersion.naming(() -> ssl.getKeyExchangeGroups() == null
+      && ssl.getPqcEnforcementPolicy() == SSLOptions.DEFAULT_PQC_ENFORCEMENT_POLICY), "security.ssl",
       "set with key exchange groups", "none: use Java's system property jdk.tls.namedGroups");
     OptionBounds.require(security.isTls() || write(ssl).equals(write(new SSLOptions())), "security.ssl", write(ssl),
       "only with TLS, see keyPath");

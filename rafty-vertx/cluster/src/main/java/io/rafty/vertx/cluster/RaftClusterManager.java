@@ -13,8 +13,8 @@ import io.rafty.vertx.cluster.internal.vertx.Listeners;
 import io.rafty.vertx.cluster.internal.vertx.NodeEvents;
 import io.rafty.vertx.cluster.internal.vertx.Sidecar;
 import io.rafty.vertx.cluster.internal.vertx.SyncMap;
-import io.rafty.vertx.cluster.internal.vertx.VertxVersion;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.VertxVersion;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -93,11 +93,7 @@ public final class RaftClusterManager implements ClusterManager {
    * @throws IllegalStateException    if Vert.x is too old
    */
   public static RaftClusterManager create(RaftClusterOptions options) {
-    try {
-      return new RaftClusterManager(options);
-    } catch (LinkageError missing) {
-      throw VertxVersion.onClassPath().tooOld(missing).orElseThrow(() -> missing);
-    }
+    return VertxVersion.naming(() -> new RaftClusterManager(options));
   }
 
   /**

@@ -1,10 +1,11 @@
-package io.rafty.vertx.cluster.internal.vertx;
+package io.rafty.vertx.input;
 
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The version of Vert.x on the class path; empty if it cannot be told. */
 public record VertxVersion(String text) {
@@ -17,10 +18,19 @@ public record VertxVersion(String text) {
     }
   }
 
+  /** Does work that needs a recent Vert.x. Throws an {@link IllegalStateException} if this one is too old for it. */
+  public static <T> T naming(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (LinkageError missing) {
+      throw onClassPath().tooOld(missing).orElseThrow(() -> missing);
+    }
+  }
+
   /** Names this version if a class or method is missing because of it. Older versions that work are not refused. */
   public Optional<IllegalStateException> tooOld(Throwable failure) {
     if (failure instanceof LinkageError && text.matches("([0-4]|5\\.[01])\\..*")) {
-      return Optional.of(new IllegalStateException("Vert.x " + text + " is too old: the cluster manager needs Vert.x"
+      return Optional.of(new IllegalStateException("Vert.x " + text + " is too old: rafty-vertx needs Vert.x"
         + " 5.2 or later. Raise the version of all io.vertx dependencies, or of their BOM", failure));
     }
     return Optional.empty();
