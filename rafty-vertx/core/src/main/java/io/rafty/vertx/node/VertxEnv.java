@@ -121,5 +121,21 @@ final class VertxEnv implements Env {
       case INFO -> LOGGER.info(line, why);
       case DEBUG -> LOGGER.debug(line, why);
     }
+    if ((level == Level.ERROR || level == Level.WARNING) && logHasEnded()) {
+      System.err.println(level + ": " + line + (why == null ? "" : ": " + why));
+    }
+  }
+
+  /** The JDK's logging drops its handlers in a shutdown hook of its own, while a node still stops in another. */
+  private static boolean logHasEnded() {
+    if (!"jul".equals(LOGGER.implementation()) || java.util.logging.Logger.getLogger("").getHandlers().length > 0) {
+      return false;
+    }
+    try {
+      Runtime.getRuntime().removeShutdownHook(new Thread());
+      return false;
+    } catch (IllegalStateException exiting) {
+      return true;
+    }
   }
 }
