@@ -50,6 +50,13 @@ final class Lane {
   /** The most bytes of requests in an exchange. A burst of more waits for connections, and not in the server. */
   private static final int MOST_BYTES = 2 << 20;
 
+  /**
+   * HAProxy's defaults let the kernel keep each piece of a body for 200 ms, and the head of an answer as well. So a
+   * greeting takes at least so many milliseconds, and clearly longer than the heads did.
+   */
+  private static final long DELAYED = 350;
+  private static final long LONGER_THAN_HEADS = 100;
+
   private static final Backoff PAUSE = new Backoff(1000, 10_000);
 
   private final Env env;
@@ -61,6 +68,9 @@ final class Lane {
   private boolean opening;
   private boolean patient;
   private int failures;
+  private long agreedAt;
+  /** True once a greeting has been quick: a slow one is then due to a busy server. */
+  private boolean direct;
   private long lastUsed = Long.MIN_VALUE / 2;
   private long aloneUntil = Long.MIN_VALUE;
 
@@ -110,15 +120,20 @@ final class Lane {
     long shortest = Math.min(options.getAttemptTimeout(), options.getRequestTimeout());
     Env.Timer patience = env.schedule(Math.min(PATIENCE, shortest / 4), this::stopWaiting);
     Env.Timer limit = env.schedule(options.getAttemptTimeout(), exchange::close);
+    long began = env.now();
+    exchange.agreed().onSuccess(heads -> agreedAt = env.now());
     exchange.open(client).onComplete((lifetime, failure) -> {
       patience.cancel();
       limit.cancel();
       opening = false;
-      if (failure == null) {
+      long greeting = env.now() - agreedAt;
+      if (failure == null && (direct || greeting < Math.max(DELAYED, agreedAt - began + LONGER_THAN_HEADS))) {
+        direct = true;
         failures = 0;
         current.ifPresent(Open::retire);
         current = Optional.of(new Open(exchange, lifetime));
       } else {
+        env.execute(exchange::close);
         failures++;
         pause();
       }

@@ -42,6 +42,7 @@ public final class RouteExchange {
 
   private final ClientExchange exchange;
   private final long maxAnswer;
+  private final Promise<Void> agreed = Promise.promise();
 
   /**
    * Creates the exchange on the current context, but does not connect yet.
@@ -54,7 +55,17 @@ public final class RouteExchange {
     this.maxAnswer = maxAnswer;
     this.exchange = new ClientExchange(vertx, vertx.getOrCreateContext(),
       post.putHeader(HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE), MAX_BODY + RouteRequest.OVERHEAD,
-      maxAnswer + RouteRequest.OVERHEAD, silence, new ClientExchange.Owner() { });
+      maxAnswer + RouteRequest.OVERHEAD, silence, new ClientExchange.Owner() {
+        @Override
+        public void agreed(ClientExchange own) {
+          agreed.complete();
+        }
+      });
+  }
+
+  /** Succeeds when the head of the server's answer has arrived, which is when the greeting leaves. */
+  public Future<Void> agreed() {
+    return agreed.future();
   }
 
   /**

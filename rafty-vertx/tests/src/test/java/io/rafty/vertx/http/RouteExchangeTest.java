@@ -22,6 +22,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.NetClient;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.file.Path;
 import java.util.List;
@@ -204,6 +205,29 @@ class RouteExchangeTest {
   void commandsPassAProxyThatForwardsOnlyTheHeadsOfAnExchange() {
     commandsGoAloneIfExchangesMeet(context ->
       context.response().setChunked(true).putHeader("content-type", RouteExchange.CONTENT_TYPE).writeHead());
+  }
+
+  @Test
+  void commandsAvoidAProxyThatDelaysTheBodiesOfAnExchange() {
+    NetClient upstream = world.vertx.createNetClient();
+    int proxy = await(world.vertx.createNetServer().connectHandler(front -> {
+      front.pause();
+      upstream.connect(world.port, RouteWorld.HOST).onSuccess(back -> {
+        back.exceptionHandler(reset -> { }).pipeTo(front);
+        front.exceptionHandler(reset -> { }).handler(piece -> {
+          boolean head = piece.toString().matches("(?s)(GET|POST) .*");
+          world.vertx.timer(head ? 1 : 2000).onSuccess(late -> back.write(piece));
+        }).resume();
+      });
+    }).listen(0, RouteWorld.HOST)).actualPort();
+    use(world.options().setServers(List.of(RouteWorld.HOST + ":" + proxy)).setDiscovery(false));
+
+    until("a second exchange is tried", () -> {
+      await(command("x"));
+      return world.exchanges.size() > 1;
+    });
+
+    assertEquals(world.applied.size(), world.alone.get());
   }
 
   private void commandsGoAloneIfExchangesMeet(Handler<RoutingContext> obstacle) {
