@@ -68,8 +68,9 @@ class ClusterManagerPageTest {
     HttpServer server = serve(all.get(0));
     try (Browser browser = Browser.start(all.get(0), program, folder)) {
       browser.open("http://127.0.0.1:" + server.actualPort() + "/cluster/");
-      shows(browser, "Works; can lose 1 of 3 voters", "3 nodes · 1,206 addresses · 1,214 consumers", "<img src=x>",
-        "orders.create\t6\tall", "mail.send\t1\t127.0.0.1:" + (options.getPort() + 1), "These are the first 100");
+      shows(browser, "Works; would survive the loss of 1 of 3 voters", "3 nodes · 1,206 addresses · 1,214 consumers",
+        "<img src=x>", "orders.create\t6\tall", "mail.send\t1\t127.0.0.1:" + (options.getPort() + 1),
+        "These are the first 100");
       browser.write("#prefix", "orders.");
       browser.until("document.querySelectorAll('#addresses tr').length === 3");
       browser.pictures("cluster-manager", "light");
