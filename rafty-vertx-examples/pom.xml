@@ -73,11 +73,11 @@
       <version>10.2.1</version>
       <scope>provided</scope>
     </dependency>
-    <!-- reads YAML, to test what containers are told -->
+    <!-- brings SnakeYAML, for a listing of the manual and to test what containers are told -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-config-yaml</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>

@@ -3,14 +3,15 @@ package io.rafty.vertx.examples.capabilities;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.StateMachine;
-import io.vertx.config.ConfigRetriever;
-import io.vertx.config.ConfigRetrieverOptions;
-import io.vertx.config.ConfigStoreOptions;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
 
 /** The ways to give options to a server. */
 final class OptionsInUse {
@@ -40,10 +41,11 @@ final class OptionsInUse {
 
   static Future<RaftOptions> read(Vertx vertx, String path) {
     // tag::file[]
-    ConfigStoreOptions file = new ConfigStoreOptions().setType("file").setFormat("yaml")
-      .setConfig(new JsonObject().put("path", path));
-    return ConfigRetriever.create(vertx, new ConfigRetrieverOptions().addStore(file)).getConfig()
-      .map(RaftOptions::new);
+    LoaderOptions strict = new LoaderOptions();
+    strict.setAllowDuplicateKeys(false);
+    return vertx.fileSystem().readFile(path).map(file -> WrittenText.ofFile(path, file.getBytes()))
+      .map(text -> new Yaml(strict).<Map<String, Object>>load(text))
+      .map(yaml -> new RaftOptions(yaml == null ? new JsonObject() : new JsonObject(yaml)));
     // end::file[]
   }
 }

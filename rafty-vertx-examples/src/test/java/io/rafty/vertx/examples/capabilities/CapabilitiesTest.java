@@ -26,9 +26,11 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.web.handler.HttpException;
 import io.vertx.ext.web.handler.SimpleAuthenticationHandler;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -131,6 +133,18 @@ class CapabilitiesTest {
     assertEquals(3000, OptionsInUse.read(vertx, file.toString()).await().getRequestTimeout());
     JsonObject config = server().toJson();
     vertx.undeploy(OptionsInUse.deployed(vertx, new GuestBook(), config).await()).await();
+  }
+
+  @Test
+  void yamlWithABlockTwiceOrInAnotherCharsetIsRefused() throws IOException {
+    Path twice = Files.writeString(folder.resolve("twice.yaml"),
+      "security:\n  secretPath: a\nsecurity:\n  verifyHosts: false\n");
+    Path latin = Files.writeString(folder.resolve("latin.yaml"), "dataFolder: données\n", StandardCharsets.ISO_8859_1);
+
+    Map.of(twice, "duplicate key security", latin, "not in UTF-8").forEach((file, cause) -> {
+      String refusal = OptionsInUse.read(vertx, file.toString()).map("taken").otherwise(Throwable::getMessage).await();
+      assertTrue(refusal.contains(cause), refusal);
+    });
   }
 
   @Test
