@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 /**
  * A server with any number of groups. Each group is a Raft cluster of its own, with one node here. The nodes share one
@@ -49,6 +50,7 @@ public final class RaftGroups extends VerticleBase {
 
   /** The default slowdown of heartbeats in an idle group, which the server's own heartbeat wakes if need be. */
   private static final int IDLE_SLOWDOWN = 50;
+  private static final int CONNECT_HEARTBEATS = 5;
 
   /** What the groups share while this verticle is deployed. */
   private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks,
@@ -60,6 +62,7 @@ public final class RaftGroups extends VerticleBase {
   private final AtomicInteger busyLeaders = new AtomicInteger();
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
+  private volatile LongSupplier uptime = () -> 0;
 
   private RaftGroups(RaftOptions options) {
     this.options = new RaftOptions(options).validate();
@@ -139,11 +142,17 @@ public final class RaftGroups extends VerticleBase {
       journal.damage().onSuccess(found -> env.log(Env.Level.ERROR, found.getMessage(), Optional.empty()));
       vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
       HttpPeers peers = HttpPeers.create(vertx, bound, ports.security());
+      uptime = since(env);
       repeat(peers.pulse(this::wakeGroupsOf));
       shared = Optional.of(new Shared(bound, router, peers, threads("disk", DISK_THREADS - 1), journal));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  private static LongSupplier since(Env env) {
+    long opened = env.now();
+    return () -> env.now() - opened;
   }
 
   /** Not at a fixed rate: after a pause of this process, that would leave the other servers no time to answer. */
@@ -220,9 +229,21 @@ public final class RaftGroups extends VerticleBase {
         .setDataFolder(server.getDataFolder() + path);
     }
 
+    /**
+     * The server has listened since it opened its port, so a new group seldom waits for an idle leader itself. If not
+     * even a pulse has come, no other server has a group with this one.
+     */
+    private boolean mayBeCalled(Shared server) {
+      long idle = bound(server.bound).getIdleSlowdown() * groupOptions.getHeartbeatInterval();
+      long listened = uptime.getAsLong() - CONNECT_HEARTBEATS * options.getHeartbeatInterval();
+      return server.router.mayBeExpected(name)
+        || listened < (server.router.wasCalled() ? idle : options.getMaxElectionTimeout());
+    }
+
     private void serve(Shared server, Routers routers, LocalNode node) {
       server.router.mount(name, node, routers.peers(), routers.clients());
       node.countAmong(busyLeaders);
+      node.expectIdleLeaders(() -> mayBeCalled(server));
       ports.register(node);
       unmount = () -> {
         ports.unregister(node);

@@ -15,6 +15,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -57,11 +58,16 @@ public final class GroupRouter {
     }
   }
 
+  private static final int MOST_MISSED = 16_384;
+
   private final String nodeId;
   private final Vertx vertx;
   private final WireLimits limits;
   private final SecretGate gate;
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
+  /** Groups that were unmounted, or called while they were not mounted. Hashes, since a caller chooses the length. */
+  private final Set<Integer> missed = ConcurrentHashMap.newKeySet();
+  private volatile boolean called;
 
   private GroupRouter(Vertx vertx, RaftOptions options, Security security) {
     RaftOptions checked = new RaftOptions(options).validate();
@@ -161,6 +167,23 @@ public final class GroupRouter {
   /** Unmounts a node, if it is mounted. Requests that have reached it are still answered. */
   public void unmount(String name, RaftNode node) {
     groups.computeIfPresent(name, (key, group) -> group.node == node ? null : group);
+    miss(name);
+  }
+
+  /** True if the groups of another server have ever called this one. */
+  public boolean wasCalled() {
+    return called;
+  }
+
+  /** True if other servers may have this one as a member of that group: it was called, or mounted before. */
+  public boolean mayBeExpected(String name) {
+    return missed.contains(name.hashCode()) || missed.size() >= MOST_MISSED;
+  }
+
+  private void miss(String name) {
+    if (missed.size() < MOST_MISSED) {
+      missed.add(name.hashCode());
+    }
   }
 
   /** The nodes by group name. */
@@ -202,6 +225,7 @@ public final class GroupRouter {
   private RoutedMessage receiverOf(Buffer message, Function<Group, Inbox> inbox) {
     MessageKind<?> kind = WireCodec.kindOf(message);
     if (kind == RaftCall.PULSE.request()) {
+      called = true;
       return new RoutedMessage(new Echo(), message);
     }
     if (kind != MessageKind.ADDRESSED) {
@@ -210,6 +234,9 @@ public final class GroupRouter {
     }
     Addressed addressed = WireCodec.decode(MessageKind.ADDRESSED, message);
     Group group = groups.get(addressed.group());
+    if (group == null) {
+      miss(addressed.group());
+    }
     return new RoutedMessage(group == null ? new Missing(missing(addressed.group())) : inbox.apply(group),
       addressed.message());
   }

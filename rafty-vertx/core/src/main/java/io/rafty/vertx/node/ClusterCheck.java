@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 final class ClusterCheck {
 
   /** Servers answer a stranger with their cluster. A member's request would also change its entry in the log. */
-  private static final String NO_SUCH_CLUSTER = "?";
+  static final String NO_SUCH_CLUSTER = "?";
 
   private final Promise<Void> verdict = Promise.promise();
   private final Map<String, String> foreign = new TreeMap<>();

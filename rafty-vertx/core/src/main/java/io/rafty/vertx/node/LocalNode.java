@@ -1,6 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.NodeState;
@@ -31,6 +32,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,6 +59,7 @@ public final class LocalNode implements RaftNode {
   private final ReplicatedMachine requests;
   private final Env.Timer home;
   private AtomicInteger busyLeaders = new AtomicInteger();
+  private Optional<BooleanSupplier> idleLeaders;
   private Lifecycle lifecycle = Lifecycle.NEW;
   private Optional<NodeLoop> loop = Optional.empty();
   /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
@@ -86,6 +89,7 @@ public final class LocalNode implements RaftNode {
     this.env = env;
     this.options = options;
     this.provider = peers;
+    this.idleLeaders = peers instanceof InProcessPeers ? Optional.empty() : Optional.of(() -> true);
     this.started = env.promise();
     this.thread = new NodeThread(env, () -> lifecycle.alive(), this::fail);
     this.lines = new LogLines(env, options.getNodeId(), group());
@@ -107,6 +111,16 @@ public final class LocalNode implements RaftNode {
   /** Before the start: shares the count of leaders that wait for a commit with the other groups of a server. */
   public void countAmong(AtomicInteger busyLeadersOfServer) {
     busyLeaders = busyLeadersOfServer;
+  }
+
+  /** Before the start: the owner knows whether an idle leader may have yet to call. Asked on the node's thread. */
+  public void expectIdleLeaders(BooleanSupplier expected) {
+    idleLeaders = Optional.of(expected);
+  }
+
+  /** Before the start: the owner decides when to found a cluster, and what happens when two of them meet. */
+  public void foundAtOnce() {
+    idleLeaders = Optional.empty();
   }
 
   /** Before the start: all but failures, disks and keys is logged at DEBUG, since the owner reports on the cluster. */
@@ -133,7 +147,7 @@ public final class LocalNode implements RaftNode {
           life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
         }
         loop = Optional.of(new NodeLoop(context, provider, peerCache, announcer, instrumentation, inspection, begin,
-          busyLeaders));
+          busyLeaders, idleLeaders));
         lifecycle = Lifecycle.RUNNING;
         loop.get().begin();
         started.tryComplete();

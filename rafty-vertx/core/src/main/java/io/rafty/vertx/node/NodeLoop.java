@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -62,6 +63,7 @@ final class NodeLoop {
   private final Applier applier;
   private final Snapshots snapshots;
   private final Discovery discovery;
+  private final LoneStart lone;
   private final Map<String, RequestTable> commands = new HashMap<>();
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
   private final RequestTable operations;
@@ -74,7 +76,7 @@ final class NodeLoop {
 
   NodeLoop(NodeContext context, PeersProvider provider, PeerCache peerCache, Announcer announcer,
            Instrumentation instrumentation, Inspection inspection, Start.Beginning beginning,
-           AtomicInteger busyLeaders) {
+           AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders) {
     this.env = context.env();
     this.thread = context.thread();
     this.options = context.options();
@@ -105,8 +107,9 @@ final class NodeLoop {
     this.applier = new Applier(context, core, proposals, reads, failedMachine, digests,
       bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
       this::publish);
+    this.lone = new LoneStart(context, core, peerCache, idleLeaders, this::input);
     this.discovery = new Discovery(thread, options, provider, env.now(), addresses -> {
-      core.seeds(env.now(), addresses);
+      lone.discovered(addresses);
       peerCache.closeUnusedSince(env.now() - 100 * options.getMaxElectionTimeout());
       tick();
     });
@@ -117,10 +120,12 @@ final class NodeLoop {
     if (env.greets()) {
       core.greet();
     }
+    lone.begin();
     tick();
   }
 
   Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
+    lone.called(request.clusterId(), request.to());
     Future<AppendEntriesResponse> answer = input(replies.append(call -> core.receive(env.now(), call, request)));
     if (request.clusterId().equals(core.clusterId()) && request.term() == core.term()
       && request.leaderId().name().equals(core.leaderId())) {
@@ -130,6 +135,7 @@ final class NodeLoop {
   }
 
   Future<RequestVoteResponse> requestVote(RequestVote request) {
+    lone.called(request.clusterId(), request.to());
     return input(replies.vote(call -> core.receive(env.now(), call, request)));
   }
 
@@ -138,6 +144,7 @@ final class NodeLoop {
       return Future.succeededFuture(JoinResponse.otherApplication(options.getNodeId()));
     }
     peerCache.heardFrom(request.address());
+    lone.introduced(request);
     return input(replies.join(call -> core.receive(env.now(), call, request)));
   }
 
@@ -204,6 +211,7 @@ final class NodeLoop {
 
   /** Rejects a command for the state machine {@code name}, or returns the table that will take it to the leader. */
   RequestTable admit(String name, Buffer command) {
+    refuseInConflict();
     admitState(name, command, () -> machine.isUrgent(name, command));
     RequestTable known = commands.get(name);
     return known != null ? known
@@ -223,6 +231,7 @@ final class NodeLoop {
    * @param waits whether the read waits for a leader if there is none
    */
   Future<Buffer> read(String name, Buffer query, long maxAgeMillis, boolean waits) {
+    refuseInConflict();
     admitQuery(name, query);
     return input(reads.read(machine.named(name), query, maxAgeMillis, waits));
   }
@@ -258,6 +267,12 @@ final class NodeLoop {
       throw core.appliedState().refusal();
     }
     admit(body, 0, urgent);
+  }
+
+  private void refuseInConflict() {
+    if (!core.solitude().conflict().isEmpty()) {
+      throw new RejectedException(Reason.STOPPED, core.solitude().conflict());
+    }
   }
 
   private RejectedException unknownMachine(String name) {

@@ -28,6 +28,7 @@ final class Outbound {
   private final String application;
   private final Calls messages;
   private final Calls commands;
+  private final Invitations invitations;
 
   /**
    * Creates the calls of one node.
@@ -41,6 +42,7 @@ final class Outbound {
     this.peerCache = peerCache;
     this.instrumentation = instrumentation;
     this.input = input;
+    this.invitations = new Invitations(context, core, input);
     this.application = context.machine().application();
     this.messages = new Calls(context.options().getMaxElectionTimeout());
     this.commands = new Calls(context.options().getRequestTimeout());
@@ -48,7 +50,8 @@ final class Outbound {
 
   void send(Ready.Send message) {
     if (message instanceof Ready.SendAppend append) {
-      call(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message()),
+      call(() -> invitations.unlessKnown(append.address(),
+          peerCache.at(append.address(), env.now()).appendEntries(append.message())),
         instrumentation.asking(append.to(), append.message().entries().size(),
           response -> core.answered(env.now(), append, response)), () -> core.lost(env.now(), append));
     } else if (message instanceof Ready.SendVote vote) {

@@ -63,6 +63,7 @@ final class JoinClient {
     seeds.clear();
     addresses.stream().filter(address -> !Addresses.same(address, self())).forEach(seeds::add);
     answers.keySet().retainAll(seeds);
+    replica.solitude().withoutSeeds(seeds.isEmpty());
     peers = sortedPeers();
   }
 
@@ -82,6 +83,9 @@ final class JoinClient {
   String note() {
     if (replica.copyCheck().met()) {
       return copied();
+    }
+    if (!replica.solitude().conflict().isEmpty()) {
+      return replica.solitude().conflict();
     }
     if (!needed()) {
       return "";
@@ -127,7 +131,7 @@ final class JoinClient {
     }
   }
 
-  private void introduceTo(String address) {
+  void introduceTo(String address) {
     replica.send(new Ready.SendJoin(address, replica.copyCheck().introduction(peers())));
   }
 
@@ -204,9 +208,16 @@ final class JoinClient {
     if (!seedsKnown && replica.fresh()) {
       note("waiting for discovery to name other servers");
     } else if (replica.fresh() && seeds.isEmpty()) {
-      founding.alone();
+      foundAlone();
     } else {
       ask();
+    }
+  }
+
+  private void foundAlone() {
+    note(replica.solitude().held());
+    if (replica.solitude().held().isEmpty()) {
+      founding.alone();
     }
   }
 

@@ -157,6 +157,16 @@ public final class RaftCore {
     return replica.leaving();
   }
 
+  /** Whether this server may found a cluster alone, and lead it. */
+  public Solitude solitude() {
+    return replica.solitude();
+  }
+
+  /** Tells the server at that address where this one is. */
+  public void introduceTo(String address) {
+    joinClient.introduceTo(address);
+  }
+
   /** A candidate asks for this server's vote. */
   public void receive(long now, long call, RequestVote request) {
     replica.now(now);
@@ -300,6 +310,9 @@ public final class RaftCore {
   public Ready drain() {
     if (leadership.filter(Leadership::removed).isPresent()) {
       leaderTasks.nameSuccessor(leadership.get());
+      follow(Member.NO_ID);
+    }
+    if (!replica.solitude().conflict().isEmpty()) {
       follow(Member.NO_ID);
     }
     joinClient.askToLeave();

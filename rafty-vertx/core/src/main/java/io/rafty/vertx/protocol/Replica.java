@@ -30,6 +30,7 @@ final class Replica {
   private final AppliedState applied;
   private final CopyCheck copyCheck;
   private final Leaving leaving;
+  private final Solitude solitude = new Solitude(this);
   private final List<Ready.Send> sends = new ArrayList<>();
   private final List<Ready.Reply> replies = new ArrayList<>();
   private final List<Ready.Fetch> fetches = new ArrayList<>();
@@ -82,6 +83,10 @@ final class Replica {
 
   CopyCheck copyCheck() {
     return copyCheck;
+  }
+
+  Solitude solitude() {
+    return solitude;
   }
 
   Leaving leaving() {
@@ -224,7 +229,8 @@ final class Replica {
   }
 
   boolean mayCampaign() {
-    return log.durableIndex() > 0 && mayVote() && (votes() || mayBeNeeded()) && !diskStalled();
+    return log.durableIndex() > 0 && mayVote() && (votes() || mayBeNeeded()) && !diskStalled()
+      && solitude.conflict().isEmpty();
   }
 
   /**

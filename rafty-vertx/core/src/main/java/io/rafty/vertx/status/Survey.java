@@ -106,6 +106,10 @@ final class Survey {
         || own.configuration().removed().stream().anyMatch(server -> server.name().equals(id)));
   }
 
+  boolean foundedSecondCluster(String id) {
+    return detail(id).startsWith("this server has founded a second cluster");
+  }
+
   private String detail(String id) {
     return reports.containsKey(id) ? reports.get(id).note() : errors.getOrDefault(id, "");
   }

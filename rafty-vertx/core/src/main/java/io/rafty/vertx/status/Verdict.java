@@ -40,6 +40,10 @@ final class Verdict {
     if (!survey.own().running()) {
       return unknown(self + " is not running, and cannot ask the others", stepFor(self::equals) + " " + ASK_ANOTHER);
     }
+    if (survey.foundedSecondCluster(self)) {
+      return status(Health.STOPPED, "Stopped: " + self + " has founded a second cluster", "Choose the cluster to keep,"
+        + " as the note of " + self + " says. Until then, keep all data folders.");
+    }
     if (survey.leader().isEmpty() && survey.removed(self)) {
       return unknown(self + " was removed from the cluster", stepFor(self::equals) + " " + ASK_ANOTHER);
     }

@@ -166,7 +166,7 @@ public final class InProcessManagers implements AutoCloseable {
     @Override
     public RaftNode serve(String group, RaftOptions ofReplica, Storage storage, StateMachines machines,
                           Supplier<List<String>> seeds) {
-      RaftNode replica = LocalNode.create(env, new RaftOptions(ofReplica).setRequestTimeout(Waiting.HANGS),
+      LocalNode replica = LocalNode.create(env, new RaftOptions(ofReplica).setRequestTimeout(Waiting.HANGS),
         storage.log(), storage.snapshots(), machines, new PeersProvider() {
           @Override
           public Future<List<String>> addresses() {
@@ -178,6 +178,7 @@ public final class InProcessManagers implements AutoCloseable {
             return network.connect(address);
           }
         });
+      replica.foundAtOnce();
       network.register(ofReplica.getAddress(), replica);
       replicas.add(replica);
       return replica;

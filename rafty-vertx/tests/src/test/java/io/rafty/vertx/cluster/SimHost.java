@@ -131,7 +131,7 @@ final class SimHost implements Host {
       options.setSnapshots(new SnapshotOptions().setLogBytes(fleet.nodes().size() > 20 ? 200_000 : 4096)
         .setChunkBytes(1024));
     }
-    RaftNode node = LocalNode.create(env, options, storage.log(), storage.snapshots(),
+    LocalNode node = LocalNode.create(env, options, storage.log(), storage.snapshots(),
       group.equals(Directory.GROUP) ? owner.watch(machines) : machines, new PeersProvider() {
         @Override
         public Future<List<String>> addresses() {
@@ -143,6 +143,7 @@ final class SimHost implements Host {
           return new Connection(group, address.split("/")[0]);
         }
       });
+    node.foundAtOnce();
     served.put(group, node);
     node.onEvent(event -> fleet.check(!(event instanceof RaftEvent.Diverged), Guarantee.EQUAL_REPLICAS,
       () -> owner + " reports " + event + " in " + group));

@@ -68,7 +68,7 @@ public final class SimCluster {
   }
 
   /** Creates a second cluster in the same world, with the same plant. Both use the same address space. */
-  SimCluster addNeighbour() {
+  public SimCluster addNeighbour() {
     SimCluster other = new SimCluster(world, world.split("links beside")).plant(plant);
     other.neighbour = Optional.of(this);
     neighbour = Optional.of(other);

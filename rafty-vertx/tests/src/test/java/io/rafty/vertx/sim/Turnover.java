@@ -38,7 +38,7 @@ public final class Turnover {
     random = cluster.world().split("turnover");
     cluster.network().weather(new Network.Weather(0, 0, 200, 200, 0));
     start(add(List.of()));
-    awaitVoters(ROUND_TRIPS);
+    awaitVoters(5 * RaftOptions.DEFAULT_HEARTBEAT_INTERVAL + ROUND_TRIPS);
     join(size - 1);
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +139,21 @@ class GroupsTest {
     until("the third server is a voter", () -> world.states("a").stream()
       .allMatch(state -> state.configuration().voters().size() == SERVERS));
     assertPosted(2, "a", "z", 3);
+  }
+
+  @Test
+  void theFirstServerOfAGroupJoinsItAgainAfterTheLossOfItsFolder() throws IOException {
+    await(Future.join(world.deploying(0, "a", 0), world.deploying(1, "a", 1), world.deploying(2, "a", 1)));
+    BooleanSupplier whole = () -> world.states("a").stream()
+      .allMatch(state -> state.configuration().voters().size() == SERVERS);
+    until("all vote", whole);
+    assertPosted(0, "a", "x", 1);
+    world.undeploy(0, "a");
+    Files.move(world.data(0, "a"), world.data(0, "a").getParent().getParent().resolveSibling("aside"));
+    await(world.deploying(0, "a", 0));
+
+    until("all vote again", whole);
+    assertPosted(0, "a", "y", 2);
   }
 
   @Test

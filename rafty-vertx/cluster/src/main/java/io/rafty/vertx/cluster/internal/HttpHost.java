@@ -303,6 +303,7 @@ public final class HttpHost implements Host {
       }
     });
     node.logQuietly();
+    node.foundAtOnce();
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

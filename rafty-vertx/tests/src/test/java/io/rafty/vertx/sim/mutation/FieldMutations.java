@@ -1,0 +1,35 @@
+package io.rafty.vertx.sim.mutation;
+
+import static io.rafty.vertx.sim.mutation.Mutation.edit;
+
+import io.rafty.vertx.scenario.LoneStartTest;
+import io.rafty.vertx.scenario.Story;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Planted bugs that show where disks are lost, stall or go back in time, and where state machines are slow. */
+final class FieldMutations {
+
+  private FieldMutations() {
+  }
+
+  static List<Mutation> all() {
+    return List.of(
+      bug("A server without peers founds a cluster at once", "protocol/JoinClient",
+        "replica.solitude().held().isEmpty()", "true", LoneStartTest::new,
+        LoneStartTest::itJoinsTheClusterThatCallsIt),
+      bug("A server without peers does not wait for an idle leader", "node/LoneStart",
+        "HEARTBEATS + options.getIdleSlowdown()", "HEARTBEATS", LoneStartTest::new,
+        LoneStartTest::itWaitsForTheCallOfAnIdleLeader),
+      bug("A second cluster goes on leading", "protocol/RaftCore",
+        "!replica.solitude().conflict().isEmpty()", "false",
+        LoneStartTest::new, LoneStartTest::calledTooLateItStopsServingAndKeepsWhatItAcknowledged));
+  }
+
+  private static <S extends Story> Mutation bug(String name, String file, String text, String instead,
+                                                Supplier<S> stories, Consumer<S> test) {
+    return edit(name, "The field", file, text, instead, Story.UNTRUE, "liveness", "log matching", "election safety")
+      .by(Story.trial(stories, test));
+  }
+}
