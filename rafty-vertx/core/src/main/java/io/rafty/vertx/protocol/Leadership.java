@@ -68,8 +68,7 @@ final class Leadership {
 
   /**
    * Answers a read with the index that must be applied before it. The first entry of this term comes after everything
-   * that was committed under earlier leaders (dissertation, section 6.4, step 1), so this server need not wait for its
-   * commit.
+   * that was committed under earlier leaders (dissertation, section 6.4, step 1). The answer waits for its commit.
    */
   void readIndex(long call) {
     confirm(new Ready.ReadReply(call, Math.max(replica.commitIndex(), firstIndexOfTerm)));

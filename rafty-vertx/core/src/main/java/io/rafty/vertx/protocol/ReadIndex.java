@@ -34,7 +34,7 @@ final class ReadIndex {
    * before this call prove nothing, so the reply needs the next round.
    */
   void confirm(Ready.Reply reply) {
-    if (lease.heldSince(confirmedBy(Ready.Round::sentAt, replica.now()))) {
+    if (lease.heldSince(confirmedBy(Ready.Round::sentAt, replica.now())) && isFinal(reply)) {
       replica.reply(reply);
     } else {
       waiting.add(new Waiting(reply, round + 1));
@@ -62,9 +62,14 @@ final class ReadIndex {
 
   private void release() {
     long confirmed = waiting.isEmpty() ? 0 : confirmedBy(Ready.Round::number, Long.MAX_VALUE);
-    while (!waiting.isEmpty() && waiting.peek().round() <= confirmed) {
+    while (!waiting.isEmpty() && waiting.peek().round() <= confirmed && isFinal(waiting.peek().reply())) {
       replica.reply(waiting.remove().reply());
     }
+  }
+
+  /** An index that is not committed may be lost, and the log of the next leader need never reach it. */
+  private boolean isFinal(Ready.Reply reply) {
+    return !(reply instanceof Ready.ReadReply read) || read.index() <= replica.commitIndex();
   }
 
   /** Another server is asked to campaign: from now on, voters may elect it without waiting. */

@@ -38,9 +38,11 @@ class ReadIndexTest {
     members.stream().filter(member -> !member.id().equals("a"))
       .forEach(member -> followers.put(member.id(), new Progress(member.serverId(), 2, 1, false)));
     LogEntry configuration = new LogEntry(1, 1, EntryType.CONFIGURATION, new Configuration("c1", members).toBuffer());
-    return new Replica(new RaftOptions().setNodeId("a"), new RecoveredLog(new HardState(CoreBench.ME, "c1", 4,
+    Replica made = new Replica(new RaftOptions().setNodeId("a"), new RecoveredLog(new HardState(CoreBench.ME, "c1", 4,
       ServerId.NONE), 1, List.of(new TermRun(1, 1)), List.of(configuration)),
       Optional.empty(), 0, new SplittableRandom(1), 0);
+    made.commitTo(8);
+    return made;
   }
 
   /** Ends a turn, and returns the reads that were answered in it. */
@@ -58,6 +60,16 @@ class ReadIndexTest {
     followers.get("d").confirmed(reads.round());
     assertEquals(List.of(), turn(), "a learner does not count");
     followers.get("b").confirmed(reads.round());
+    assertEquals(List.of(1L), turn());
+  }
+
+  @Test
+  void aConfirmedIndexIsGivenOutOnceItIsCommitted() {
+    reads.confirm(new Ready.ReadReply(1, 9));
+    turn();
+    followers.get("b").confirmed(reads.round());
+    assertEquals(List.of(), turn());
+    replica.commitTo(9);
     assertEquals(List.of(1L), turn());
   }
 

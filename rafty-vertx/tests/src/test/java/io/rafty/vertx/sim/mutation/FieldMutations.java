@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.mutation;
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
 import io.rafty.vertx.scenario.LoneStartTest;
+import io.rafty.vertx.scenario.LostReadIndexTest;
 import io.rafty.vertx.scenario.Story;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,7 +25,10 @@ final class FieldMutations {
         LoneStartTest::itWaitsForTheCallOfAnIdleLeader),
       bug("A second cluster goes on leading", "protocol/RaftCore",
         "!replica.solitude().conflict().isEmpty()", "false",
-        LoneStartTest::new, LoneStartTest::calledTooLateItStopsServingAndKeepsWhatItAcknowledged));
+        LoneStartTest::new, LoneStartTest::calledTooLateItStopsServingAndKeepsWhatItAcknowledged),
+      bug("A read is given an index that is not committed", "protocol/ReadIndex",
+        "read.index() <= replica.commitIndex()", "true", LostReadIndexTest::new,
+        LostReadIndexTest::readsAreAnsweredOnceTheClusterIsWholeAgain));
   }
 
   private static <S extends Story> Mutation bug(String name, String file, String text, String instead,
