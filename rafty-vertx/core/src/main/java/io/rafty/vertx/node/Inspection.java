@@ -107,7 +107,7 @@ final class Inspection {
 
   /** The node runs, and adds what it knows about its state to each report. */
   void show(Consumer<JsonObject> aboutState) {
-    additions = aboutState;
+    additions = additions.andThen(aboutState);
   }
 
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */
@@ -141,7 +141,7 @@ final class Inspection {
         promise.complete(report.put("disk", disk(log)).put("tail", tail.succeeded() ? tail.result() : new JsonArray()));
       }
     };
-    boolean withoutFiles = log.isComplete() && log.result().isEmpty() && snapshots.isComplete();
+    boolean withoutFiles = log.isComplete() && log.result().isEmpty() && snapshots.isComplete() && tail.isComplete();
     Env.Timer patience = withoutFiles ? () -> { } : env.schedule(vitals.maxElectionTimeout() / 4, answer);
     // not with NodeThread, which drops answers once the node has stopped: the caller must get this one
     Future.join(log, tail).onComplete(read -> env.execute(() -> {

@@ -25,6 +25,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -107,6 +108,7 @@ final class NodeLoop {
     this.applier = new Applier(context, core, proposals, reads, failedMachine, digests,
       bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
       this::publish);
+    inspection.show(report -> report.put("lagging", new JsonArray(core.lagging())));
     this.lone = new LoneStart(context, core, peerCache, idleLeaders, this::input);
     this.discovery = new Discovery(thread, options, provider, env.now(), addresses -> {
       lone.discovered(addresses);

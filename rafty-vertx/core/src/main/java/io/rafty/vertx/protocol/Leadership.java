@@ -24,6 +24,7 @@ final class Leadership {
   private boolean news;
   private final Quiescence quiescence;
   private final CommitNotice notice;
+  private final Storing storing;
 
   /** Begins to lead the current term, by appending an entry of that term (section 8). */
   Leadership(Replica replica) {
@@ -34,6 +35,7 @@ final class Leadership {
     this.firstIndexOfTerm = replica.log().lastIndex() + 1;
     this.reads = new ReadIndex(replica, this::progress);
     this.followers = new Followers(replica);
+    this.storing = new Storing(replica, this);
     this.quiescence = new Quiescence(replica, followers);
     followConfiguration();
     append(EntryType.NO_OP, replica.applied().opening());
@@ -125,6 +127,7 @@ final class Leadership {
   /** Time has passed. A transfer that took too long is given up, and requests are accepted again (section 3.10). */
   void tick() {
     lastTick = replica.now();
+    storing.tick();
     transfer = transfer.filter(under -> replica.now() < under.deadline());
   }
 
@@ -141,6 +144,15 @@ final class Leadership {
 
   Optional<Progress> progress(String id) {
     return followers.progress(id);
+  }
+
+  Storing storing() {
+    return storing;
+  }
+
+  /** True if a member answers, and stores what it is sent. */
+  boolean keepsUp(String id) {
+    return heardRecently(id) && !storing.lags(id);
   }
 
   Followers followers() {

@@ -271,7 +271,7 @@ final class MembershipChanges {
   void advance(Optional<Leadership> leadership) {
     if (leadership.isEmpty()) {
       applicants.clear();
-    } else if (!leadership.get().takeNews() && !news && !replica.leaving().wanted()) {
+    } else if (!leadership.get().takeNews() && !news && !replica.leaving().wanted() && !seats.calling()) {
       return;
     }
     news = false;
@@ -321,6 +321,13 @@ final class MembershipChanges {
       throw replica.invalid("of the voters " + after.voters() + " that would remain, "
         + after.voters().stream().filter(alive.negate()).toList() + " have not been heard from recently, and the others"
         + " do not form a quorum: start them, remove them too, or force the change");
+    }
+    Predicate<String> lags = id -> !expected.contains(id) && leadership.storing().lags(id);
+    if (!force && !Quorum.of(after, alive.and(lags.negate()))) {
+      throw new RejectedException(RejectedException.Reason.CHANGE_NOT_MADE, "of the voters " + after.voters()
+        + " that would remain, " + after.voters().stream().filter(lags).toList() + " have not stored what is committed,"
+        + " and the others do not form a quorum: let them catch up, check their disks, or remove them first",
+        replica.selfId());
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 final class Promotion {
 
   /** A member is considered gone after so many election timeouts. This is longer than a restart takes. */
-  private static final int GONE_AFTER = 20;
+  static final int GONE_AFTER = 20;
 
   private final Replica replica;
   private final MembershipChanges changes;
@@ -74,7 +74,8 @@ final class Promotion {
   /** True if the live voters are a quorum even if the learner, now a voter, is gone the next moment. */
   private boolean isQuorumWithout(Member learner, Configuration next, Leadership leadership) {
     return Quorum.of(next, id -> id.equals(replica.selfId())
-      || !id.equals(learner.id()) && leadership.heardRecently(id));
+      || !id.equals(learner.id()) && leadership.keepsUp(id)
+        && leadership.matchIndex(id) >= replica.membership().index());
   }
 
   /** True if at least two voters remain that have the state, or as many as there were. */
@@ -102,9 +103,10 @@ final class Promotion {
       : Optional.of(fewer == 1 ? next : now.jointWith(next.members()));
   }
 
-  /** True if a member has been silent for so long that another one may take its place. */
+  /** True if a member has been silent, or stored nothing, for so long that another may take its place. */
   private boolean gone(Member member, Leadership leadership) {
     return leadership.progress(member.id()).filter(each -> leadership.since(Math.max(each.added(), each.lastHeard()))
-      > GONE_AFTER * replica.options().getMaxElectionTimeout()).isPresent();
+      > GONE_AFTER * replica.options().getMaxElectionTimeout()).isPresent()
+      || leadership.storing().isStuck(member.id());
   }
 }

@@ -142,6 +142,12 @@ public final class RaftCore {
     return leadership.map(Leadership::describe).orElse(List.of());
   }
 
+  /** The members that have not stored what this leader committed an election timeout ago. */
+  public List<String> lagging() {
+    return leadership.stream().flatMap(leader -> replica.membership().others().stream().map(Member::id)
+      .filter(leader.storing()::lags)).toList();
+  }
+
   /** The protocol's part in snapshots. */
   public SnapshotProtocol snapshots() {
     return snapshots;

@@ -61,6 +61,7 @@ final class Reconfiguration {
     changes.check(target(change, leader), change.force(), change.add().keySet(), leader);
     plan = Optional.of(new Plan(call, change, replica.term(), replica.operationDeadline()));
     changes.reserve(true);
+    leader.storing().forgetProof();
   }
 
   /** Rejects the removal of unknown members only; to be retried if an unfinished change has removed them. */
@@ -199,8 +200,8 @@ final class Reconfiguration {
   }
 
   /**
-   * Asks the remaining voters once more whether they are alive. One that was heard from a moment ago may have failed
-   * since, and the majority may depend on the very server that is to be removed.
+   * Asks the remaining voters once more whether they are alive, and can store. One that was heard from a moment ago
+   * may have failed since, and the majority may depend on the very server that is to be removed.
    */
   private boolean isAlive(Configuration next, Plan pending, Leadership leader) {
     if (passesVotesOn(pending.change)) {
@@ -209,8 +210,9 @@ final class Reconfiguration {
     if (pending.readySince == Progress.NEVER) {
       pending.readySince = replica.now();
     }
-    return Quorum.of(next, id -> id.equals(replica.selfId())
-      || leader.progress(id).filter(each -> each.confirmed().sentAt() >= pending.readySince).isPresent());
+    long proof = leader.storing().proofFor(next.voters());
+    return Quorum.of(next, id -> id.equals(replica.selfId()) || (leader.matchIndex(id) >= proof
+      && leader.progress(id).filter(each -> each.confirmed().sentAt() >= pending.readySince).isPresent()));
   }
 
   /** The members after the change, with those that have not joined yet. */

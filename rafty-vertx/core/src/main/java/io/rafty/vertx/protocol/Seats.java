@@ -113,6 +113,9 @@ final class Seats {
     if (!member.role().votes()) {
       return ready(follower, leader) ? Claim.READY_LEARNER : isNew ? Claim.NEW_LEARNER : Claim.NONE;
     }
+    if (leader.storing().lags(member.id())) {
+      return Claim.SILENT_VOTER;
+    }
     return present(follower, leader) ? Claim.PRESENT_VOTER : isNew && !follower.failing() ? Claim.NEW_VOTER
       : leader.mayBeAlive(member.id()) ? Claim.LATE_VOTER : Claim.SILENT_VOTER;
   }
@@ -135,28 +138,38 @@ final class Seats {
    * Calls the voters among these members. True once a majority has answered, and every learner that gets a vote: a
    * server that was heard from a moment ago may have failed since. Half of the present voters must answer too. A silent
    * majority can elect another leader, but no longer once it has received a change that makes it depend on this one.
+   * Those that will vote must also show that their disks work.
    */
   boolean answerRollCall(List<Member> members, Leadership leader) {
     leader.wake();
+    if (calledAt == Progress.NEVER) {
+      leader.storing().forgetProof();
+    }
     if (!replica.recent(calledAt)) {
       calledAt = replica.now();
     }
     List<Member> before = voters(replica.configuration().members());
     List<Member> after = voters(members);
-    List<Member> missing = missing(after, leader);
-    return 2 * missing(before, leader).size() <= before.size() && 2 * missing.size() < after.size()
+    long proof = leader.storing().proofFor(after.stream().map(Member::id).toList());
+    List<Member> missing = missing(after, proof, leader);
+    return 2 * missing(before, 0, leader).size() <= before.size() && 2 * missing.size() < after.size()
       && missing.stream().allMatch(member -> replica.configuration().isVoter(member.id()));
   }
 
-  private List<Member> missing(List<Member> called, Leadership leader) {
+  private List<Member> missing(List<Member> called, long proof, Leadership leader) {
     return called.stream().filter(voter -> leader.followers().touch(voter.serverId())
-      .filter(follower -> !answers(follower, leader)).isPresent()).toList();
+      .filter(follower -> !answers(follower, leader) || follower.matchIndex() < proof).isPresent()).toList();
   }
 
   private boolean answers(Progress follower, Leadership leader) {
     follower.call(calledAt);
     return !follower.owesAnswer()
       && (replica.configuration().isVoter(follower.server().name()) || ready(follower, leader));
+  }
+
+  /** True while answers are awaited. */
+  boolean calling() {
+    return replica.recent(calledAt);
   }
 
   /** The next choice needs answers of its own. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.Configuration;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +48,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
   /** Whether the state contains an entry that the others skip. */
   boolean needsNewDisk() {
     return "REPLACE".equals(json.getValue("cure"));
+  }
+
+  /** Whether this leader has waited for over an election timeout for that member to store committed entries. */
+  boolean seesLagging(String member) {
+    return json.getValue("lagging") instanceof JsonArray lagging && lagging.contains(member);
   }
 
   private static List<Sighting> sightings(JsonObject seen) {

@@ -78,7 +78,12 @@ final class Survey {
 
   /** True if the server is known to be able to store entries. */
   boolean stores(String id) {
-    return running(id).filter(report -> !report.diskStalled()).isPresent() && !removed(id);
+    return running(id).filter(report -> !report.diskStalled()).isPresent() && !removed(id) && !lags(id);
+  }
+
+  /** True if the vote of the server would commit nothing until it has caught up. */
+  boolean lags(String id) {
+    return leader.filter(report -> report.seesLagging(id)).isPresent();
   }
 
   boolean machineFailed(String id) {
@@ -178,7 +183,7 @@ final class Survey {
     } else if (configuration.members().stream().noneMatch(member -> member.id().equals(id))) {
       return Condition.LEAVING;
     }
-    return report.caughtUp() ? Condition.WELL : Condition.BEHIND;
+    return report.caughtUp() && !lags(id) ? Condition.WELL : Condition.BEHIND;
   }
 
   private String summary(String id, Condition condition) {

@@ -54,7 +54,7 @@ final class Verdict {
   }
 
   private ClusterStatus led(Report leader) {
-    int hoped = margin(counts.or(id -> survey.silent(id) && survey.heard(id)));
+    int hoped = margin(counts.or(id -> survey.silent(id) && survey.heard(id) && !survey.lags(id)));
     if (margin < 0) {
       return hoped >= 0 ? unconfirmed() : halted();
     }

@@ -241,6 +241,14 @@ public final class CoreBench {
     return request(CommandRequest.Kind.CHANGE, MembershipChange.NONE.removing(id).toJson().toBuffer());
   }
 
+  /** The same, and the followers store the entry that tests their disks. The change is then sent, but not answered. */
+  public long removeProved(String id) {
+    long call = remove(id);
+    sync().taken().stream().filter(Ready.SendAppend.class::isInstance).map(Ready.SendAppend.class::cast)
+      .forEach(this::stored);
+    return call;
+  }
+
   /** Delivers an operator's request, and returns the number of the call. */
   public long request(CommandRequest.Kind kind, Buffer body) {
     core.receive(now, ++calls, kind, body);

@@ -178,10 +178,10 @@ class LeaderPreferenceTest {
   @Test
   void aVoterOfHigherPriorityWaitsUntilAMembershipChangeIsCommitted() {
     leads(voter("b", 2), voter("c", 0), voter("d", 0), voter("e", 0));
-    leader.followedBy("b", "c", "d").remove("e");
+    leader.followedBy("b", "c", "d").removeProved("e");
     for (int beat = 0; beat < 15; beat++) {
       leader.sync().taken().stream().map(Ready.SendAppend.class::cast)
-        .forEach(each -> leader.stored(each, each.to().equals("b") ? 3 : 2));
+        .forEach(each -> leader.stored(each, each.to().equals("b") ? 4 : 3));
       leader.passToDeadline();
     }
     assertEquals("nobody", successor(0));

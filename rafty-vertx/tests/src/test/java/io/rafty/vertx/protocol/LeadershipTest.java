@@ -126,13 +126,13 @@ class LeadershipTest {
   @Test
   void aRemovedLeaderLeadsUntilTheOthersHaveCommittedItsRemoval() {
     CoreBench leader = CoreBench.of(THREE, 1, 1).elected().followedBy("b", "c");
-    leader.remove("a");
+    leader.removeProved("a");
     leader.sync();
     assertTrue(leader.core().isLeader());
     leader.appendsTo("b").forEach(leader::stored);
-    assertEquals(2, commitIndex(leader), "b alone is no majority of b and c, and a does not count");
+    assertEquals(3, commitIndex(leader), "b alone is no majority of b and c, and a does not count");
     leader.passToDeadline().appendsTo("c").forEach(leader::stored);
-    assertEquals(3, commitIndex(leader));
+    assertEquals(4, commitIndex(leader));
     assertFalse(leader.core().isLeader());
   }
 
@@ -140,8 +140,8 @@ class LeadershipTest {
   void aMembershipChangeKeepsTheProgressOfTheOtherMembers() {
     CoreBench leader = CoreBench.of(THREE, 1, 1).elected().followedBy("b", "c");
     assertEquals(2, leader.core().followers().get(0).matchIndex());
-    leader.remove("c");
-    assertEquals(Map.of("b", 2L), leader.core().followers().stream()
+    leader.removeProved("c");
+    assertEquals(Map.of("b", 3L), leader.core().followers().stream()
       .collect(Collectors.toMap(NodeVitals.Follower::id, NodeVitals.Follower::matchIndex)));
   }
 

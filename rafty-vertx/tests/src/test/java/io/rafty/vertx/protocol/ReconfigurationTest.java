@@ -79,6 +79,9 @@ class ReconfigurationTest {
     dAnswers();
     assertFalse(members().joint(), "the leader only knows that d has no entries");
     dAnswers();
+    assertFalse(members().joint(), "d has yet to store the entry that tests its disk");
+    leader.sync();
+    dAnswers();
     assertTrue(members().joint(), "d has everything");
     return call;
   }
@@ -270,7 +273,7 @@ class ReconfigurationTest {
 
   @Test
   void aRemovalIsDoneOnceItIsCommitted() {
-    long call = remove("c");
+    long call = leader.removeProved("c");
     assertEquals(List.of("a", "b"), members().voters(), "removing one voter takes one step");
     assertFalse(leader.isAnswered(call));
     leader.followedBy("b");
@@ -295,10 +298,10 @@ class ReconfigurationTest {
   /** Dissertation, section 4.2.2: it may be the only server that has the entry. */
   @Test
   void aRemovedServerCampaignsUntilItsRemovalIsCommitted() {
-    remove("a");
-    leader.append(3, "b", 2, 2, 2);
-    assertEquals(2, leader.sync().pass(TIMEOUT).votesAsked().size());
+    leader.removeProved("a");
     leader.append(3, "b", 3, 2, 3);
+    assertEquals(2, leader.sync().pass(TIMEOUT).votesAsked().size());
+    leader.append(3, "b", 4, 2, 4);
     assertEquals(List.of(), leader.sync().pass(TIMEOUT).votesAsked());
   }
 
@@ -333,7 +336,7 @@ class ReconfigurationTest {
     Ready.SendAppend early = leader.passToDeadline().appendsTo("b").get(0);
     long call = leader.pass(1).remove("c");
     for (long passed = 0; passed < TIMEOUT; passed += 100) {
-      leader.stored(early).pass(100);
+      leader.stored(early).sync().pass(100);
     }
     assertTrue(leader.refusal(call).getMessage().contains("too few of the voters that would remain"));
   }

@@ -4,6 +4,7 @@ import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
 import io.rafty.vertx.scenario.LoneStartTest;
 import io.rafty.vertx.scenario.LostReadIndexTest;
+import io.rafty.vertx.scenario.StalledVoterTest;
 import io.rafty.vertx.scenario.Story;
 import java.util.List;
 import java.util.function.Consumer;
@@ -28,7 +29,16 @@ final class FieldMutations {
         LoneStartTest::new, LoneStartTest::calledTooLateItStopsServingAndKeepsWhatItAcknowledged),
       bug("A read is given an index that is not committed", "protocol/ReadIndex",
         "read.index() <= replica.commitIndex()", "true", LostReadIndexTest::new,
-        LostReadIndexTest::readsAreAnsweredOnceTheClusterIsWholeAgain));
+        LostReadIndexTest::readsAreAnsweredOnceTheClusterIsWholeAgain),
+      bug("A voter that stores nothing keeps its vote beside a learner", "protocol/Seats",
+        "leader.storing().lags(member.id())", "false", StalledVoterTest::new,
+        StalledVoterTest::withMaxVotersItsVoteMovesToALearner),
+      bug("A heartbeat answers the roll call of a server that leaves", "protocol/Seats",
+        " || follower.matchIndex() < proof", "", StalledVoterTest::new,
+        StalledVoterTest::aFollowerLeavesAndCommandsGoOn),
+      bug("A heartbeat answers the roll call of a removal", "protocol/Reconfiguration",
+        "leader.matchIndex(id) >= proof", "true", StalledVoterTest::new,
+        StalledVoterTest::thatHoldsIfNoWriteHasShownTheStallYet));
   }
 
   private static <S extends Story> Mutation bug(String name, String file, String text, String instead,

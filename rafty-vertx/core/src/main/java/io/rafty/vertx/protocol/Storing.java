@@ -1,0 +1,85 @@
+package io.rafty.vertx.protocol;
+
+import io.rafty.vertx.spi.EntryType;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Judges a leader's followers by what they store. Heartbeats are answered without the disk, so an answer shows only
+ * that a process runs: not that its vote could help to commit anything.
+ */
+final class Storing {
+
+  /** The commit index is noted so many times in an election timeout. */
+  private static final int SAMPLES = 4;
+  /** A proof is good for so many election timeouts, so that a slow disk can give it before the next one is asked. */
+  private static final int PROOF_LASTS = 4;
+
+  private record Sample(long at, long commitIndex) {
+  }
+
+  private final Replica replica;
+  private final Leadership leader;
+  private final Deque<Sample> samples = new ArrayDeque<>();
+  private long overdue;
+  private long longOverdue;
+  private Sample longSample;
+  private long proof;
+  private long proofAskedAt = Progress.NEVER;
+
+  Storing(Replica replica, Leadership leader) {
+    this.replica = replica;
+    this.leader = leader;
+    this.longSample = new Sample(replica.now(), 0);
+  }
+
+  /** Called at every tick of the leader. */
+  void tick() {
+    long timeout = replica.options().getMaxElectionTimeout();
+    if (samples.isEmpty() || replica.now() - samples.getLast().at() >= timeout / SAMPLES) {
+      samples.add(new Sample(replica.now(), replica.commitIndex()));
+    }
+    while (!replica.recent(samples.getFirst().at())) {
+      overdue = samples.removeFirst().commitIndex();
+    }
+    if (longSample.commitIndex() == longOverdue || replica.now() - longSample.at() > Promotion.GONE_AFTER * timeout) {
+      longOverdue = longSample.commitIndex();
+      longSample = new Sample(replica.now(), replica.commitIndex());
+    }
+  }
+
+  /** True if a member has not stored what was committed an election timeout ago. */
+  boolean lags(String id) {
+    return lacks(id, overdue);
+  }
+
+  /** True if it lags for as long as a voter that is gone is silent, and not because it is being sent a snapshot. */
+  boolean isStuck(String id) {
+    return lacks(id, longOverdue) && leader.progress(id).filter(Progress::installing).isEmpty();
+  }
+
+  private boolean lacks(String id, long index) {
+    return leader.progress(id).filter(follower -> follower.matchIndex() < index).isPresent();
+  }
+
+  /**
+   * The entry that a voter must store to show that its disk works. It is appended if need be: in a quiet cluster, a
+   * disk may have stalled long ago without anybody noticing. It is 0 if the change to these voters makes the cluster
+   * depend on no follower's disk any more than it does.
+   */
+  long proofFor(List<String> voters) {
+    if (voters.equals(replica.configuration().voters()) || voters.equals(List.of(replica.selfId()))) {
+      return 0;
+    }
+    if (replica.now() - proofAskedAt > PROOF_LASTS * replica.options().getMaxElectionTimeout()) {
+      proofAskedAt = replica.now();
+      proof = leader.append(EntryType.NO_OP, replica.applied().opening());
+    }
+    return proof;
+  }
+
+  /** The next change of members needs a proof of its own. */
+  void forgetProof() {
+    proofAskedAt = Progress.NEVER;
+  }
+}
