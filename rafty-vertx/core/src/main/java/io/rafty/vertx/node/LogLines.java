@@ -116,6 +116,11 @@ public final class LogLines {
     write(Level.WARNING, "Advice", new JsonObject().put("what", what));
   }
 
+  void setBack(String member) {
+    advise("server '" + member + "' has lost entries that it had stored, and gets them again: its data folder is an old"
+      + " copy, or its disk does not keep what is synced. Find out which: on two servers, this can lose commands");
+  }
+
   /** Logs advice to the operator about a server that has no node yet. */
   public static void advise(Env env, String nodeId, String what) {
     new LogLines(env, nodeId, "").advise(what);

@@ -47,6 +47,7 @@ final class NodeLoop {
   private final NodeThread thread;
   private final RaftOptions options;
   private final Log log;
+  private final LogLines lines;
   private final SessionMachine machine;
   private final PeerCache peerCache;
   private final Announcer announcer;
@@ -82,6 +83,7 @@ final class NodeLoop {
     this.thread = context.thread();
     this.options = context.options();
     this.log = context.log();
+    this.lines = context.lines();
     this.machine = context.machine();
     this.limits = new RequestLimits(options);
     this.peerCache = peerCache;
@@ -108,7 +110,8 @@ final class NodeLoop {
     this.applier = new Applier(context, core, proposals, reads, failedMachine, digests,
       bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
       this::publish);
-    inspection.show(report -> report.put("lagging", new JsonArray(core.lagging())));
+    inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
+      .put("setBack", new JsonArray(core.setBack())));
     this.lone = new LoneStart(context, core, peerCache, idleLeaders, this::input);
     this.discovery = new Discovery(thread, options, provider, env.now(), addresses -> {
       lone.discovered(addresses);
@@ -386,6 +389,7 @@ final class NodeLoop {
     List<NodeVitals.Follower> followers = core.followers();
     announcer.events().followers(followers, core.state().lastIndex(), now, options.getMaxElectionTimeout());
     check.tick(now, followers);
+    core.takeSetback().ifPresent(lines::setBack);
     catchUp.see(now, core.state());
     instrumentation.traffic().tick(now);
     if (now >= core.deadline()) {

@@ -207,6 +207,9 @@ final class Leadership {
     follower.heard(replica.now());
     follower.confirmed(sent.round());
     follower.timeoutFactor(request.timeoutFactor());
+    if (!response.success()) {
+      storing.refused(follower, sent);
+    }
     if (response.success()) {
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
         && !awaitsSnapshot(follower, response.matchIndex())) {

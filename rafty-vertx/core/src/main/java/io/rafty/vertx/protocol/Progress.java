@@ -27,6 +27,7 @@ final class Progress {
   private final int window;
   private long nextIndex;
   private long matchIndex;
+  private long matchedAt = NEVER;
   private long toldCommit;
   private boolean probing;
   private boolean awaitingProbe;
@@ -216,6 +217,7 @@ final class Progress {
 
   /** The follower's log is durable up to {@code index}. */
   void matched(long index) {
+    matchedAt = index > matchIndex ? lastHeard : matchedAt;
     matchIndex = Math.max(matchIndex, index);
     nextIndex = Math.max(nextIndex, matchIndex + 1);
     while (!inFlight.isEmpty() && inFlight.peek().upTo() <= matchIndex) {
@@ -224,6 +226,18 @@ final class Progress {
     probing = false;
     awaitingProbe = false;
     installing = false;
+  }
+
+  /** True if the follower had acknowledged that entry before that time. */
+  boolean hadMatched(long index, long time) {
+    return index > 0 && index <= matchIndex && matchedAt < time;
+  }
+
+  /** The follower has lost entries, so nothing is known of its log. The search begins before {@code index}. */
+  void forget(long index) {
+    matchIndex = 0;
+    levelAt = NEVER;
+    goBackTo(index);
   }
 
   /** The logs diverge earlier than assumed: goes back to {@code index}, but never below what is known to match. */

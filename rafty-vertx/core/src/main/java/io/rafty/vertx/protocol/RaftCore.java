@@ -114,6 +114,7 @@ public final class RaftCore {
     }
     electionTimer.stretch(request.timeoutFactor());
     following.receive(call, request);
+    replica.hearsay().heard(request);
     if (leaderTasks.takesOver(request)) {
       election = Optional.of(Election.begin(replica, true));
     }
@@ -146,6 +147,16 @@ public final class RaftCore {
   public List<String> lagging() {
     return leadership.stream().flatMap(leader -> replica.membership().others().stream().map(Member::id)
       .filter(leader.storing()::lags)).toList();
+  }
+
+  /** The members that have lost entries which they had acknowledged to this leader, and still lack them. */
+  public List<String> setBack() {
+    return leadership.map(leader -> leader.storing().setBack()).orElse(List.of());
+  }
+
+  /** Returns each of them once. */
+  public Optional<String> takeSetback() {
+    return leadership.flatMap(leader -> leader.storing().takeSetback());
   }
 
   /** The protocol's part in snapshots. */

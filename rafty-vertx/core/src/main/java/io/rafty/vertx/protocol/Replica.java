@@ -30,6 +30,7 @@ final class Replica {
   private final AppliedState applied;
   private final CopyCheck copyCheck;
   private final Leaving leaving;
+  private final Hearsay hearsay = new Hearsay(this);
   private final Solitude solitude = new Solitude(this);
   private final List<Ready.Send> sends = new ArrayList<>();
   private final List<Ready.Reply> replies = new ArrayList<>();
@@ -83,6 +84,10 @@ final class Replica {
 
   CopyCheck copyCheck() {
     return copyCheck;
+  }
+
+  Hearsay hearsay() {
+    return hearsay;
   }
 
   Solitude solitude() {
@@ -230,7 +235,7 @@ final class Replica {
 
   boolean mayCampaign() {
     return log.durableIndex() > 0 && mayVote() && (votes() || mayBeNeeded()) && !diskStalled()
-      && solitude.conflict().isEmpty();
+      && solitude.conflict().isEmpty() && hearsay.mayLead(log.lastIndex(), log.lastTerm());
   }
 
   /**

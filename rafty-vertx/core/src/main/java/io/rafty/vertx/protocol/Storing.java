@@ -3,6 +3,11 @@ package io.rafty.vertx.protocol;
 import io.rafty.vertx.spi.EntryType;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Judges a leader's followers by what they store. Heartbeats are answered without the disk, so an answer shows only
@@ -21,6 +26,9 @@ final class Storing {
   private final Replica replica;
   private final Leadership leader;
   private final Deque<Sample> samples = new ArrayDeque<>();
+  /** The last entry that each member had acknowledged before it lost entries. */
+  private final Map<String, Long> lost = new TreeMap<>();
+  private final TreeSet<String> unreported = new TreeSet<>();
   private long overdue;
   private long longOverdue;
   private Sample longSample;
@@ -36,6 +44,7 @@ final class Storing {
   /** Called at every tick of the leader. */
   void tick() {
     long timeout = replica.options().getMaxElectionTimeout();
+    lost.entrySet().removeIf(member -> !lacks(member.getKey(), member.getValue()));
     if (samples.isEmpty() || replica.now() - samples.getLast().at() >= timeout / SAMPLES) {
       samples.add(new Sample(replica.now(), replica.commitIndex()));
     }
@@ -48,9 +57,9 @@ final class Storing {
     }
   }
 
-  /** True if a member has not stored what was committed an election timeout ago. */
+  /** True if a member has not stored what was committed an election timeout ago, or has lost entries. */
   boolean lags(String id) {
-    return lacks(id, overdue);
+    return lacks(id, Math.max(overdue, lost.getOrDefault(id, 0L)));
   }
 
   /** True if it lags for as long as a voter that is gone is silent, and not because it is being sent a snapshot. */
@@ -60,6 +69,26 @@ final class Storing {
 
   private boolean lacks(String id, long index) {
     return leader.progress(id).filter(follower -> follower.matchIndex() < index).isPresent();
+  }
+
+  /**
+   * A follower has refused a message. If it had acknowledged the entry before the message was sent, its disk has gone
+   * back in time. What it had acknowledged then counts no more, and is sent again.
+   */
+  void refused(Progress follower, Ready.SendAppend sent) {
+    if (follower.hadMatched(sent.message().prevLogIndex(), sent.round().sentAt())) {
+      lost.merge(sent.to(), follower.matchIndex(), Math::max);
+      unreported.add(sent.to());
+      follower.forget(sent.message().prevLogIndex() + 1);
+    }
+  }
+
+  List<String> setBack() {
+    return lost.keySet().stream().toList();
+  }
+
+  Optional<String> takeSetback() {
+    return Optional.ofNullable(unreported.pollFirst());
   }
 
   /**

@@ -18,6 +18,9 @@ final class Voting {
     if (!replica.mayVote() || !upToDate(request)) {
       return false;
     }
+    if (!replica.hearsay().allows(request)) {
+      return false;
+    }
     return request.term() > replica.term() || request.term() == replica.term() && free(request.candidateId());
   }
 

@@ -55,6 +55,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     return json.getValue("lagging") instanceof JsonArray lagging && lagging.contains(member);
   }
 
+  /** Whether that member lacks entries that it had acknowledged to this leader. */
+  boolean seesSetBack(String member) {
+    return json.getValue("setBack") instanceof JsonArray setBack && setBack.contains(member);
+  }
+
   private static List<Sighting> sightings(JsonObject seen) {
     return seen.fieldNames().stream()
       .map(id -> new Sighting(id, seen.getJsonObject(id).getLong("ago"), nearlyFull(seen.getJsonObject(id)))).toList();

@@ -86,6 +86,10 @@ final class Survey {
     return leader.filter(report -> report.seesLagging(id)).isPresent();
   }
 
+  private boolean setBack(String id) {
+    return leader.filter(report -> report.seesSetBack(id)).isPresent();
+  }
+
   boolean machineFailed(String id) {
     return running(id).filter(report -> report.failedAt() > 0).isPresent();
   }
@@ -194,7 +198,8 @@ final class Survey {
       case LEAVING -> id + " is being removed";
       case REMOVED -> id + " was removed from the cluster";
       case LEADERLESS -> id + " runs, but no leader answers";
-      case BEHIND -> id + " is behind";
+      case BEHIND -> id + (setBack(id) ? " has lost entries that it had stored, and is getting them again"
+        : " is behind");
       case CUT_OFF -> id + " runs, but the leader does not hear from it";
       case UNREACHABLE -> id + " does not answer " + own.id() + ", but the leader has not lost it";
       case SILENT -> id + (own.running() ? " does not answer" : " cannot be asked");
@@ -219,7 +224,9 @@ final class Survey {
     return switch (condition) {
       case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> "";
       case REMOVED -> "Stop %s. To use it again, move its data folder aside and start it.";
-      case BEHIND -> "If %s does not catch up, check its disk, CPU and network.";
+      case BEHIND -> setBack(id) ? "Stop no server until %s has caught up. Find out whether it has an old copy"
+        + " of its data folder, or a disk that loses synced data."
+        : "If %s does not catch up, check its disk, CPU and network.";
       case CUT_OFF -> "If this lasts, check the network and the keys between %s and the leader.";
       case UNREACHABLE -> "Check that %s runs, and that every server can reach it.";
       case SILENT -> "Check that %s runs, and check its network and keys.";

@@ -152,8 +152,8 @@ public final class SimServer {
 
   /** True if that incarnation has the entry durable, or had: its acknowledgement may still be in flight. */
   boolean hasHeld(ServerId life, long index, long term) {
-    return life.equals(serverId()) ? durableTermAt(index) == term
-      : holds(lost.getOrDefault(life, List.of()), index, term);
+    return life.equals(serverId()) && durableTermAt(index) == term
+      || holds(lost.getOrDefault(life, List.of()), index, term);
   }
 
   private static boolean holds(List<LogEntry> entries, long index, long term) {
@@ -323,6 +323,23 @@ public final class SimServer {
     cluster.tell(this, Kind.NOTE, "gets an empty disk");
     disks.replace();
     forget();
+  }
+
+  /** Takes an image of its disks. The result cuts the power, and puts the image back. */
+  public Runnable image() {
+    SimDisks files = new SimDisks(cluster, this, () -> 0);
+    ObservedLog.Record content = new ObservedLog.Record();
+    files.copy(disks);
+    content.copy(record);
+    return () -> {
+      crash();
+      cluster.tell(this, Kind.NOTE, "is set back to an old image of its disks");
+      disks.replace();
+      disks.copy(files);
+      lost.put(serverId(), List.copyOf(record.durable()));
+      record.clear();
+      record.copy(content);
+    };
   }
 
   /** Cuts the power and loses the log, but not its snapshots: it counts as a new server now. */

@@ -4,6 +4,7 @@ import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
 import io.rafty.vertx.scenario.LoneStartTest;
 import io.rafty.vertx.scenario.LostReadIndexTest;
+import io.rafty.vertx.scenario.OldDiskTest;
 import io.rafty.vertx.scenario.StalledVoterTest;
 import io.rafty.vertx.scenario.Story;
 import java.util.List;
@@ -38,12 +39,21 @@ final class FieldMutations {
         StalledVoterTest::aFollowerLeavesAndCommandsGoOn),
       bug("A heartbeat answers the roll call of a removal", "protocol/Reconfiguration",
         "leader.matchIndex(id) >= proof", "true", StalledVoterTest::new,
-        StalledVoterTest::thatHoldsIfNoWriteHasShownTheStallYet));
+        StalledVoterTest::thatHoldsIfNoWriteHasShownTheStallYet),
+      bug("A leader believes acknowledgements that the follower has lost", "protocol/Leadership",
+        "      storing.refused(follower, sent);\n", "", OldDiskTest::new,
+        OldDiskTest::itIsBroughtUpToDateWithoutAnElection),
+      bug("A server with an old disk votes by what is left of its log", "protocol/Hearsay",
+        "return caughtUp || (", "return true || (", OldDiskTest::new,
+        OldDiskTest::itElectsNobodyWhoLacksWhatItHadAcknowledged),
+      bug("A server with an old disk votes twice in a term", "protocol/Hearsay", "request.term() != ledTerm && ", "",
+        OldDiskTest::new, OldDiskTest::itDoesNotVoteAgainInTheTermOfItsLeader));
   }
 
   private static <S extends Story> Mutation bug(String name, String file, String text, String instead,
                                                 Supplier<S> stories, Consumer<S> test) {
-    return edit(name, "The field", file, text, instead, Story.UNTRUE, "liveness", "log matching", "election safety")
+    return edit(name, "The field", file, text, instead, Story.UNTRUE, "liveness", "log matching", "election safety",
+      "leader completeness")
       .by(Story.trial(stories, test));
   }
 }

@@ -38,7 +38,8 @@ final class MembershipMutations {
         "one change at a time").byScenario("configuration-cut-off"),
       edits("Acknowledgements from before a lost disk count", "Dissertation 11.7.2", List.of(
         new Edit("protocol/Followers", "known.server().equals(member.serverId())", "known.matchIndex() >= 0"),
-        new Edit("protocol/Followers", ".filter(each -> each.server().equals(server))", "")),
+        new Edit("protocol/Followers", ".filter(each -> each.server().equals(server))", ""),
+        new Edit("protocol/Leadership", "      storing.refused(follower, sent);\n", "")),
         "liveness", "committed entries").byScenario("flipped-bit"),
       edit("A server that has lost its disk keeps its vote", "Dissertation 4.1, 11.7.2", "protocol/MembershipChanges",
         "MemberRole.of(false, request.witness())", "MemberRole.of(true, request.witness())", "one change at a time"),
