@@ -39,6 +39,7 @@ final class Applier {
   private final FailedMachine failedMachine;
   private final Digests digests;
   private final BlockedApply blocked;
+  private final Pace pace;
   private final Supplier<Future<Buffer>> apply;
   private Optional<Runnable> interruption = Optional.empty();
   private List<LogEntry> batch = List.of();
@@ -47,7 +48,10 @@ final class Applier {
   private long appliedTo;
   private long appliedBytes;
   private long appliedEntries;
+  private long appliedCommands;
   private int resultBytes;
+  /** The commands that have completed at once since the thread was last free. */
+  private long inARow;
   /** The last entry in the restored state, if the log does not reach that far yet; otherwise 0. */
   private long ahead;
   private boolean busy;
@@ -61,7 +65,7 @@ final class Applier {
    * @param advanced   called after each command that completed asynchronously, before its result is returned
    */
   Applier(NodeContext context, RaftCore core, Proposals proposals, Reads reads, FailedMachine failedMachine,
-          Digests digests, LongFunction<Future<?>> batchEnded, Runnable advanced) {
+          Digests digests, Pace pace, LongFunction<Future<?>> batchEnded, Runnable advanced) {
     this.context = context;
     this.thread = context.thread();
     this.core = core;
@@ -71,6 +75,7 @@ final class Applier {
     this.advanced = advanced;
     this.failedMachine = failedMachine;
     this.digests = digests;
+    this.pace = pace;
     this.blocked = new BlockedApply(context, context.lines()::advise);
     this.appliedTo = core.lastApplied();
     this.apply = () -> context.machine().apply(applying.index(), applying.data());
@@ -185,6 +190,7 @@ final class Applier {
     long most = Math.min(writesTakeTime ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
     batch = entries.subList(0, (int) Math.min(entries.size(), most));
     next = 0;
+    pace.begin();
     applyBatch();
   }
 
@@ -235,6 +241,9 @@ final class Applier {
           resultBytes = 0;
           return this::yieldTurn;
         }
+        if (++inARow >= pace.slice()) {
+          return this::rest;
+        }
       } else {
         if (entry.type() == EntryType.NO_OP) {
           context.machine().commandCheck().opened(entry);
@@ -250,6 +259,12 @@ final class Applier {
     context.env().execute(() -> thread.run(this::continueBatch));
   }
 
+  /** A timer, since an event loop may run its tasks for a second before it reads from the network. */
+  private void rest() {
+    inARow = 0;
+    context.env().schedule(1, () -> thread.run(this::continueBatch));
+  }
+
   /** Passes consecutive commands to a state machine that takes them in one call. */
   private Runnable applyTogether(Batch together) {
     List<LogEntry> entries = batch.subList(next, next + together.size());
@@ -257,6 +272,7 @@ final class Applier {
     List<Long> skipped = core.appliedState().passedOver();
     long last = entries.get(entries.size() - 1).index();
     reads.applying();
+    pace.batchCalled();
     blocked.callBegins();
     Future<Void> applied = thread.ask(together::apply);
     blocked.callEnded(entries.get(0).index(), last);
@@ -277,6 +293,7 @@ final class Applier {
   }
 
   private void finishBatch() {
+    pace.end(appliedCommands);
     batch = List.of();
     next = 0;
     if (interruption.isPresent()) {
@@ -289,6 +306,8 @@ final class Applier {
     endBatch();
     if (appliedTo < core.applicable()) {
       context.env().execute(() -> thread.run(this::advance));
+    } else {
+      inARow = 0;
     }
   }
 
@@ -299,6 +318,7 @@ final class Applier {
   }
 
   private void await(LogEntry entry, Future<Buffer> result) {
+    inARow = 0;
     thread.back(result, buffer -> {
       failedMachine.applied(entry.index());
       context.machine().settle();
@@ -319,6 +339,7 @@ final class Applier {
 
   /** Continues after a pause. An operator may have asked to skip an entry meanwhile: the batch ends before it. */
   private void continueBatch() {
+    pace.reached(appliedCommands);
     long left = core.applicable() - appliedTo;
     if (batch.size() - next > left) {
       batch = batch.subList(0, next + (int) left);
@@ -333,6 +354,7 @@ final class Applier {
     appliedTo = entry.index();
     appliedBytes += entry.size();
     appliedEntries++;
+    appliedCommands += entry.type() == EntryType.COMMAND ? 1 : 0;
   }
 
   private void answer(LogEntry entry, Buffer result) {

@@ -20,6 +20,7 @@ final class LeaderRouting implements RequestTable.Performer {
   private final RaftOptions options;
   private final RaftCore core;
   private final Proposals proposals;
+  private final Admission admission;
   private final PendingReplies replies;
   private final Outbound outbound;
   private final Runnable input;
@@ -33,12 +34,13 @@ final class LeaderRouting implements RequestTable.Performer {
    * @param input called when the protocol has new input
    * @param rearm called when there is a new deadline
    */
-  LeaderRouting(NodeContext context, RaftCore core, Proposals proposals, PendingReplies replies, Outbound outbound,
-                Runnable input, Runnable rearm, AtomicInteger busyLeaders) {
+  LeaderRouting(NodeContext context, RaftCore core, Proposals proposals, Pace pace, PendingReplies replies,
+                Outbound outbound, Runnable input, Runnable rearm, AtomicInteger busyLeaders) {
     this.context = context;
     this.options = context.options();
     this.core = core;
     this.proposals = proposals;
+    this.admission = new Admission(options, pace, proposals);
     this.replies = replies;
     this.outbound = outbound;
     this.input = input;
@@ -139,6 +141,10 @@ final class LeaderRouting implements RequestTable.Performer {
   }
 
   private long propose(long now, Buffer envelope) {
+    long backlog = core.appliedState().backlog();
+    if (!admission.isShort(backlog) && core.takesCommands()) {
+      admission.admit(now, backlog, () -> context.machine().isUrgent(envelope));
+    }
     long most = options.getMaxPendingBytes();
     // An entry takes more memory than its request. So the limit for requests does not keep this room for urgent ones.
     if (core.uncommittedBytes() > most && envelope.length() <= RequestLimits.URGENT + Envelope.MAX_OVERHEAD

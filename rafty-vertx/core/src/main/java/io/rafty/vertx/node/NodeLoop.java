@@ -62,6 +62,7 @@ final class NodeLoop {
   private final FailedMachine failedMachine;
   private final Digests digests;
   private final ReplicaCheck check;
+  private final Pace pace;
   private final Applier applier;
   private final Snapshots snapshots;
   private final Discovery discovery;
@@ -96,7 +97,8 @@ final class NodeLoop {
     core.appliedState().openWith(machine.commandCheck().opening());
     this.replies = new PendingReplies(env);
     this.outbound = new Outbound(context, core, peerCache, instrumentation, this::input);
-    this.routing = new LeaderRouting(context, core, proposals, replies, outbound, this::input, this::rearm,
+    this.pace = new Pace(env, options);
+    this.routing = new LeaderRouting(context, core, proposals, pace, replies, outbound, this::input, this::rearm,
       busyLeaders);
     this.farewell = new Farewell(context, core, routing, this::input);
     this.operations = new RequestTable(StateMachines.UNNAMED, env, thread, options, limits, routing);
@@ -107,7 +109,7 @@ final class NodeLoop {
     this.digests = new Digests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, announcer.events(), failedMachine, snapshots,
       successor -> operations.request(CommandRequest.Kind.TRANSFER, Buffer.buffer(successor)), this::input);
-    this.applier = new Applier(context, core, proposals, reads, failedMachine, digests,
+    this.applier = new Applier(context, core, proposals, reads, failedMachine, digests, pace,
       bytes -> machine.isAheadOf(core.lastApplied()) ? Future.succeededFuture() : snapshots.consider(bytes),
       this::publish);
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))

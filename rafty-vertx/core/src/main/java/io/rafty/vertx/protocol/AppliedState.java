@@ -79,6 +79,11 @@ public final class AppliedState {
     return lastApplied;
   }
 
+  /** How many entries of the log have yet to be applied one by one. */
+  public long backlog() {
+    return replica.log().lastIndex() - Math.max(lastApplied, restoredTo);
+  }
+
   /** Every entry up to {@code index} was applied, or skipped as decided. */
   public void appliedTo(long index) {
     Invariant.check(index > lastApplied, "entries are applied in order", index, lastApplied);

@@ -305,6 +305,11 @@ public final class RaftCore {
     return leader().propose(command, most);
   }
 
+  /** False if this server would send the caller of a command to another one. */
+  public boolean takesCommands() {
+    return leadership.isPresent() && !leadership.get().yielding() && replica.applied().failedAt() == 0;
+  }
+
   /** The bytes of the entries that this leader has appended and not committed yet. */
   public long uncommittedBytes() {
     return leadership.isPresent() ? leadership.get().uncommittedBytes() : 0;

@@ -5,6 +5,7 @@ import static io.rafty.vertx.sim.mutation.Mutation.edit;
 import io.rafty.vertx.scenario.LoneStartTest;
 import io.rafty.vertx.scenario.LostReadIndexTest;
 import io.rafty.vertx.scenario.OldDiskTest;
+import io.rafty.vertx.scenario.OverloadTest;
 import io.rafty.vertx.scenario.StalledVoterTest;
 import io.rafty.vertx.scenario.Story;
 import java.util.List;
@@ -47,7 +48,14 @@ final class FieldMutations {
         "return caughtUp || (", "return true || (", OldDiskTest::new,
         OldDiskTest::itElectsNobodyWhoLacksWhatItHadAcknowledged),
       bug("A server with an old disk votes twice in a term", "protocol/Hearsay", "request.term() != ledTerm && ", "",
-        OldDiskTest::new, OldDiskTest::itDoesNotVoteAgainInTheTermOfItsLeader));
+        OldDiskTest::new, OldDiskTest::itDoesNotVoteAgainInTheTermOfItsLeader),
+      bug("A leader takes commands that it cannot apply in time", "node/LeaderRouting", "!admission.isShort(backlog)",
+        "false", OverloadTest::new, OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
+      bug("The queue stays as long as the timeout during an overload", "node/Admission",
+        "now - rejectedAt < CALM_MILLIS", "false", OverloadTest::new,
+        OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
+      bug("A burst is taken for an overload", "node/Admission", "now - rejectedAt < CALM_MILLIS", "true",
+        OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload));
   }
 
   private static <S extends Story> Mutation bug(String name, String file, String text, String instead,

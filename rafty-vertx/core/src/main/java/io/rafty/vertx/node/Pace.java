@@ -1,0 +1,126 @@
+package io.rafty.vertx.node;
+
+import io.rafty.vertx.RaftOptions;
+import java.util.Arrays;
+
+/**
+ * Measures how long the state machine takes for an entry. Only the time in which it has work counts. The clock is read
+ * for each batch, and for a single command only if that did not complete at once.
+ */
+final class Pace {
+
+  private static final int SAMPLES = 16;
+  /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
+  private static final int FEWEST = 6;
+  private static final long SAMPLE_NANOS = 10_000_000;
+  private static final int SAMPLE_ENTRIES = 1024;
+  /** A state machine that takes batches may need no longer for a large one than for a small one. */
+  private static final int CALLS_FOR_ANY_BACKLOG = 8;
+  /** Fewer entries in a slow sample may mean no more than that the process was paused. */
+  private static final int MANY = 64;
+  private static final double NANOS_PER_MILLI = 1e6;
+
+  private record Sample(long nanos, long entries, long calls) {
+
+    double each() {
+      return (double) nanos / entries;
+    }
+  }
+
+  private final Env env;
+  private final int largestBatch;
+  private final long sliceMillis;
+  private final Sample[] samples = new Sample[SAMPLES];
+  private long taken;
+  private boolean working;
+  private long since;
+  private long applied;
+  private long nanos;
+  private long entries;
+  private long calls;
+  private Sample usual = new Sample(0, 0, 0);
+  private double millisPerEntry;
+  private double millisPerCall;
+  private long slice = Long.MAX_VALUE;
+
+  Pace(Env env, RaftOptions options) {
+    this.env = env;
+    this.largestBatch = options.getMaxEntriesPerAppend();
+    this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
+  }
+
+  /** The state machine gets work. */
+  void begin() {
+    working = true;
+    since = env.nanos();
+  }
+
+  /** The state machine gets several commands in one call. */
+  void batchCalled() {
+    calls++;
+  }
+
+  /** So many commands have been applied since the node started. */
+  void reached(long total) {
+    if (!working || total == applied) {
+      return;
+    }
+    long now = env.nanos();
+    nanos += now - since;
+    entries += total - applied;
+    since = now;
+    applied = total;
+    if (taken < FEWEST && entries >= MANY) {
+      slice = sliceAt(nanos / NANOS_PER_MILLI / entries);
+    }
+    if (nanos >= SAMPLE_NANOS || entries >= SAMPLE_ENTRIES) {
+      samples[(int) (taken++ % SAMPLES)] = new Sample(nanos, entries, calls);
+      nanos = 0;
+      entries = 0;
+      calls = 0;
+      estimate();
+    }
+    if (taken >= FEWEST) {
+      millisPerEntry = (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.entries() + entries);
+      millisPerCall = usual.calls() == 0 ? 0 : (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.calls() + calls);
+      slice = sliceAt(millisPerEntry);
+    }
+  }
+
+  private long sliceAt(double millisEach) {
+    return Math.max(1, (long) (sliceMillis / millisEach));
+  }
+
+  /** How many commands may hold the node's thread in a row, before heartbeats and new requests need their turn. */
+  long slice() {
+    return slice;
+  }
+
+  /** The state machine has no more work. */
+  void end(long total) {
+    reached(total);
+    working = false;
+  }
+
+  /** Leaves out the slowest samples: one long command, or a pause of the process, says nothing about the next. */
+  private void estimate() {
+    Sample[] sorted = Arrays.copyOf(samples, (int) Math.min(taken, SAMPLES));
+    Arrays.sort(sorted, (one, other) -> Double.compare(one.each(), other.each()));
+    long allNanos = 0;
+    long allEntries = 0;
+    long allCalls = 0;
+    for (int i = 0; i < sorted.length - 2; i++) {
+      allNanos += sorted[i].nanos();
+      allEntries += sorted[i].entries();
+      allCalls += sorted[i].calls();
+    }
+    usual = new Sample(allNanos, allEntries, allCalls);
+  }
+
+  /** How many milliseconds so many entries will take; 0 as long as that is not known. */
+  long millisFor(long backlog) {
+    double singly = backlog * millisPerEntry;
+    return (long) (millisPerCall == 0 ? singly
+      : Math.min(singly, millisPerCall * Math.max(CALLS_FOR_ANY_BACKLOG, backlog / largestBatch)));
+  }
+}

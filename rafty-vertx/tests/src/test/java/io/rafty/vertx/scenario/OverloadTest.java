@@ -1,0 +1,134 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.sim.SimCluster;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** A state machine gets more commands than it can apply. Each command says how many milliseconds it takes. */
+public class OverloadTest extends Story {
+
+  private SimCluster measured() {
+    SimCluster cluster = newCluster();
+    cluster.machines(() -> new TimedMachine(cluster, command -> command.equals("urgent") ? 0 : Long.parseLong(command)))
+      .start("1", "2", "3");
+    for (int i = 0; i < 10; i++) {
+      write(cluster, "10");
+    }
+    return cluster;
+  }
+
+  /** Sends 200 commands a second. Each rejection must come at once. */
+  private static List<Future<Buffer>> load(SimCluster cluster, String id, int seconds, IntFunction<String> commands) {
+    List<Future<Buffer>> sent = new ArrayList<>();
+    List<Boolean> atOnce = new ArrayList<>();
+    for (int i = 0; i < 200 * seconds; i++) {
+      long began = cluster.world().millis();
+      sent.add(cluster.request(id, commands.apply(i)).onFailure(why -> atOnce.add(!(why instanceof RejectedException)
+        || cluster.world().millis() - began < 20)));
+      cluster.run(5);
+    }
+    assertTrue(atOnce.stream().allMatch(quick -> quick), "rejections come at once");
+    return sent;
+  }
+
+  private static List<Future<Buffer>> burst(SimCluster cluster, int count, String command) {
+    List<Future<Buffer>> sent = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      sent.add(cluster.request(leader(cluster).id(), command));
+    }
+    return sent;
+  }
+
+  private static long answered(List<Future<Buffer>> sent) {
+    return sent.stream().filter(Future::succeeded).count();
+  }
+
+  private static long rejected(List<Future<Buffer>> sent) {
+    return sent.stream().filter(each -> each.cause() instanceof RejectedException).count();
+  }
+
+  private static void bearsTwiceItsCapacity(SimCluster cluster, String id) {
+    long term = leader(cluster).state().term();
+    List<Future<Buffer>> sent = load(cluster, id, 12, i -> "10");
+    cluster.run(1000);
+
+    assertTrue(answered(sent) >= 1150, () -> answered(sent) + " answered");
+    assertEquals(sent.size(), answered(sent) + rejected(sent), "no outcome is open or unknown");
+    cluster.runUntil("latency is normal", 30, cluster.request(id, "10")::succeeded);
+    assertEquals(term, leader(cluster).state().term());
+  }
+
+  @Test
+  public void atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest() {
+    SimCluster cluster = measured();
+    bearsTwiceItsCapacity(cluster, leader(cluster).id());
+  }
+
+  @Test
+  public void thatHoldsThroughAFollower() {
+    SimCluster cluster = measured();
+    bearsTwiceItsCapacity(cluster, followers(cluster).get(0).id());
+  }
+
+  @Test
+  public void commandsOfVeryDifferentCostAreAnsweredToo() {
+    SimCluster cluster = measured();
+    IntFunction<String> mixed = i -> cluster.world().split("cost " + i).nextInt(20) == 0 ? "200" : "1";
+    load(cluster, leader(cluster).id(), 15, mixed);
+    List<Future<Buffer>> sent = load(cluster, leader(cluster).id(), 10, mixed);
+    cluster.run(5000);
+
+    assertTrue(answered(sent) >= 730, () -> answered(sent) + " answered");
+    assertEquals(sent.size(), answered(sent) + rejected(sent));
+  }
+
+  @Test
+  public void aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload() {
+    SimCluster cluster = measured();
+    List<Future<Buffer>> tooMany = burst(cluster, 2000, "10");
+    cluster.run(5000);
+    assertEquals(2000, answered(tooMany) + rejected(tooMany));
+
+    List<Future<Buffer>> sent = burst(cluster, 440, "10");
+    cluster.run(5000);
+    assertEquals(440, answered(sent));
+  }
+
+  @Test
+  public void oneLongCommandDoesNotLowerTheBound() {
+    SimCluster cluster = measured();
+    write(cluster, "3000");
+
+    List<Future<Buffer>> sent = burst(cluster, 400, "10");
+    cluster.run(5000);
+    assertEquals(400, answered(sent));
+  }
+
+  @Test
+  public void theBoundRisesWhenTheStateMachineGetsFaster() {
+    SimCluster cluster = measured();
+    burst(cluster, 200, "1");
+    cluster.run(1000);
+
+    List<Future<Buffer>> sent = burst(cluster, 2000, "1");
+    cluster.run(5000);
+    assertEquals(2000, answered(sent));
+  }
+
+  @Test
+  public void anUrgentCommandIsNotRejected() {
+    SimCluster cluster = measured();
+    burst(cluster, 1000, "10");
+    cluster.run(500);
+
+    write(cluster, "urgent");
+  }
+}
