@@ -320,6 +320,7 @@ final class NodeLoop {
     ready.replies().forEach(replies::reply);
     failedMachine.settle();
     reads.settle();
+    core.appliedState().delay(pace.delay(core.appliedState().committedBacklog()));
     applier.advance();
     if (snapshots.wishes().any() || digests.wanted()) {
       applier.pause();

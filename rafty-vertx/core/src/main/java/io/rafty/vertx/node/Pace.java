@@ -117,6 +117,12 @@ final class Pace {
     usual = new Sample(allNanos, allEntries, allCalls);
   }
 
+  /** How long a command would wait behind so many entries: as measured, or as the current call has taken already. */
+  long delay(long backlog) {
+    return backlog <= 0 || !working ? millisFor(Math.max(0, backlog))
+      : Math.max(millisFor(backlog), (long) ((env.nanos() - since) / NANOS_PER_MILLI));
+  }
+
   /** How many milliseconds so many entries will take; 0 as long as that is not known. */
   long millisFor(long backlog) {
     double singly = backlog * millisPerEntry;

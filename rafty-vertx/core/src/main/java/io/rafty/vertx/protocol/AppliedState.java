@@ -34,6 +34,7 @@ public final class AppliedState {
   private long restoreBegan;
   private long lastApplied;
   private long failedAt;
+  private long delay;
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
   private Buffer opening = Buffer.buffer();
@@ -82,6 +83,26 @@ public final class AppliedState {
   /** How many entries of the log have yet to be applied one by one. */
   public long backlog() {
     return replica.log().lastIndex() - Math.max(lastApplied, restoredTo);
+  }
+
+  /** How many of them could be applied now. */
+  public long committedBacklog() {
+    return lastApplicable() - Math.max(lastApplied, restoredTo);
+  }
+
+  /** Sets how many milliseconds the state machine will need for the committed entries. */
+  public void delay(long millis) {
+    delay = millis;
+  }
+
+  /** How long a command would wait for this state machine; 0 if that is not worth mentioning. */
+  long delay() {
+    return unavailable() ? Integer.MAX_VALUE : delay > replica.options().getHeartbeatInterval() ? delay : 0;
+  }
+
+  /** True if the state machine works, but so far behind that an election would cost callers less than waiting. */
+  boolean farBehind() {
+    return !unavailable() && delay > replica.options().getMaxElectionTimeout();
   }
 
   /** Every entry up to {@code index} was applied, or skipped as decided. */

@@ -83,6 +83,10 @@ final class ElectionTimer {
     questions = QUESTIONS;
     long earliest = replica.options().isLeaseReads()
       ? heardFromLeader + times * replica.options().getMinElectionTimeout() : replica.now();
+    if (replica.applied().farBehind()) {
+      // after all questions of the others
+      earliest += QUESTIONS * turn() * successors().size();
+    }
     electionDeadline = Math.min(electionDeadline, earliest + turn() / EARLY + turn() * place(replica.selfId()));
     getReady();
   }

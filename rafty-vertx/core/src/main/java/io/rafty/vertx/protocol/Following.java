@@ -37,7 +37,7 @@ final class Following {
   private void acknowledge(long call, AppendEntries request, long matching) {
     long match = request.entries().isEmpty() ? Math.min(matching, replica.log().durableIndex()) : matching;
     replica.replyWhenDurable(match,
-      new Ready.AppendReply(call, new AppendEntriesResponse(replica.term(), true, match, 0, 0)));
+      new Ready.AppendReply(call, AppendEntriesResponse.stored(replica.term(), match, replica.applied().delay())));
   }
 
   private void store(LogEntry entry) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Decides who should lead instead of this server. That is a voter of higher priority that has kept up for an election
  * timeout; instead of a witness, any voter; and instead of a server whose disk is stalled or whose state is
- * unavailable, any voter that can do better.
+ * unavailable or far behind, any voter that can do better.
  */
 final class LeaderPreference {
 
@@ -24,6 +24,7 @@ final class LeaderPreference {
 
   /** A server leads for at least so many election timeouts before it hands over because of its disk. */
   private static final int SETTLED = 2;
+  private static final int MUCH_SOONER = 4;
 
   private final Replica replica;
   private final Map<String, Long> levelSince = new TreeMap<>();
@@ -33,6 +34,8 @@ final class LeaderPreference {
   private long notBefore = Progress.NEVER;
   private List<Member> quick = List.of();
   private long quickAfter = -1;
+  private long outdoneIn;
+  private long relieveAt;
   /** Servers that were asked to lead instead of this one, and have not taken over. */
   private final Set<String> asked = new HashSet<>();
 
@@ -40,17 +43,48 @@ final class LeaderPreference {
     this.replica = replica;
   }
 
-  /** The voter that can take over best: it has all committed entries if any has, and the highest priority. */
+  /**
+   * The voter that can take over best: it could answer soonest, has all committed entries if any has, and the highest
+   * priority.
+   */
   Optional<String> best(Leadership leader) {
     return best(leader, List.of());
   }
 
   private Optional<String> best(Leadership leader, Collection<String> except) {
     return candidates(leader).filter(member -> !except.contains(member.id()))
-      .max(Comparator.<Member, Boolean>comparing(
-        member -> leader.matchIndex(member.id()) >= replica.commitIndex())
+      .max(Comparator.<Member, Boolean>comparing(member -> leader.keepsUp(member.id()))
+        .thenComparing(member -> farBehind(member.id(), leader) ? -delay(member.id(), leader) : 0)
+        .thenComparing(member -> leader.matchIndex(member.id()) >= replica.commitIndex())
         .thenComparing(Member::priority).thenComparing(member -> leader.matchIndex(member.id())))
       .map(Member::id);
+  }
+
+  /** How many milliseconds a member needs to apply its log. */
+  static long delay(String id, Leadership leader) {
+    return leader.progress(id).map(Progress::applyDelay).orElse(0L);
+  }
+
+  boolean farBehind(String id, Leadership leader) {
+    return delay(id, leader) > replica.options().getMaxElectionTimeout();
+  }
+
+  /**
+   * A voter that would answer much sooner than this server, which is far behind in applying. It must have been so for a
+   * while: a burst reaches the leader first, and if all are slow, a change of leader only adds to the delay.
+   */
+  private Optional<String> abler(Leadership leader) {
+    Optional<String> abler = !replica.applied().farBehind() ? Optional.empty() : best(leader)
+      .filter(id -> leader.keepsUp(id) && delay(id, leader) < replica.applied().delay() / MUCH_SOONER);
+    if (abler.isEmpty() || outdoneIn != replica.term()) {
+      outdoneIn = abler.isEmpty() ? 0 : replica.term();
+      relieveAt = replica.now() + replica.options().getMinElectionTimeout();
+    }
+    if (replica.now() < relieveAt) {
+      return Optional.empty();
+    }
+    relieveAt = replica.now() + PATIENCE * replica.options().getMaxElectionTimeout();
+    return abler;
   }
 
   private Stream<Member> candidates(Leadership leader) {
@@ -66,7 +100,7 @@ final class LeaderPreference {
     if (replica.applied().unavailable()) {
       return healthy(leader);
     }
-    Optional<String> quicker = quicker(leader);
+    Optional<String> quicker = quicker(leader).or(() -> abler(leader));
     if (quicker.isPresent()) {
       return quicker;
     }
@@ -91,7 +125,8 @@ final class LeaderPreference {
     long durable = replica.log().durableIndex();
     if (quickAfter != durable && replica.diskSilentFor(slow / 2)) {
       quickAfter = durable;
-      quick = candidates(leader).filter(member -> leader.matchIndex(member.id()) > durable).toList();
+      quick = candidates(leader).filter(member -> leader.matchIndex(member.id()) > durable)
+        .filter(member -> !farBehind(member.id(), leader)).toList();
     }
     return replica.diskSilentFor(slow) && leader.hasLedFor(SETTLED * replica.options().getMaxElectionTimeout())
       ? quick.stream().max(Comparator.comparing(Member::priority)).map(Member::id) : Optional.empty();
@@ -149,6 +184,7 @@ final class LeaderPreference {
       levelSince.clear();
       candidates(leader).filter(member -> member.priority() > own)
         .filter(member -> leader.matchIndex(member.id()) >= sampledLastIndex)
+        .filter(member -> delay(member.id(), leader) <= replica.options().getMinElectionTimeout())
         .forEach(member -> levelSince.put(member.id(), before.getOrDefault(member.id(), replica.now())));
       sampledLastIndex = replica.log().lastIndex();
       sampledAt = replica.now();

@@ -76,6 +76,11 @@ final class LeaderTasks {
     if (!leader.heardRecently(id)) {
       throw replica.invalid("'" + id + "' has not been heard from recently and cannot take over");
     }
+    long delay = LeaderPreference.delay(id, leader);
+    if (preference.farBehind(id, leader) && delay < Integer.MAX_VALUE && delay / 2 > replica.applied().delay()) {
+      throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' needs about " + delay + " ms to apply"
+        + " its log, and could answer nothing until then: retry when it has caught up", replica.selfId());
+    }
     return id;
   }
 

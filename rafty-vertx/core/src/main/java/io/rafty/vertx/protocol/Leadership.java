@@ -211,6 +211,7 @@ final class Leadership {
       storing.refused(follower, sent);
     }
     if (response.success()) {
+      follower.applyDelay(response.applyDelay());
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
         && !awaitsSnapshot(follower, response.matchIndex())) {
         follower.matched(response.matchIndex());

@@ -44,6 +44,7 @@ final class Progress {
   private long levelAt = NEVER;
   private long calledAt = NEVER;
   private boolean failing;
+  private long applyDelay;
 
   Progress(ServerId server, int window, long nextIndex, boolean probing) {
     this.server = server;
@@ -173,6 +174,15 @@ final class Progress {
 
   void timeoutFactor(int answered) {
     timeoutFactor = answered;
+  }
+
+  /** How many milliseconds the follower needs to apply its log, by its last answer. */
+  long applyDelay() {
+    return applyDelay;
+  }
+
+  void applyDelay(long answered) {
+    applyDelay = answered;
   }
 
   long lastHeard() {

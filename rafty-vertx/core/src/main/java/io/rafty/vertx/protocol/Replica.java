@@ -295,10 +295,11 @@ final class Replica {
 
   /**
    * A random election timeout, drawn anew each time so that votes seldom split (Raft paper, section 5.2). A server
-   * whose state is unavailable waits longer than all others, and a witness longer still.
+   * whose state is unavailable or far behind waits longer than all others, and a witness longer still.
    */
   long electionTimeout() {
-    long others = (options.isWitness() ? 2 : applied.unavailable() ? 1 : 0) * options.getMaxElectionTimeout();
+    boolean late = applied.unavailable() || applied.farBehind();
+    long others = (options.isWitness() ? 2 : late ? 1 : 0) * options.getMaxElectionTimeout();
     return others + random.nextLong(options.getMinElectionTimeout(), options.getMaxElectionTimeout() + 1);
   }
 

@@ -6,6 +6,7 @@ import io.rafty.vertx.scenario.LoneStartTest;
 import io.rafty.vertx.scenario.LostReadIndexTest;
 import io.rafty.vertx.scenario.OldDiskTest;
 import io.rafty.vertx.scenario.OverloadTest;
+import io.rafty.vertx.scenario.ReplayTest;
 import io.rafty.vertx.scenario.StalledVoterTest;
 import io.rafty.vertx.scenario.Story;
 import java.util.List;
@@ -55,7 +56,16 @@ final class FieldMutations {
         "now - rejectedAt < CALM_MILLIS", "false", OverloadTest::new,
         OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
       bug("A burst is taken for an overload", "node/Admission", "now - rejectedAt < CALM_MILLIS", "true",
-        OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload));
+        OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload),
+      bug("A preferred server leads while it replays its log", "protocol/LeaderPreference",
+        "delay(member.id(), leader) <= replica.options().getMinElectionTimeout()", "true", ReplayTest::new,
+        ReplayTest::thePreferredServerLeadsOnlyOnceItHasApplied),
+      bug("A leader hands over to a server that replays its log", "protocol/LeaderPreference",
+        "-delay(member.id(), leader) : 0", "0L : 0", ReplayTest::new, ReplayTest::aLeaderThatChoosesPassesItOver),
+      bug("A server that replays its log campaigns first", "protocol/ElectionTimer", "replica.applied().farBehind()",
+        "false", ReplayTest::new, ReplayTest::itLetsTheOtherCampaignWhenTheLeaderDies),
+      bug("A leader that replays its log stays", "protocol/LeaderPreference", ".or(() -> abler(leader))", "",
+        ReplayTest::new, ReplayTest::electedBeforeItKnowsItsSpeedItHandsOver));
   }
 
   private static <S extends Story> Mutation bug(String name, String file, String text, String instead,
