@@ -63,7 +63,7 @@ public final class SnapshotOptions {
     return this;
   }
 
-  /** Bytes of a snapshot in one message. A server holds one such piece in memory at a time. */
+  /** Most bytes of a snapshot in one message. */
   public int getChunkBytes() {
     return chunkBytes;
   }

@@ -79,7 +79,8 @@ final class Batch {
       return;
     }
     sent = true;
-    long timer = vertx.setTimer(limits.idleTimeout(), late -> end("no answer within " + limits.idleTimeout() + " ms"));
+    long patience = limits.idleTimeout() + (bytes() > Backlog.BULK ? bytes() / Link.SLOW : 0);
+    long timer = vertx.setTimer(patience, late -> end("no answer within " + patience + " ms"));
     end.future().onSuccess(ended -> {
       vertx.cancelTimer(timer);
       if (!ended.why().isEmpty()) {

@@ -59,6 +59,11 @@ final class ClientExchange {
     /** The exchange has ended, or was never opened; its open requests fail next. Not called once it is retired. */
     default void ended(ClientExchange ended, String why) {
     }
+
+    /** The milliseconds that a request of this size may need to reach the server, beyond the usual timeouts. */
+    default long travelTime(int bytes) {
+      return 0;
+    }
   }
 
   private static final int SILENT_TICKS = 2;
@@ -173,7 +178,8 @@ final class ClientExchange {
   /** Detects silence. The idle timeout of Vert.x does not suit a stream, because each arriving piece shortens it. */
   private void listen() {
     silentTicks++;
-    if (silentTicks > SILENT_TICKS) {
+    if (silentTicks > SILENT_TICKS
+      && (silentTicks - SILENT_TICKS) * idleTimeout > SILENT_TICKS * owner.travelTime(largest())) {
       end("silent for more than " + idleTimeout + " ms");
     }
   }
@@ -257,6 +263,16 @@ final class ClientExchange {
   /** A counter that grows with all data that arrives. */
   long heard() {
     return heard;
+  }
+
+  /** The weight of the largest request without an answer. */
+  int largest() {
+    return outstanding.values().stream().mapToInt(Request::weight).max().orElse(0);
+  }
+
+  /** About how many bytes of an incomplete answer have arrived. */
+  int arriving() {
+    return frames.held();
   }
 
   /** True if the server has ever agreed to the exchange. */

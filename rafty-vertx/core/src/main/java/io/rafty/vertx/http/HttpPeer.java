@@ -29,6 +29,7 @@ import java.util.function.Supplier;
  * a loss the next request opens it again, at most once per heartbeat interval, or twice if the server introduces
  * itself. Where a proxy holds the exchange back, ordinary requests are sent. If an exchange owes an answer and has been
  * silent for {@link RaftOptions#getMaxElectionTimeout()}, the peer tries a second one, and uses it for later requests.
+ * While more than 64 KiB are unanswered, heartbeats and votes take an exchange of their own.
  *
  * <p>Connection failures are reported as {@link UnknownOutcomeException}, rejections by the server as {@link
  * RejectedException}. A command that was certainly not sent is rejected too, so that it can be sent again. Open

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * The connection to another server, for one peer or for those of all groups: one exchange, which is opened again when
  * it is lost, or {@link Batches} where no exchange gets through. {@link HttpPeer} describes its behavior. All state
  * belongs to its context.
+ *
+ * <p>While bulk data is on its way, heartbeats, votes and other small requests take a <em>bypass</em>: a second link to
+ * the same server. Its exchange ends by itself when it is no longer used.
  */
 final class Link implements ClientExchange.Owner {
 
@@ -37,6 +40,9 @@ final class Link implements ClientExchange.Owner {
   /** While batches are in use, an exchange is tried again after so many timeouts for connecting. */
   private static final int RETRY_STREAMS = 10;
 
+  /** Bulk data is given the time that it takes at 1 Mbit/s, in bytes per millisecond, until that proves too short. */
+  static final int SLOW = 125;
+
   private final Vertx vertx;
   private final Context context;
   private final HttpClient client;
@@ -47,6 +53,11 @@ final class Link implements ClientExchange.Owner {
   private final OpenRequests requests;
   private final Outage outage;
   private final Batches batches;
+  private final Backlog backlog = new Backlog();
+  private Link bypass;
+  /** True if the server has not agreed to the last exchange. */
+  private boolean refused;
+  private int slowest = SLOW;
   private ClientExchange exchange;
   /** A second exchange while the first one is silent: the one that answers first stays in use. */
   private ClientExchange rival;
@@ -100,8 +111,33 @@ final class Link implements ClientExchange.Owner {
   }
 
   <Q, A> Future<A> call(PendingCall<Q, A> pending) {
-    onContext(() -> submit(pending));
+    onContext(() -> {
+      (bypasses(pending) ? bypass : this).submit(pending);
+      if (isCongested()) {
+        // at once, since connecting takes some round trips
+        openBypass();
+      }
+    });
     return pending.promise().future();
+  }
+
+  /** A bypass that cannot be opened is not used: a late heartbeat is better than none. */
+  private boolean bypasses(PendingCall<?, ?> call) {
+    return isCongested() && backlog.mayOvertake(call) && openBypass()
+      && !(Backlog.isCommand(call) && bypass.backlog.isCongested());
+  }
+
+  private boolean isCongested() {
+    return exchange != null && !heldBack && !closed
+      && (backlog.isCongested() || exchange.arriving() > Backlog.BULK);
+  }
+
+  private boolean openBypass() {
+    if (bypass == null) {
+      bypass = new Link(vertx, context, client, address, limits, security);
+    }
+    bypass.warmUp();
+    return bypass.exchange != null && !bypass.refused;
   }
 
   /** Opens the exchange, unless it is open already or the last attempt was too recent. */
@@ -147,9 +183,13 @@ final class Link implements ClientExchange.Owner {
     } else if (requests.full(call)) {
       call.notSent(Reason.OVERLOADED, requests + " to " + address + " are still unanswered");
     } else {
+      Optional<PendingCall<?, ?>> awaited = heldBack && backlog.isCongested() ? backlog.predecessor(call)
+        : Optional.empty();
       requests.begin(call);
+      backlog.begin(call);
       call.promise().future().onComplete((answer, failure) -> {
         requests.end(call);
+        backlog.end(call);
         proven |= isOfAMember(answer);
         if (!proven && renewalTimer == NO_TIMER && astray(answer, failure)) {
           renew();
@@ -157,7 +197,8 @@ final class Link implements ClientExchange.Owner {
           followName();
         }
       });
-      send(call);
+      // batches that share a slow link arrive in any order
+      awaited.ifPresentOrElse(before -> before.promise().future().onComplete(over -> send(call)), () -> send(call));
     }
   }
 
@@ -211,12 +252,14 @@ final class Link implements ClientExchange.Owner {
   }
 
   private void send(PendingCall<?, ?> call) {
-    if (heldBack) {
+    if (closed) {
+      call.notSent(Reason.STOPPED, "the connection to " + address + " is closed");
+    } else if (heldBack) {
       batches.send(call);
       warmUp();
     } else if (exchange != null) {
       exchange.send(call);
-      listen();
+      listen(0);
     } else if (target.isEmpty() || pauseTimer != NO_TIMER) {
       call.notSent(Reason.NO_LEADER, lastFailure);
     } else {
@@ -256,22 +299,42 @@ final class Link implements ClientExchange.Owner {
   /**
    * Watches for silence. After a network failure, TCP repeats lost data at growing intervals, up to seconds after the
    * network has recovered, while a new connection works at once. The old exchange is kept for its open answers, which
-   * may still arrive.
+   * may still arrive. A large message is silent while it travels, so it gets more time as long as the bypass works.
    */
-  private void listen() {
+  private void listen(long silentFor) {
     if (silenceTimer == NO_TIMER && exchange != null && exchange.isAwaited()) {
       ClientExchange awaited = exchange;
       long heard = awaited.heard();
+      long bypassed = bypass == null || bypass.exchange == null ? 0 : bypass.exchange.heard();
       silenceTimer = vertx.setTimer(limits.connectTimeout(), late -> {
         silenceTimer = NO_TIMER;
-        if (awaited == exchange && awaited.heard() == heard && !closed) {
+        boolean silent = awaited == exchange && awaited.heard() == heard && !closed;
+        if (silent && !travels(awaited, silentFor, bypassed)) {
           compete(target.orElseThrow());
         } else if (awaited.heard() != heard) {
           endRival();
         }
-        listen();
+        listen(silent ? silentFor + limits.connectTimeout() : 0);
       });
     }
+  }
+
+  /** True if a large message explains the silence. If its time is over, the link may be slower than was assumed. */
+  private boolean travels(ClientExchange silent, long silentFor, long bypassed) {
+    ClientExchange other = bypass == null ? null : bypass.exchange;
+    long time = travelTime(silent.largest());
+    if (time == 0 || other == null || !other.hasAgreed() || (other.isAwaited() && other.heard() == bypassed)) {
+      return false;
+    }
+    if (silentFor >= time) {
+      slowest = Math.max(SLOW / 16, slowest / 2);
+    }
+    return silentFor < time;
+  }
+
+  @Override
+  public long travelTime(int bytes) {
+    return bytes > Backlog.BULK / 4 ? bytes / slowest : 0;
   }
 
   /**
@@ -303,6 +366,7 @@ final class Link implements ClientExchange.Owner {
   @Override
   public void agreed(ClientExchange agreed) {
     outage.ended();
+    refused = false;
     batchAnswered = false;
     heldBack = false;
     if (agreed == rival) {
@@ -325,6 +389,7 @@ final class Link implements ClientExchange.Owner {
     exchange = null;
     endRival();
     lastFailure = address + ": " + why;
+    refused = !ended.hasAgreed();
     if (!ended.hasAgreed() && !heldBack && !closed) {
       outage.failed(why);
       if (!why.startsWith("not connected") && renewalTimer == NO_TIMER) {
@@ -359,6 +424,9 @@ final class Link implements ClientExchange.Owner {
       String why = "the connection to " + address + " is closed";
       Stream.concat(Stream.ofNullable(exchange), retired.stream()).toList().forEach(each -> each.end(why));
       batches.close(why);
+      if (bypass != null) {
+        bypass.close();
+      }
       done.complete();
     }));
   }

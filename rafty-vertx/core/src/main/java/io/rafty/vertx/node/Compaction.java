@@ -1,37 +1,57 @@
 package io.rafty.vertx.node;
 
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides how far the log is compacted after a snapshot. Entries between the last two snapshots are kept, so that a
  * follower that was away for a while does not need a snapshot. Compaction also waits for a live follower that is
- * further behind, but not forever. Entries after a snapshot that is being sent are kept until it has arrived, however
- * long that takes: otherwise the follower would need the next snapshot at once, and so on without end.
+ * further behind: for a few snapshots, and longer while it receives one or gains ground. Otherwise it would need the
+ * next snapshot at once, and so on without end. A follower that is too slow for that must not fill the disk.
  */
 final class Compaction {
 
   private static final int MOST_KEPT = 4;
 
+  /** For any follower, the log spans at most so many snapshots, or so many times the size of the last one sent. */
+  private static final int MOST_HELD = 16;
+
+  private record Taken(long index, long appliedBytes) {
+  }
+
   private final NodeContext context;
   private final RaftCore core;
-  private final LongSupplier oldestUnderWay;
-  private final Deque<Long> snapshots = new ArrayDeque<>();
+  private final Supplier<Optional<SnapshotTransfer>> oldestUnderWay;
+  private final LongSupplier appliedBytes;
+  private final Deque<Taken> snapshots = new ArrayDeque<>();
+  /** How many entries the slowest follower lacked at the last snapshot, if it held the log back. */
+  private long lag = Long.MAX_VALUE;
+  /** For how many more snapshots the log waits for it, if it gains no ground. */
+  private int grace;
+  private long sentBytes;
 
-  Compaction(NodeContext context, RaftCore core, Optional<SnapshotMeta> newest, LongSupplier oldestUnderWay) {
+  Compaction(NodeContext context, RaftCore core, Optional<SnapshotMeta> newest,
+             Supplier<Optional<SnapshotTransfer>> oldestUnderWay, LongSupplier appliedBytes) {
     this.context = context;
     this.core = core;
     this.oldestUnderWay = oldestUnderWay;
-    newest.ifPresent(meta -> snapshots.add(meta.lastIncludedIndex()));
+    this.appliedBytes = appliedBytes;
+    newest.ifPresent(this::add);
+  }
+
+  private void add(SnapshotMeta meta) {
+    snapshots.add(new Taken(meta.lastIncludedIndex(), appliedBytes.getAsLong()));
   }
 
   /** The last entry that the newest snapshot covers, 0 if there is none. */
   long newest() {
-    return snapshots.isEmpty() ? 0 : snapshots.getLast();
+    return snapshots.isEmpty() ? 0 : snapshots.getLast().index();
   }
 
   /** A leader's snapshot is durable. It will replace the log, unless that has all its entries, as on a witness. */
@@ -39,29 +59,43 @@ final class Compaction {
     if (meta.lastIncludedIndex() <= core.lastApplied()) {
       after(meta);
     } else {
-      snapshots.add(meta.lastIncludedIndex());
+      add(meta);
     }
   }
 
   /** A snapshot has replaced the log. */
   void replaced(SnapshotMeta meta) {
     snapshots.clear();
-    snapshots.add(meta.lastIncludedIndex());
+    add(meta);
   }
 
   /** A snapshot is durable: compacts the log. */
   void after(SnapshotMeta meta) {
     long last = newest();
-    snapshots.add(meta.lastIncludedIndex());
-    long upTo = Math.min(last, core.snapshots().laggard());
-    while (snapshots.size() > MOST_KEPT) {
-      upTo = Math.max(upTo, snapshots.remove());
+    add(meta);
+    Optional<SnapshotTransfer> underWay = oldestUnderWay.get();
+    underWay.ifPresent(transfer -> sentBytes = transfer.ofBytes());
+    long needed = Math.min(core.snapshots().laggard(), underWay.map(SnapshotTransfer::index).orElse(Long.MAX_VALUE));
+    long lacks = needed < last ? meta.lastIncludedIndex() - needed : Long.MAX_VALUE;
+    grace = underWay.isPresent() || lacks < lag ? MOST_KEPT - 1 : Math.max(0, grace - 1);
+    lag = lacks;
+    long upTo = Math.min(last, needed);
+    while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || grace == 0 || tooLong())) {
+      upTo = Math.max(upTo, snapshots.remove().index());
     }
-    long index = Math.min(upTo, oldestUnderWay.getAsLong());
+    compactTo(upTo);
+  }
+
+  private void compactTo(long index) {
     if (index > core.snapshots().baseIndex()) {
       long term = core.snapshots().termAt(index);
       core.snapshots().compact(index);
       context.thread().demand(() -> context.log().compact(index, term), done -> { }, "the log failed");
     }
+  }
+
+  private boolean tooLong() {
+    return snapshots.size() > MOST_HELD
+      && appliedBytes.getAsLong() - snapshots.element().appliedBytes() > MOST_HELD * sentBytes;
   }
 }

@@ -3,6 +3,7 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -11,11 +12,14 @@ import io.rafty.vertx.protocol.Ready;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Calls to other servers. Timeouts use the node's own clock, so a peer that never answers costs only a little memory.
+ * Entries and chunks of snapshots have none, because a link may be slow: their senders limit how many are in flight,
+ * and ask for those that are overdue.
  */
 final class Outbound {
 
@@ -50,10 +54,7 @@ final class Outbound {
 
   void send(Ready.Send message) {
     if (message instanceof Ready.SendAppend append) {
-      call(() -> invitations.unlessKnown(append.address(),
-          peerCache.at(append.address(), env.now()).appendEntries(append.message())),
-        instrumentation.asking(append.to(), append.message().entries().size(),
-          response -> core.answered(env.now(), append, response)), () -> core.lost(env.now(), append));
+      append(append);
     } else if (message instanceof Ready.SendVote vote) {
       call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),
         response -> core.answered(env.now(), vote, response), () -> { });
@@ -69,10 +70,35 @@ final class Outbound {
     }
   }
 
+  /** A late answer counts like any other. */
+  private void append(Ready.SendAppend append) {
+    int entries = append.message().entries().size();
+    Runnable lost = () -> {
+      core.lost(env.now(), append);
+      input.run();
+    };
+    Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), lost)) : Optional.empty();
+    Consumer<AppendEntriesResponse> answered = instrumentation.asking(append.to(), entries,
+      response -> core.answered(env.now(), append, response));
+    thread.ask(() -> invitations.unlessKnown(append.address(),
+      peerCache.at(append.address(), env.now()).appendEntries(append.message())), response -> {
+      timed.ifPresent(messages::end);
+      answered.accept(response);
+      input.run();
+    }, failure -> {
+      if (timed.map(messages::end).orElse(true)) {
+        lost.run();
+      }
+    });
+  }
+
   /** Sends a chunk of a snapshot. */
   void install(Ready.Install install, InstallSnapshot piece, Consumer<InstallSnapshotResponse> answered,
                Runnable lost) {
-    call(() -> peerCache.at(install.address(), env.now()).installSnapshot(piece), answered, lost);
+    thread.ask(() -> peerCache.at(install.address(), env.now()).installSnapshot(piece), response -> {
+      answered.accept(response);
+      input.run();
+    }, failure -> lost.run());
   }
 
   private <T> void call(Supplier<Future<T>> request, Consumer<T> answered, Runnable lost) {

@@ -7,13 +7,16 @@ import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Receives a snapshot from the leader, chunk by chunk (Raft paper, figure 13). The answer to an unexpected chunk names
- * the offset of the next one, so chunks may be lost, duplicated or delayed.
+ * the offset of the next one, so chunks may be lost, duplicated or delayed. Chunks that arrive while an earlier one is
+ * being stored wait for their turn.
  */
 final class SnapshotReceiver {
 
@@ -28,7 +31,12 @@ final class SnapshotReceiver {
     }
   }
 
+  private record Waiting(long call, InstallSnapshot piece) {
+  }
+
+  private final Env env;
   private final NodeThread thread;
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
   private final RaftCore core;
   private final SnapshotStore store;
   private final SnapshotTaker taker;
@@ -49,6 +57,7 @@ final class SnapshotReceiver {
    */
   SnapshotReceiver(NodeContext context, RaftCore core, SnapshotTaker taker, SnapshotTrouble trouble,
                    Consumer<SnapshotMeta> received, Runnable input) {
+    this.env = context.env();
     this.thread = context.thread();
     this.store = context.store();
     this.core = core;
@@ -58,8 +67,24 @@ final class SnapshotReceiver {
     this.input = input;
   }
 
-  /** Handles a chunk that the protocol has accepted. */
-  void receive(long now, long call, InstallSnapshot piece) {
+  /** A chunk has arrived. The protocol judges it when its turn comes, since the term may end while it waits. */
+  void receive(long call, InstallSnapshot piece) {
+    if (busy && waiting.size() < Delivery.MOST_CHUNKS) {
+      waiting.add(new Waiting(call, piece));
+    } else if (core.snapshots().receive(env.now(), call, piece)) {
+      accept(env.now(), call, piece);
+    }
+  }
+
+  private void next() {
+    while (!busy && !waiting.isEmpty()) {
+      Waiting first = waiting.remove();
+      receive(first.call(), first.piece());
+    }
+    input.run();
+  }
+
+  private void accept(long now, long call, InstallSnapshot piece) {
     if (unable) {
       core.snapshots().refuse(call, "this server could not store the snapshot: retry later");
       return;
@@ -99,6 +124,7 @@ final class SnapshotReceiver {
       ask(writer::abort, aborted -> {
         busy = false;
         taker.end();
+        next();
       });
     }
   }
@@ -139,12 +165,13 @@ final class SnapshotReceiver {
     core.snapshots().refuse(call, "this server could not store the snapshot: " + cause.getMessage());
     taker.end();
     trouble.of("the leader's snapshot could not be stored", cause);
+    next();
   }
 
   private void answer(long call) {
     busy = false;
     core.snapshots().kept(call, position);
-    input.run();
+    next();
   }
 
   private void install(long call, SnapshotMeta meta) {
@@ -154,7 +181,7 @@ final class SnapshotReceiver {
     taker.end();
     received.accept(meta);
     core.snapshots().installed(call, meta);
-    input.run();
+    next();
   }
 
   private <T> void ask(Supplier<Future<T>> question, Consumer<T> answer) {

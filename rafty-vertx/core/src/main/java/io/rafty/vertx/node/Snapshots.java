@@ -36,7 +36,7 @@ final class Snapshots {
     this.input = input;
     this.wishes = new SnapshotRequests(context, input);
     this.sender = new SnapshotSender(context, core, outbound, wishes, this::isWhole, input);
-    this.compaction = new Compaction(context, core, newest, sender::oldest);
+    this.compaction = new Compaction(context, core, newest, sender::oldest, () -> appliedBytes);
     this.trouble = new SnapshotTrouble(input);
     this.taker = new SnapshotTaker(context, core, trouble, wishes, meta -> {
       taken(meta);
@@ -97,9 +97,7 @@ final class Snapshots {
 
   /** A chunk of a leader's snapshot has arrived. */
   void receive(long call, InstallSnapshot piece) {
-    if (core.snapshots().receive(context.env().now(), call, piece)) {
-      receiver.receive(context.env().now(), call, piece);
-    }
+    receiver.receive(call, piece);
   }
 
   void install(Ready.Install install) {

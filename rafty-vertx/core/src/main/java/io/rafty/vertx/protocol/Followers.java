@@ -36,8 +36,7 @@ final class Followers {
     all.keySet().removeIf(id -> replica.configuration().member(id).isEmpty());
     for (Member member : others) {
       if (progress(member.id()).filter(known -> known.server().equals(member.serverId())).isEmpty()) {
-        Progress follower = new Progress(member.serverId(), replica.options().getMaxAppendsInFlight(),
-          replica.log().lastIndex() + 1, probing);
+        Progress follower = new Progress(member.serverId(), replica.options(), replica.log().lastIndex() + 1, probing);
         follower.added(replica.now());
         all.put(member.id(), follower);
       }

@@ -218,7 +218,7 @@ final class Leadership {
         follower.levelAt(follower.matchIndex() >= request.leaderCommit() ? sent.round().sentAt() : Progress.NEVER);
         advanceCommitIndex();
       }
-    } else if (refusalMatters(follower, request)) {
+    } else if (refusalMatters(follower, request) && !follower.outdated(sent.round())) {
       follower.goBackTo(Math.min(request.prevLogIndex(), whereLogsMayPart(response)));
     }
   }
@@ -275,7 +275,7 @@ final class Leadership {
   void lost(Ready.SendAppend sent) {
     AppendEntries request = sent.message();
     if (request.term() == replica.term()) {
-      followers.touch(request.to()).ifPresent(follower -> follower.lost(request.prevLogIndex() + 1));
+      followers.touch(request.to()).ifPresent(follower -> follower.lost(sent));
     }
   }
 
@@ -333,7 +333,10 @@ final class Leadership {
       || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
     boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
     if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
-      send(member, follower, List.of());
+      send(member, follower, follower.heartbeatAfter(replica.now()), List.of());
+      if (follower.bytes().asks(replica.now())) {
+        send(member, follower, follower.nextIndex() - 1, List.of());
+      }
       follower.sentEmpty(reads.round());
     }
   }
@@ -344,7 +347,7 @@ final class Leadership {
 
   private void stream(Member member, Progress follower) {
     if (replica.log().inMemory(follower.nextIndex())) {
-      sendEntries(member, follower, replica.log().slice(follower.nextIndex()));
+      sendEntries(member, follower, replica.log().slice(follower.nextIndex(), messageBytes(follower)));
     } else {
       follower.fetching(true);
       replica.fetch(new Ready.Fetch(member.id(), replica.term(), follower.nextIndex()));
@@ -360,17 +363,30 @@ final class Leadership {
     follower.fetching(false);
     Optional<Member> member = replica.configuration().member(id);
     if (member.isPresent() && !entries.isEmpty() && follower.mayStream() && follower.nextIndex() == fromIndex) {
-      sendEntries(member.get(), follower, entries);
+      sendEntries(member.get(), follower, firstOf(entries, messageBytes(follower)));
     }
   }
 
+  private int messageBytes(Progress follower) {
+    return follower.bytes().messageBytes(replica.options().getMaxBytesPerAppend());
+  }
+
+  private static List<LogEntry> firstOf(List<LogEntry> entries, long maxBytes) {
+    int count = 1;
+    long room = maxBytes - entries.get(0).size();
+    while (count < entries.size() && entries.get(count).size() <= room) {
+      room -= entries.get(count++).size();
+    }
+    return entries.subList(0, count);
+  }
+
   private void sendEntries(Member member, Progress follower, List<LogEntry> entries) {
-    send(member, follower, entries);
+    send(member, follower, follower.nextIndex() - 1, entries);
     follower.sentEntries(replica.now(), entries);
   }
 
-  private void send(Member member, Progress follower, List<LogEntry> entries) {
-    long prevLogIndex = Math.max(follower.nextIndex() - 1, replica.log().baseIndex());
+  private void send(Member member, Progress follower, long after, List<LogEntry> entries) {
+    long prevLogIndex = Math.max(after, replica.log().baseIndex());
     boolean timeoutNow = entries.isEmpty() && transfer.filter(under -> under.tell(member.id(), follower)).isPresent();
     follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));
     long commit = replica.membership().commitFor(prevLogIndex + entries.size(), replica.commitIndex());

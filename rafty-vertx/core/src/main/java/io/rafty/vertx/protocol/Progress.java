@@ -1,7 +1,9 @@
 package io.rafty.vertx.protocol;
 
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,18 +15,22 @@ import java.util.List;
  * <p>While <em>replicating</em>, the leader sends entries without waiting for answers, up to a window. After a refusal
  * or a lost connection it <em>probes</em>: it sends one empty message at a time, until it knows where the two logs
  * diverge. A follower that needs entries from before the leader's log first gets a snapshot, and no entries meanwhile.
+ *
+ * <p>Entries have no deadline, since a link may be slow. If they are overdue, an empty message is sent after them. They
+ * are sent again only if the follower refuses that, or if their connection fails.
  */
 final class Progress {
 
   static final long NEVER = Long.MIN_VALUE / 2;
 
   /** A message with entries that is not answered yet. */
-  private record Sent(long upTo, int entries, long bytes) {
+  private record Sent(long upTo, int entries, Window.Flight flight) {
   }
 
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private final ServerId server;
   private final int window;
+  private final Window bytes;
   private long nextIndex;
   private long matchIndex;
   private long matchedAt = NEVER;
@@ -46,9 +52,10 @@ final class Progress {
   private boolean failing;
   private long applyDelay;
 
-  Progress(ServerId server, int window, long nextIndex, boolean probing) {
+  Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing) {
     this.server = server;
-    this.window = window;
+    this.window = options.getMaxAppendsInFlight();
+    this.bytes = new Window(options);
     this.nextIndex = nextIndex;
     this.probing = probing;
   }
@@ -69,7 +76,7 @@ final class Progress {
   /** Describes the follower for operators. */
   NodeVitals.Follower describe(String id, boolean alive) {
     return new NodeVitals.Follower(id, matchIndex, alive, inFlight.stream().mapToInt(Sent::entries).sum(),
-      inFlight.stream().mapToLong(Sent::bytes).sum());
+      inFlight.stream().mapToLong(sent -> sent.flight().bytes()).sum());
   }
 
   boolean probing() {
@@ -78,7 +85,25 @@ final class Progress {
 
   /** True if one more message with entries may be sent. */
   boolean mayStream() {
-    return !probing && !fetching && inFlight.size() < window;
+    return !probing && !fetching && inFlight.size() < window && bytes.hasRoom();
+  }
+
+  Window bytes() {
+    return bytes;
+  }
+
+  /**
+   * The entry that an empty message names as the previous one. If entries in flight would hold it up, it names the one
+   * before them, so that the follower accepts it even if it overtakes them.
+   */
+  long heartbeatAfter(long now) {
+    return inFlight.isEmpty() || !bytes.holdsUp(now, inFlight.peek().flight()) ? nextIndex - 1
+      : Math.max(matchIndex, inFlight.peek().upTo() - inFlight.peek().entries());
+  }
+
+  /** True if a message is older than all entries in flight: its failure says nothing about them. */
+  boolean outdated(Ready.Round sent) {
+    return !inFlight.isEmpty() && sent.sentAt() < inFlight.peek().flight().sentAt();
   }
 
   boolean mayProbe() {
@@ -94,6 +119,7 @@ final class Progress {
     installing = true;
     probing = true;
     inFlight.clear();
+    bytes.clear();
   }
 
   /** The snapshot was not delivered, or the follower no longer needs it. */
@@ -112,13 +138,14 @@ final class Progress {
 
   void sentEntries(long now, List<LogEntry> entries) {
     long upTo = entries.get(entries.size() - 1).index();
-    long bytes = 0;
+    long size = 0;
     for (LogEntry entry : entries) {
-      bytes += entry.size();
+      size += entry.size();
     }
-    inFlight.add(new Sent(upTo, entries.size(), bytes));
+    // entries behind others may be stuck, so they stand for a heartbeat only once they are answered
+    lastSent = inFlight.isEmpty() ? now : lastSent;
+    inFlight.add(new Sent(upTo, entries.size(), bytes.sent(now, size)));
     nextIndex = upTo + 1;
-    lastSent = now;
   }
 
   /** The last message lets the follower commit up to {@code index}. */
@@ -157,7 +184,7 @@ final class Progress {
     return confirmed;
   }
 
-  /** The time of the last message of any kind. */
+  /** The time of the last message that stands for a heartbeat. */
   long lastSent() {
     return lastSent;
   }
@@ -231,7 +258,9 @@ final class Progress {
     matchIndex = Math.max(matchIndex, index);
     nextIndex = Math.max(nextIndex, matchIndex + 1);
     while (!inFlight.isEmpty() && inFlight.peek().upTo() <= matchIndex) {
-      inFlight.remove();
+      Window.Flight arrived = inFlight.remove().flight();
+      bytes.arrived(lastHeard, arrived);
+      lastSent = Math.max(lastSent, arrived.sentAt());
     }
     probing = false;
     awaitingProbe = false;
@@ -256,6 +285,7 @@ final class Progress {
     probing = true;
     awaitingProbe = false;
     inFlight.clear();
+    bytes.clear();
   }
 
   /**
@@ -266,6 +296,17 @@ final class Progress {
     goBackTo(Math.min(nextIndex, firstIndex));
     failing = true;
     awaitingProbe = true;
+  }
+
+  /** A message has failed, or was not answered in time. Entries in flight are given up only if it was one of them. */
+  void lost(Ready.SendAppend sent) {
+    AppendEntries request = sent.message();
+    if (inFlight.isEmpty() || (!request.entries().isEmpty() && !outdated(sent.round()))) {
+      lost(request.prevLogIndex() + 1);
+    } else if (request.prevLogIndex() < inFlight.peek().upTo() && sent.round().sentAt() >= confirmed.sentAt()) {
+      // it has not waited behind them, and no later message was answered
+      failing = true;
+    }
   }
 
   /** The follower has just started, so a lost probe need not wait for the next heartbeat. */

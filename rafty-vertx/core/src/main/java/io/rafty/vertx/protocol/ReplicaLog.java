@@ -160,6 +160,10 @@ final class ReplicaLog {
 
   /** Entries for one message or one step of applying; {@code from} must be in memory. */
   List<LogEntry> slice(long from) {
-    return tail.slice(from, options.getMaxEntriesPerAppend(), options.getMaxBytesPerAppend());
+    return slice(from, options.getMaxBytesPerAppend());
+  }
+
+  List<LogEntry> slice(long from, int maxBytes) {
+    return tail.slice(from, options.getMaxEntriesPerAppend(), maxBytes);
   }
 }

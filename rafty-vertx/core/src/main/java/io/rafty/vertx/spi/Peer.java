@@ -8,8 +8,11 @@ import io.vertx.core.Handler;
  * A connection to another server. {@link io.rafty.vertx.http.HttpPeer} uses HTTP, {@link InProcessPeers} stays within
  * the process.
  *
- * <p>Implementations need no timeouts: the node has its own, and ignores later answers. Futures may complete on any
- * thread. On any transport error they must fail; the node then treats the outcome as unknown.
+ * <p>Implementations need no timeouts: the node has its own. Futures may complete on any thread. On any transport
+ * error they must fail; the node then treats the outcome as unknown.
+ *
+ * <p>On a slow link, entries and chunks of snapshots should arrive in order, as should an empty message that names the
+ * last of these entries as its previous one. Other heartbeats, and votes, should not wait behind them.
  */
 public interface Peer extends RaftRequests {
 

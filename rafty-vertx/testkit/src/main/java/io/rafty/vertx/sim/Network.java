@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Directed links between servers. Each can be cut or slow, and can lose, duplicate and reorder messages. */
+/** Directed links between servers. Each can be cut, slow or narrow, and can lose, duplicate and reorder messages. */
 public final class Network {
 
   /** The behaviour of all links that are not cut. */
@@ -16,10 +16,37 @@ public final class Network {
     public static final Weather CALM = new Weather(0, 0, 200, 600, 0);
   }
 
+  /** A link with a bandwidth. Messages queue up and arrive in order, except those on a connection of their own. */
+  private final class Pipe {
+
+    private final long bitsPerSecond;
+    private final long queueMicros;
+    private long freeAt;
+    private long lastArrival;
+
+    private Pipe(long bitsPerSecond, long queueMicros) {
+      this.bitsPerSecond = bitsPerSecond;
+      this.queueMicros = queueMicros;
+    }
+
+    private long pass(int bytes, boolean overtakes, long delay) {
+      long now = world.micros();
+      long waits = Math.max(0, freeAt - now);
+      long takes = bytes * 8_000_000L / bitsPerSecond;
+      freeAt = now + waits + takes;
+      if (overtakes) {
+        return Math.min(waits, queueMicros) + takes + delay;
+      }
+      lastArrival = Math.max(lastArrival + 1, freeAt + delay);
+      return lastArrival - now;
+    }
+  }
+
   private final World world;
   private final RandomGenerator random;
   private final Set<String> cut = new HashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
+  private final Map<String, Pipe> narrow = new HashMap<>();
   private Weather weather = Weather.CALM;
 
   public Network(World world, RandomGenerator random) {
@@ -47,10 +74,25 @@ public final class Network {
     slow.put(from + ">" + to, micros);
   }
 
+  /**
+   * Limits the bandwidth of one direction of a link.
+   *
+   * @param queueMicros the length of the queue in its router: for so long at most, one connection delays another
+   */
+  public void narrow(String from, String to, long bitsPerSecond, long queueMicros) {
+    narrow.put(from + ">" + to, new Pipe(bitsPerSecond, queueMicros));
+  }
+
+  /** Removes that limit for later messages. */
+  public void widen(String from, String to) {
+    narrow.remove(from + ">" + to);
+  }
+
   /** Restores all links, at their usual speed. */
   public void heal() {
     cut.clear();
     slow.clear();
+    narrow.clear();
   }
 
   boolean isCut() {
@@ -58,13 +100,18 @@ public final class Network {
   }
 
   /** Delivers a message once, twice or never. Cutting a link also loses the messages in flight. */
-  void send(String from, String to, Runnable arrival) {
-    deliver(from, to, random.nextDouble() < weather.duplication() ? 2 : 1, arrival);
+  void send(String from, String to, int bytes, boolean overtakes, Runnable arrival) {
+    deliver(from, to, random.nextDouble() < weather.duplication() ? 2 : 1, bytes, overtakes, arrival);
   }
 
   /** Delivers a message at most once, as a connection does. */
   public void sendOnce(String from, String to, Runnable arrival) {
-    deliver(from, to, 1, arrival);
+    sendOnce(from, to, 0, false, arrival);
+  }
+
+  /** The same for a message that takes its share of the bandwidth. */
+  void sendOnce(String from, String to, int bytes, boolean overtakes, Runnable arrival) {
+    deliver(from, to, 1, bytes, overtakes, arrival);
   }
 
   /** Delivers the end of a connection, after all messages sent over it except very slow ones. */
@@ -76,10 +123,12 @@ public final class Network {
     });
   }
 
-  private void deliver(String from, String to, int copies, Runnable arrival) {
+  private void deliver(String from, String to, int copies, int bytes, boolean overtakes, Runnable arrival) {
+    Pipe pipe = narrow.isEmpty() ? null : narrow.get(from + ">" + to);
     for (int copy = 0; copy < copies; copy++) {
       if (random.nextDouble() >= weather.loss()) {
-        world.after(delay(from, to), () -> {
+        long delay = delay(from, to);
+        world.after(pipe == null ? delay : pipe.pass(bytes, overtakes, delay), () -> {
           if (cut.isEmpty() || !cut.contains(from + ">" + to)) {
             arrival.run();
           }

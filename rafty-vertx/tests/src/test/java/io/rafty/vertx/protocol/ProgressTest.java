@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class ProgressTest {
 
-  private final Progress follower = new Progress(CoreBench.server("b"), 2, 10, false);
+  private final Progress follower = new Progress(CoreBench.server("b"),
+    new RaftOptions().setMaxAppendsInFlight(2), 10, false);
 
   /** Sends all entries up to an index, of ten bytes each, that were not sent yet. */
   private void send(long now, long upTo) {

@@ -36,7 +36,8 @@ class ReadIndexTest {
       Stream.concat(Stream.of("a"), Stream.of(voters)).map(id -> new Member(id, id, MemberRole.VOTER)),
       Stream.of(new Member("d", "d", MemberRole.LEARNER))).toList();
     members.stream().filter(member -> !member.id().equals("a"))
-      .forEach(member -> followers.put(member.id(), new Progress(member.serverId(), 2, 1, false)));
+      .forEach(member -> followers.put(member.id(),
+        new Progress(member.serverId(), new RaftOptions().setMaxAppendsInFlight(2), 1, false)));
     LogEntry configuration = new LogEntry(1, 1, EntryType.CONFIGURATION, new Configuration("c1", members).toBuffer());
     Replica made = new Replica(new RaftOptions().setNodeId("a"), new RecoveredLog(new HardState(CoreBench.ME, "c1", 4,
       ServerId.NONE), 1, List.of(new TermRun(1, 1)), List.of(configuration)),

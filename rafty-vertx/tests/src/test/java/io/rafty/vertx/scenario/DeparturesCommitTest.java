@@ -152,7 +152,7 @@ class DeparturesCommitTest {
     leader.taken();
     assertTrue(leader.writing().isPresent());
     leader.pass(100);
-    assertEquals(2, all(leader).size());
+    assertEquals(List.of("b", "c"), all(leader).stream().map(Ready.SendAppend::to).distinct().toList());
   }
 
   @Test

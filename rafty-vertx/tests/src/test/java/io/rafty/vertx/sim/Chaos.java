@@ -22,6 +22,7 @@ final class Chaos {
   /** Rare faults have their own range of numbers. */
   private static final int FIRST_RARE = 1001;
   private static final long RARE_GAP_MILLIS = 5_000;
+  private static final int FIRST_NARROW = 5001;
 
   private final SimCluster cluster;
   private final World world;
@@ -30,6 +31,7 @@ final class Chaos {
   private final Operators operators;
   private final Series faults;
   private final Series rareFaults;
+  private final Series bandwidth;
   private final Optional<Neighbour> neighbour;
   private final List<Fault> played = new ArrayList<>();
   private final Map<String, Fault> downBy = new HashMap<>();
@@ -94,6 +96,8 @@ final class Chaos {
       .with((mix.disks() + 1) / 2, breaks::snapshotDisk)
       .with(mix.disks(), operators::flipBit)
       .with(mix.members(), operators::changeMembership);
+    bandwidth = new Series("bandwidth", FIRST_NARROW, RARE_GAP_MILLIS)
+      .with(world.split("narrow or not").nextInt(3) == 0 ? 1 : 0, breaks::narrowLinks);
     neighbour = rarities.neighbour() ? Optional.of(new Neighbour(this, cluster, operators)) : Optional.empty();
     rareFaults = new Series("rare", FIRST_RARE, RARE_GAP_MILLIS)
       .with(rarities.copies(), mishaps::copy)
@@ -107,6 +111,7 @@ final class Chaos {
     cluster.network().weather(mix.weather());
     world.after(mix.calmStartMillis() * 1000, faults::next);
     world.after(RARE_GAP_MILLIS * 1000, rareFaults::next);
+    world.after(RARE_GAP_MILLIS * 1000, bandwidth::next);
     neighbour.ifPresent(Neighbour::begin);
     world.after(RESTART_MICROS, this::restartSome);
   }

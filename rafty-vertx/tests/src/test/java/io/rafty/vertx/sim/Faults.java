@@ -70,6 +70,20 @@ final class Faults {
     }));
   }
 
+  /** Commands are small here, so the links are narrow enough for them to queue up, and sometimes for heartbeats too. */
+  void narrowLinks(Fault fault) {
+    victim(fault).ifPresent(from -> {
+      cluster.coverage().count("narrow links");
+      long bits = 4_000L << fault.random().nextInt(7);
+      long queueMicros = fault.random().nextLong(300_000);
+      List<String> others = cluster.servers().stream().map(SimServer::id)
+        .filter(id -> fault.random().nextInt(4) > 0).toList();
+      chaos.tell(fault, from, "links from " + from.id() + " to " + others + " carry " + bits / 1000 + " kbit/s");
+      others.forEach(to -> cluster.network().narrow(from.id(), to, bits, queueMicros));
+      chaos.endLater(fault, "wide", 10_000, () -> others.forEach(to -> cluster.network().widen(from.id(), to)));
+    });
+  }
+
   /** Messages to the leader are stuck until it is replaced: commands arrive long after they were sent again. */
   void congestion(Fault fault) {
     cluster.leader().ifPresent(leader -> {

@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
+import io.rafty.vertx.http.Overtaking;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -27,6 +28,7 @@ final class SimPeer implements Peer {
   private final SimCluster cluster;
   private final SimServer from;
   private final String address;
+  private final Overtaking overtaking = new Overtaking();
 
   SimPeer(SimCluster cluster, SimServer from, String address) {
     this.cluster = cluster;
@@ -46,16 +48,17 @@ final class SimPeer implements Peer {
     }
     Buffer bytes = WireCodec.encode(requestKind, request);
     SimEnv caller = from.env();
-    send(requestKind, from.id(), to.id(), () -> {
+    boolean overtakes = overtaking.sends(requestKind, request, response.future());
+    send(requestKind, to.id(), bytes.length(), overtakes, () -> {
       if (!to.running() || !to.address().equals(address)) {
-        sendBack(to, caller, () -> response.tryFail("connection refused by " + address));
+        sendBack(to, caller, 0, overtakes, () -> response.tryFail("connection refused by " + address));
         return;
       }
       Q arrived;
       try {
         arrived = cluster.plant().request(from.id(), to.id(), WireCodec.decode(requestKind, bytes));
       } catch (MalformedMessageException malformed) {
-        sendBack(to, caller, () -> response.tryFail(malformed));
+        sendBack(to, caller, 0, overtakes, () -> response.tryFail(malformed));
         return;
       }
       if (!foreign) {
@@ -74,29 +77,24 @@ final class SimPeer implements Peer {
         } else {
           reply = Messages.failure(result.cause());
         }
-        sendBack(to, caller, () -> WireCodec.decodeAnswer(responseKind, reply).onComplete(decoded -> {
-          if (decoded.succeeded()) {
-            response.tryComplete(decoded.result());
-          } else {
-            response.tryFail(decoded.cause());
-          }
-        }));
+        sendBack(to, caller, reply.length(), overtakes,
+          () -> WireCodec.decodeAnswer(responseKind, reply).onComplete(response::tryComplete, response::tryFail));
       });
     });
     return response.future();
   }
 
   /** The network may duplicate all messages except commands. */
-  private void send(MessageKind<?> kind, String sender, String receiver, Runnable arrival) {
+  private void send(MessageKind<?> kind, String receiver, int bytes, boolean overtakes, Runnable arrival) {
     if (kind == MessageKind.COMMAND_REQUEST) {
-      cluster.network().sendOnce(sender, receiver, arrival);
+      cluster.network().sendOnce(from.id(), receiver, bytes, overtakes, arrival);
     } else {
-      cluster.network().send(sender, receiver, arrival);
+      cluster.network().send(from.id(), receiver, bytes, overtakes, arrival);
     }
   }
 
-  private void sendBack(SimServer to, SimEnv caller, Runnable arrival) {
-    cluster.network().send(to.id(), from.id(), () -> caller.execute(arrival));
+  private void sendBack(SimServer to, SimEnv caller, int bytes, boolean overtakes, Runnable arrival) {
+    cluster.network().send(to.id(), from.id(), bytes, overtakes, () -> caller.execute(arrival));
   }
 
   /** Always fails: this is only a hint, and the caller must tolerate its failure. */

@@ -41,7 +41,7 @@ class SimulatorTest {
     "requests answered", "requests rejected", "requests made again", "requests rejected as too many",
     "conditions that failed",
     "requests with unknown outcome", "partitions", "links cut one way",
-    "slow links", "connections reset", "leaders replaced as soon as a connection broke",
+    "slow links", "narrow links", "connections reset", "leaders replaced as soon as a connection broke",
     "power failures", "killed processes", "pauses", "blackouts", "stalled disks",
     "nodes stopped by their disk", "joins", "joins while the network is parted", "members removed", "addresses changed",
     "disks lost", "flipped bits found", "writes recovered that nobody was told of", "votes after a restart",

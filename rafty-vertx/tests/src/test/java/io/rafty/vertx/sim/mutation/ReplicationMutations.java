@@ -15,7 +15,7 @@ final class ReplicationMutations {
   static List<Mutation> all() {
     return List.of(
       edit("The leader sends its own last index and term as prevLog", "Rafty 4", "protocol/Leadership",
-        "long prevLogIndex = Math.max(follower.nextIndex() - 1, replica.log().baseIndex());",
+        "long prevLogIndex = Math.max(after, replica.log().baseIndex());",
         "long prevLogIndex = replica.log().lastIndex();", "liveness"),
       edit("A follower without the previous entry accepts", "Rafty 5", "protocol/Following",
         "!log.contains(request.prevLogIndex(), request.prevLogTerm())", "request.prevLogIndex() > log.lastIndex()",

@@ -1,0 +1,23 @@
+package io.rafty.vertx.http;
+
+import io.vertx.core.Future;
+
+/** Lets a simulated peer decide by the rule of real ones which requests take the bypass. */
+public final class Overtaking {
+
+  private final Backlog backlog = new Backlog();
+
+  /** A request is sent. Returns true if it overtakes those before it. */
+  public <Q> boolean sends(MessageKind<Q> kind, Q request, Future<?> answer) {
+    @SuppressWarnings("unchecked") // its kind has just been compared
+    RaftCall<Q, ?> type = (RaftCall<Q, ?>) RaftCall.ALL.stream().filter(each -> each.request() == kind).findFirst()
+      .orElseThrow();
+    PendingCall<Q, ?> call = new PendingCall<>(PendingCall.NO_GROUP, type, request);
+    if (backlog.mayOvertake(call)) {
+      return true;
+    }
+    backlog.begin(call);
+    answer.onComplete(over -> backlog.end(call));
+    return false;
+  }
+}
