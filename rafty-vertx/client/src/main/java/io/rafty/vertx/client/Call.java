@@ -27,6 +27,9 @@ final class Call {
   /** The most errors that a failure lists, one for each server. */
   private static final int MAX_ERRORS = 4;
 
+  /** A request of more bytes may take long on a slow link, especially beside others. */
+  private static final int LARGE = 64 << 10;
+
   private final ClientCore core;
   private final ClientRequest message;
   private final long timeout;
@@ -43,6 +46,7 @@ final class Call {
   private Optional<Server> current = Optional.empty();
   private Optional<Transport.Attempt> attempt = Optional.empty();
   private Env.Timer timer = () -> { };
+  private Transport.Attempt signOfLife = () -> { };
   /** When the attempt times out. */
   private long attemptDeadline = Long.MAX_VALUE;
   private int failures;
@@ -146,9 +150,13 @@ final class Call {
     }));
   }
 
-  /** Without a connection, the attempt fails, unless the server works: then all connections to it are in use. */
+  /**
+   * The attempt fails, unless the server works and there is a reason to wait: all connections to it are in use, or a
+   * large request may still be on its way.
+   */
   private void attemptTimedOut(Server server, long now) {
-    if (!sent && server.hasWorkedSince(attemptDeadline - core.attemptTimeout())) {
+    long recent = sent ? core.attemptTimeout() * 2 / 3 : core.attemptTimeout();
+    if ((!sent || isLarge()) && server.hasWorkedSince(attemptDeadline - recent)) {
       attemptDeadline = now + core.attemptTimeout();
       return;
     }
@@ -158,8 +166,29 @@ final class Call {
   }
 
   private void sending() {
+    if (!sent && isLarge()) {
+      askForSignOfLife(current.orElseThrow());
+    }
     sent = true;
     attemptDeadline = core.now() + core.attemptTimeout();
+  }
+
+  private boolean isLarge() {
+    return !askingStatus && message.body().length() > LARGE;
+  }
+
+  /** Asks for the status twice in each timeout, on another connection. */
+  private void askForSignOfLife(Server server) {
+    timer.cancel();
+    timer = core.schedule(Math.max(1, core.attemptTimeout() / 2), () -> {
+      signOfLife.cancel();
+      signOfLife = core.transport().send(server, ClientRequest.status(), () -> { }, reply -> {
+        if (reply instanceof Answered) {
+          server.worked(core.now());
+        }
+      });
+      askForSignOfLife(server);
+    });
   }
 
   /** The request with its headers. While no attempt can have had an effect, each names the newest applied index. */
@@ -180,12 +209,15 @@ final class Call {
 
   private void attemptOver() {
     timer.cancel();
+    signOfLife.cancel();
     attempt = Optional.empty();
     attemptDeadline = Long.MAX_VALUE;
     current = Optional.empty();
   }
 
   private void giveUpAttempt() {
+    timer.cancel();
+    signOfLife.cancel();
     attempt.ifPresent(Transport.Attempt::cancel);
     uncertain |= attempt.isPresent() && sent && changing();
     attempt = Optional.empty();

@@ -229,6 +229,7 @@ final class HttpTransport implements Transport {
       response.handler(piece -> {
         if (body.length() + piece.length() <= options.getMaxAnswerBytes()) {
           body.appendBuffer(piece);
+          progressed();
         } else if (!over) {
           end(tooLarge());
           underWay.cancel();
@@ -237,6 +238,12 @@ final class HttpTransport implements Transport {
       response.endHandler(end -> end(HttpResponses.of(message, new HttpResponses.Head(response.statusCode(),
         header(response, HttpHeaderNames.CONTENT_TYPE), header(response, HttpHeaderNames.RETRY_AFTER),
         header(response, IdempotencyKey.APPLIED_HEADER)), body)));
+    }
+
+    private void progressed() {
+      if (!over) {
+        sending.run();
+      }
     }
 
     private Failed tooLarge() {

@@ -17,7 +17,7 @@ interface Transport {
   /**
    * Sends a request to a server, as soon as a connection is free. Calls back on the thread of the client.
    *
-   * @param sending called right before any part of the request is sent
+   * @param sending called right before any part of the request is sent, and whenever a part of its answer arrives
    * @param then    called later with the result, once
    */
   Attempt send(Server server, ClientRequest message, Runnable sending, Consumer<AttemptResult> then);

@@ -324,6 +324,30 @@ class ClientCallTest {
     assertEquals(30, world.arrived.size());
   }
 
+  /** Sends a large command to a leader that never answers it, and returns the servers that it reaches. */
+  private static List<String> reachedByALargeCommand(boolean leaderLives) {
+    PlayedWorld world = new PlayedWorld(20);
+    everywhere(world, message -> PlayedWorld.result(message, "done"));
+    world.status = Optional.of(PlayedWorld.status("a:1", "a:1", "b:1", "c:1"));
+    ClientCore client = world.client(PlayedWorld.options().setRefreshInterval(3_600_000));
+    world.command(client, "first");
+    world.arrived.clear();
+    world.servers.put("a:1", message -> Optional.empty());
+    world.status = world.status.filter(known -> leaderLives);
+    world.call(client, ClientRequest.command(Buffer.buffer(new byte[500_000])), leaderLives ? 9_000 : 3_500);
+    return world.arrived.stream().map(Arrived::server).toList();
+  }
+
+  @Test
+  void aLargeCommandOnASlowLinkIsNotSentAgainWhileItsServerLives() {
+    assertEquals(List.of("a:1"), reachedByALargeCommand(true));
+  }
+
+  @Test
+  void aLargeCommandLeavesASilentServerAfterOneAttemptTimeout() {
+    assertEquals(2, Set.copyOf(reachedByALargeCommand(false)).size());
+  }
+
   @Test
   void closingAClientEndsOpenCallsAndRejectsLaterOnes() {
     PlayedWorld world = new PlayedWorld(14);
