@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -21,6 +22,7 @@ final class Replays {
   private static final String FIRST = "the first";
   private static final String SECOND = "the second";
   private static final int MOST_CUTS = 8;
+  private static final int MOST_OLD_STATES = 32;
   private static final int FEW_LOOKS = 4;
   private static final int MOST_LOOKS = 500;
   private static final int MOST_REPETITIONS = 30;
@@ -58,8 +60,22 @@ final class Replays {
     if (commands.isEmpty()) {
       return Optional.empty();
     }
-    return thoroughly(Stream.concat(resumptions.stream().map(this::position), Stream.of(commands.size() / 2))
-      .filter(cut -> cut > 0).distinct().limit(MOST_CUTS).toList());
+    List<Integer> cuts = Stream.concat(resumptions.stream().map(this::position), Stream.of(commands.size() / 2))
+      .filter(cut -> cut > 0).distinct().limit(MOST_CUTS).toList();
+    return thoroughly(cuts).or(() -> cuts.stream().filter(snapshots::containsKey).map(this::overOtherStates)
+      .flatMap(Optional::stream).findFirst());
+  }
+
+  /** Only some old states have something that the snapshot lacks. */
+  private Optional<String> overOtherStates(int cut) {
+    return Stream.iterate(1, before -> before < cut, before -> before + 1 + cut / MOST_OLD_STATES)
+      .map(before -> overOldState(before, cut)).flatMap(Optional::stream).findFirst();
+  }
+
+  private Optional<String> overOldState(int before, int cut) {
+    return restored(Objects.requireNonNull(snapshots.get(cut)), before, cut).map(difference ->
+      Cause.RESTORE_KEEPS.shownBy("The first instance took a snapshot at entry " + index(cut)
+        + "; a second one restored it after " + before + " commands of its own", difference));
   }
 
   /** Two instances may agree by chance, and a clock may tick late: neither must pass for a fault of the snapshot. */
@@ -124,8 +140,7 @@ final class Replays {
     String taken = "The first instance took a snapshot at entry " + index(cut);
     return restored(snapshot, 0, cut)
       .map(difference -> Cause.SNAPSHOT_LOSES.shownBy(taken + "; a second, new one restored it", difference))
-      .or(() -> restored(snapshot, cut / 2, cut).map(difference -> Cause.RESTORE_KEEPS.shownBy(
-        taken + "; a second one restored it after " + cut / 2 + " commands of its own", difference)))
+      .or(() -> overOldState(cut / 2, cut))
       .or(() -> restored(readLate(cut), 0, cut).map(difference -> Cause.SNAPSHOT_LEAKS.shownBy("A snapshot began at"
         + " entry " + index(cut) + ", and was read after later commands. The first instance applied every command; a"
         + " second one restored that snapshot", difference)))
