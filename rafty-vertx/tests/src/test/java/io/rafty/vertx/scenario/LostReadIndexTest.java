@@ -21,18 +21,19 @@ public class LostReadIndexTest extends Story {
     cluster.add("3", List.of("1", "2", "3")).start();
     first.start();
     cluster.network().weather(new Network.Weather(0, 0, 500, 500, 0));
-    cluster.run(1000);
-    cluster.await(leader(cluster).node().transferLeadership("1"));
-    cluster.run(1000);
-    cluster.isolate("1");
-    for (int i = 0; i < 10; i++) {
-      cluster.request("1", "lost " + i);
-    }
-    cluster.run(10);
-    first.crash();
-    cluster.heal();
-    first.start();
-    cluster.runUntil("it is elected again", 5000, () -> first.state().isLeader());
+    do {
+      cluster.run(1000);
+      cluster.await(leader(cluster).node().transferLeadership("1"));
+      cluster.run(1000);
+      cluster.isolate("1");
+      for (int i = 0; i < 10; i++) {
+        cluster.request("1", "lost " + i);
+      }
+      cluster.run(10);
+      first.crash();
+      cluster.heal();
+      first.start();
+    } while (leader(cluster) != first);
     Future<Buffer> early = first.node().readStale(Buffer.buffer(), 60_000);
     cluster.runMicros(1200);
     cluster.isolate("1");
