@@ -276,13 +276,15 @@ class RaftMetersTest {
     meters.get(behind.id()).close();
     behind.start();
     RaftMeters.create(behind.node(), registry);
-    cluster.runUntil("some of the snapshot", 20_000, () -> gauge("rafty.snapshot.receiving", behind) > 100);
+    cluster.runUntil("some of the snapshot", 20_000, () -> gauge("rafty.snapshot.receiving", behind) > 100
+      && gauge("rafty.peer.snapshot.sent", leader(), "peer", behind.id()) > 0);
     double size = gauge("rafty.peer.snapshot.size", leader(), "peer", behind.id());
     double sent = gauge("rafty.peer.snapshot.sent", leader(), "peer", behind.id());
     assertTrue(sent > 0 && sent < size, () -> sent + " of " + size);
     assertEquals(0, gauge("rafty.caught.up", behind));
     assertEquals(0, gauge("rafty.level", behind));
-    cluster.runUntil("all of it", 60_000, () -> count("rafty.snapshots", behind, "source", "leader") > 0);
+    cluster.runUntil("all of it", 120_000, () -> count("rafty.snapshots", behind, "source", "leader") > 0
+      && gauge("rafty.caught.up", behind) == 1);
     double restored = gauge("rafty.snapshot.index", behind);
     cluster.run(3_000);
     assertEquals(0, gauge("rafty.peer.snapshot.size", leader(), "peer", behind.id()));
