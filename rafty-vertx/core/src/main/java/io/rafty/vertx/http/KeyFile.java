@@ -73,7 +73,7 @@ public record KeyFile(String name, Buffer content) {
 
   private Buffer pem(String label, String formats) {
     String text = content.toString(StandardCharsets.ISO_8859_1);
-    if (text.contains("ENCRYPTED") && label.endsWith("KEY")) {
+    if ((text.contains("BEGIN ENCRYPTED") || text.contains("4,ENCRYPTED")) && label.endsWith("KEY")) {
       throw refusal("has a key with a password", formats);
     }
     if (!text.contains(label + "-----")) {

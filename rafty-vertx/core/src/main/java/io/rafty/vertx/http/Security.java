@@ -48,6 +48,7 @@ public final class Security {
   private final SecurityOptions options;
   private final List<Supplier<Future<?>>> users = new CopyOnWriteArrayList<>();
   private volatile Material material = Material.NONE;
+  private volatile Optional<String> objection = Optional.empty();
 
   private Security(Vertx vertx, SecurityOptions options) {
     this.vertx = vertx;
@@ -64,7 +65,7 @@ public final class Security {
     return security.read().compose(read -> {
       security.material = read;
       return security.check();
-    }).map(security);
+    }).compose(good -> security.judge(security.material)).onSuccess(found -> security.objection = found).map(security);
   }
 
   /**
@@ -93,14 +94,40 @@ public final class Security {
         && options.getTrustOptions().isEmpty()) {
         return Future.succeededFuture(false);
       }
-      Material before = material;
-      // a new object even for the same files, since keys that the options hold may have changed
-      material = new Material(read.files, read.servers, read.clients, read.operators, read.keys, read.trust);
-      return check().compose(good -> update()).map(true).recover(failure -> {
-        material = before;
-        return update().transform(restored -> Future.failedFuture(failure));
-      });
+      // servers that trust only each other's certificates object to their own from the start
+      return judge(read).compose(found -> found.isPresent() && objection.isEmpty()
+        ? Future.failedFuture(new IllegalArgumentException(found.get()))
+        : use(read).onSuccess(changed -> objection = found));
     });
+  }
+
+  private Future<Boolean> use(Material read) {
+    Material before = material;
+    // a new object even for the same files, since keys that the options hold may have changed
+    material = new Material(read.files, read.servers, read.clients, read.operators, read.keys, read.trust);
+    return check().compose(good -> update()).map(true).recover(failure -> {
+      material = before;
+      return update().transform(restored -> Future.failedFuture(failure));
+    });
+  }
+
+  /** Why servers that trust the same authorities would refuse the certificate in use, if so. */
+  public Optional<String> objection() {
+    return objection;
+  }
+
+  /** A certificate that has expired while in use must not keep a new secret out, so only changed ones are judged. */
+  private Future<Optional<String>> judge(Material read) {
+    String file = options.getCertPath().isEmpty() ? options.getKeyPath() : options.getCertPath();
+    boolean same = read != material && Stream.of(file, options.getTrustPath())
+      .allMatch(path -> read.of(path).equals(material.of(path)));
+    if (same || read.keys.isEmpty() || read.trust.isEmpty()) {
+      return Future.succeededFuture(objection);
+    }
+    return vertx.executeBlocking(() -> OwnCertificate.objection(vertx, read.keys.get(), read.trust.get(),
+      options.isRequireCertificates()).map(why -> "servers that trust '" + options.getTrustPath() + "' refuse the"
+        + " certificate in '" + file + "' (" + why + "): check its dates, its authority, and that it allows serverAuth"
+        + " and clientAuth"));
   }
 
   /** The files with keys, passwords and secrets that every user of this machine may read. */

@@ -61,6 +61,7 @@ public final class Ports {
           advise("other users of this machine can read secrets: run chmod 600 " + String.join(" ", files));
         }
       });
+      loaded.objection().ifPresent(this::advise);
       loaded.onChange(this::update);
       return port.listen(vertx, routers.peers(), loaded.server(limits.isRequireCertificates()))
         .compose(listening -> clientPort.map(own ->

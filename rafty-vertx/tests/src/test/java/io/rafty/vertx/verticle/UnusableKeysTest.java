@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files with keys are proved usable before a server takes them, and a refusal names the file. */
 @ExtendWith(VertxExtension.class)
@@ -64,6 +66,25 @@ class UnusableKeysTest {
     isRefused(security.reload(), "trust.p12' has no trusted certificate");
     Files.write(keys.path("trust.p12"), good);
     assertFalse(await(security.reload()), "the good one is still in use");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"expired", "stranger"})
+  void aReloadKeepsTheCertificateIfOtherServersWouldRefuseTheNewOne(String unfit) throws IOException {
+    Security security = await(load("server.key.pem", "ca.pem"));
+    keys.replace("server", unfit);
+    isRefused(security.reload(), "ca.pem' refuse the certificate in");
+    keys.replace("server", "renewed");
+    assertTrue(await(security.reload()));
+  }
+
+  @Test
+  void aStartWithAnExpiredCertificateNamesItAndTakesTheRenewedOne() throws IOException {
+    keys.replace("server", "expired");
+    Security security = await(load("server.p12", "trust.p12"));
+    assertTrue(security.objection().orElseThrow().contains("server.p12' (NotAfter"), security.objection()::toString);
+    keys.replace("server", "renewed");
+    assertTrue(await(security.reload()) && security.objection().isEmpty());
   }
 
   @Test
