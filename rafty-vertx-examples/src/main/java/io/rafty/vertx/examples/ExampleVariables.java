@@ -13,12 +13,13 @@ final class ExampleVariables {
 
   private static final String PREFIX = "RAFTY_";
   /** Kubernetes sets such values for each Service: one named rafty sets {@code RAFTY_PORT}. */
-  private static final Pattern SERVICE_LINK = Pattern.compile("(tcp|udp|sctp)://.*");
+  private static final Pattern SERVICE_LINK = Pattern.compile("\\w*_PORT(_\\d+_\\w+)?=(tcp|udp|sctp)://.*");
   /** A server that exists may have a space in these, so it decides itself whether that is a mistake. */
   private static final Set<String> EXACT = Set.of("id", "data");
   /** Names that people may expect. */
   private static final Map<String, String> MEANT = Map.of("node-id", "id", "data-folder", "data", "data-dir", "data",
-    "seeds", "peers", "hostname", "host");
+    "seeds", "peers", "hostname", "host", "datadir", "data", "data-path", "data", "peer-list", "peers", "tls-dir",
+    "tls");
 
   private ExampleVariables() {
   }
@@ -31,8 +32,8 @@ final class ExampleVariables {
   static Map<String, String> read(Set<String> options, Map<String, String> environment) {
     Map<String, String> values = new TreeMap<>();
     new TreeMap<>(environment).forEach((variable, value) -> {
-      String clean = variable.strip().toUpperCase(Locale.ROOT);
-      if (!clean.startsWith(PREFIX) || value.isBlank() || SERVICE_LINK.matcher(value).matches()) {
+      String clean = WrittenText.visible(variable).toUpperCase(Locale.ROOT);
+      if (!clean.startsWith(PREFIX) || value.isBlank() || SERVICE_LINK.matcher(clean + "=" + value).matches()) {
         return;
       }
       String name = clean.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');

@@ -3,6 +3,7 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.input.WrittenJson;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -65,6 +66,9 @@ final class OperatorRoutes {
     if (body.length() > 0 && !RaftRouter.isJson(context) && !curl) {
       throw new HttpException(415, "the body must be JSON: send the header Content-Type: application/json");
     }
+    if (WrittenJson.hasAFieldTwice(body)) {
+      throw new IllegalArgumentException("the body has a field twice: write several values as one list");
+    }
     return body;
   }
 
@@ -113,7 +117,11 @@ final class OperatorRoutes {
 
   private static String target(Buffer body) {
     try {
-      return body.length() == 0 ? "" : new JsonObject(body).getString("to", "");
+      JsonObject json = body.length() == 0 ? new JsonObject() : new JsonObject(body);
+      if (!json.isEmpty() && !json.containsKey("to")) {
+        throw new IllegalArgumentException("unknown fields " + json.fieldNames());
+      }
+      return json.getString("to", "");
     } catch (RuntimeException e) {
       throw new IllegalArgumentException("name the new leader, as in {\"to\":\"2\"}: "
         + e.getMessage(), e);

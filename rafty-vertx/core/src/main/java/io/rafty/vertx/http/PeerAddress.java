@@ -25,8 +25,8 @@ public record PeerAddress(String host, int port, String path) {
     HostAndPort parsed = HostAndPort.parseAuthority(authority, -1);
     if (parsed == null || parsed.host().isEmpty() || parsed.port() < 1 || parsed.port() > 65_535
       || path.chars().anyMatch(letter -> letter <= ' ' || letter >= 0x7f)) {
-      throw new IllegalArgumentException("'" + address + "' is not an address; write host:port, such as "
-        + "localhost:8081, followed by the path of the router if it has one");
+      throw new IllegalArgumentException("'" + address.replaceFirst("[^/]*@", "***@") + "' is not an address; write"
+        + " host:port, such as localhost:8081, followed by the path of the router if it has one");
     }
     while (path.endsWith("/")) {
       path = path.substring(0, path.length() - 1);

@@ -19,6 +19,7 @@ final class Secrets {
   private static final int SHORTEST = 32;
   /** What a file of variables puts around a value. */
   private static final Pattern DRESSED = Pattern.compile("(?:[A-Z_]+=)?([\"']?)(.{" + SHORTEST + ",}?)\\1");
+  private static final String VARIABLE = "\\$[{(][A-Z_0-9]+[})]";
 
   static final Secrets NONE = new Secrets(List.of());
 
@@ -43,6 +44,10 @@ final class Secrets {
     if (lines.isEmpty() || !lines.stream().allMatch(Secrets::isGood)) {
       throw new IllegalArgumentException("file '" + path + "' must have one secret per line, of at least " + SHORTEST
         + " printable ASCII characters without spaces: create one with openssl rand -hex " + SHORTEST);
+    }
+    if (lines.stream().anyMatch(line -> (line.startsWith("#") && lines.size() > 1) || line.matches(VARIABLE))) {
+      throw new IllegalArgumentException("file '" + path + "' has a comment, or a variable that was not replaced, which"
+        + " would count as a secret: remove that line. Put a secret that begins with # in quotes");
     }
     return new Secrets(lines.stream().map(line -> line.getBytes(StandardCharsets.UTF_8)).toList());
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 
@@ -26,7 +27,13 @@ public final class WrittenJson {
         throw new IllegalArgumentException("file '" + name + "' " + (text.isBlank() ? "is empty" : "has no object")
           + ": write the options between { and }");
       }
-      if (parser.skipChildren().nextToken() != null) {
+      while (!parser.getParsingContext().inRoot()) {
+        if (parser.nextToken() == JsonToken.VALUE_NUMBER_FLOAT && parser.getText().matches("\\d{1,3}\\.000")) {
+          throw new IllegalArgumentException("file '" + name + "' has the number " + parser.getText() + " in line "
+            + parser.currentLocation().getLineNr() + ", which may mean a thousand times as much: leave the point out");
+        }
+      }
+      if (parser.nextToken() != null) {
         throw new IllegalArgumentException("file '" + name + "' goes on in line " + parser.currentLocation().getLineNr()
           + ", after its object has ended: check the braces");
       }
@@ -38,5 +45,20 @@ public final class WrittenJson {
       throw new IllegalArgumentException("file '" + name + "' cannot be read: " + e.getMessage(), e);
     }
     return new JsonObject(text);
+  }
+
+  /** True for JSON whose only mistake is that an object has two fields of one name. */
+  public static boolean hasAFieldTwice(Buffer json) {
+    return !parses(json, true) && parses(json, false);
+  }
+
+  private static boolean parses(Buffer json, boolean strictly) {
+    try (JsonParser parser = STRICT.createParser(json.getBytes())) {
+      parser.configure(JsonParser.Feature.STRICT_DUPLICATE_DETECTION, strictly).nextToken();
+      parser.skipChildren();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 }

@@ -65,8 +65,8 @@ public final class WrittenPath {
     return folder;
   }
 
-  private static boolean isForAShell(String name, boolean first) {
-    return (first && name.matches("[~\"'].*"))
-      || name.matches("\\$\\w+|.*\\$[{(]\\w+[})].*|%\\w+%");
+  /** True if a name has what a shell would have removed or replaced; {@code first} is true where a path begins. */
+  public static boolean isForAShell(String name, boolean first) {
+    return (first && name.matches("[~\"'].*")) || name.matches("\\$\\w.*|.*(\\$[{(]\\w| # ).*|%\\w+%");
   }
 }

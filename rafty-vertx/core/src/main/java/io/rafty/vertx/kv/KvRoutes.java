@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 
 /**
  * The routes {@code GET}, {@code HEAD}, {@code PUT} and {@code DELETE /kv/{key}} of a {@link KeyValueStateMachine}, on
@@ -30,6 +31,8 @@ import java.util.function.LongFunction;
 public final class KvRoutes {
 
   private static final int ATTEMPTS = 16;
+  /** The router drops a last slash and resolves dots, so that {@code users/} would be the key {@code users}. */
+  private static final Pattern ONE_KEY = Pattern.compile("/kv/[^/]+$");
   private static final List<HttpMethod> READING = List.of(HttpMethod.GET, HttpMethod.HEAD);
 
   private final TypedNode<KvCommand, KvResult> node;
@@ -90,6 +93,10 @@ public final class KvRoutes {
   private static void checked(RoutingContext context, Consumer<Precondition> then) {
     if (Routes.hasUtf8Path(context)) {
       try {
+        if (!ONE_KEY.matcher(context.request().path()).find()) {
+          throw new MalformedMessageException("the path must end with /kv/ and one key: write a slash in a key as %2F,"
+            + " and let no proxy decode it");
+        }
         then.accept(Precondition.of(context.request().headers()));
       } catch (MalformedMessageException e) {
         Statuses.fail(context, e);

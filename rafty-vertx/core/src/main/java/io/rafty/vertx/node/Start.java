@@ -1,6 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.input.WrittenPath;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.PeersProvider;
@@ -69,6 +70,10 @@ final class Start {
     String id = context.options().getNodeId();
     if (WrittenText.hasInvisible(id)) {
       return Optional.of(new IllegalArgumentException(WrittenText.invisible("the nodeId", id)));
+    }
+    if (WrittenPath.isForAShell(id, true)) {
+      return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"
+        + " shell would replace: write the id itself"));
     }
     return WrittenText.isGarbled(id)
       ? Optional.of(new IllegalArgumentException(WrittenText.notInLocale("the nodeId '" + id + "'")))

@@ -41,7 +41,7 @@ public enum OptionKind {
   private static final Map<String, Long> SIZES = Map.of("", 1L, "b", 1L, "kb", 1L << 10, "kib", 1L << 10,
     "mb", 1L << 20, "mib", 1L << 20, "gb", 1L << 30, "gib", 1L << 30);
   private static final Pattern AMOUNT = Pattern.compile("\\s*(-?\\d{1,19}(?:\\.\\d{1,9})?)\\s*([A-Za-z]*)\\s*");
-  /** A thousand times as much where a point separates thousands. */
+  /** A thousand times as much where a point separates thousands. The smallest unit has no fractions. */
   private static final String THOUSANDS = "-?\\d{1,3}\\.000";
 
   private final String allowed;
@@ -76,8 +76,8 @@ public enum OptionKind {
 
   private static Optional<Object> whole(Object written, Map<String, Long> units, long most) {
     Matcher amount = AMOUNT.matcher(String.valueOf(written));
-    if (!amount.matches() || amount.group(1).matches(THOUSANDS)
-      || !units.containsKey(amount.group(2).toLowerCase(Locale.ROOT))) {
+    if (!amount.matches() || !units.containsKey(amount.group(2).toLowerCase(Locale.ROOT))
+      || amount.group(1).matches(THOUSANDS) && units.get(amount.group(2).toLowerCase(Locale.ROOT)) == 1) {
       return Optional.empty();
     }
     BigDecimal value = new BigDecimal(amount.group(1))

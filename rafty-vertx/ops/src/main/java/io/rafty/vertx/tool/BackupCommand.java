@@ -1,5 +1,6 @@
 package io.rafty.vertx.tool;
 
+import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.log.SnapshotScan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +46,9 @@ final class BackupCommand implements Callable<Integer> {
     Path file = Path.of(name);
     if (arguments.size() > 2 || name.matches("https?://.*|(localhost|[\\d.]+):\\d+")) {
       throw new ToolException(ExitCode.USAGE, "name one file to create, as in 'rafty backup monday.backup'");
+    }
+    if (WrittenText.hasInvisible(name)) {
+      throw new ToolException(ExitCode.USAGE, WrittenText.invisible("the file's name", name));
     }
     boolean piped = file.equals(Spool.PIPE);
     if (piped && context.terminal()) {

@@ -39,6 +39,17 @@ class ConfiguredOptionsTest {
   }
 
   @Test
+  void variablesMeanTheSameAsAFileOfVariablesLeavesThem(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("cluster.json"), "{\"security\": {\"secretPath\": \"secret\"}}");
+    environment.putAll(Map.of((char) 0xfeff + "RAFTY_CLUSTER_CONFIG", file + "\r", "RAFTY_CLUSTER_CLUSTER_NAME",
+      "\"shop\"", "RAFTY_CLUSTER_SECURITY_SECRET_PATH", ""));
+
+    RaftClusterOptions options = read();
+
+    assertEquals(List.of("shop", "secret"), List.of(options.getClusterName(), options.getSecurity().getSecretPath()));
+  }
+
+  @Test
   void textTakesTheTypeOfItsOption() {
     properties.putAll(Map.of("rafty.cluster.peers", "a:1, b:2", "rafty.cluster.clusterName", "17",
       "rafty.cluster.sharedData.maxClockDrift", "0.25"));

@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.buffer.Buffer;
@@ -26,6 +27,15 @@ class SecretsTest {
       files.forEach(other -> assertTrue(inAFile(other).has(sent), one + " at " + other));
       assertFalse(inAFile(one).has(sent.replace('0', '1')));
     }
+  }
+
+  @Test
+  void aCommentOrAVariableIsNoSecret() {
+    for (String file : List.of("#".repeat(40) + "\n" + SECRET, SECRET + "\n#" + SECRET, "${" + "A".repeat(32) + "}")) {
+      String message = assertThrows(IllegalArgumentException.class, () -> inAFile(file)).getMessage();
+      assertTrue(message.contains("would count as a secret") && !message.contains(SECRET), message);
+    }
+    assertTrue(inAFile("#" + SECRET).has("#" + SECRET) && inAFile("'#" + SECRET + "'\n" + SECRET).has("#" + SECRET));
   }
 
   @Test

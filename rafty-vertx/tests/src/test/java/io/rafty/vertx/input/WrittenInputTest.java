@@ -12,12 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,6 +62,8 @@ class WrittenInputTest {
     {"port": 1,}                     | has a mistake in line 1
     {"port": 1}, "host": "h"}        | line 1
     {"port": 1} {"port": 2}          | after its object has ended
+    {"a": {"timeout": 5.000}}        | 5.000 in line 1
+    {"a": [1, {                      | has a mistake in line 1
     []                               | has no object
     ' '                              | is empty
     """)
@@ -69,7 +73,8 @@ class WrittenInputTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"data ", "data\r", " data/a", "data\t/a", "$HOME/a", "a/${ID}", "%APPDATA%"})
+  @ValueSource(strings = {"data ", "data\r", " data/a", "data\t/a", "$HOME/a", "a/${ID}", "%APPDATA%",
+    "${STATE:-/var/lib}/a", "$HOME-data", "data # the volume"})
   void aFolderWithAMistakeInItsNameIsNotCreatedButOneThatExistsIsUsed(String name) throws IOException {
     Path folder = place.resolve(name);
     String message = assertThrows(LogUnavailableException.class, FolderDisk.of(folder)::lock).getMessage();
@@ -79,6 +84,12 @@ class WrittenInputTest {
     Disk disk = FolderDisk.of(folder.resolve("snapshots"));
     disk.lock();
     disk.close();
+  }
+
+  @Test
+  void aFieldThatABodyHasTwiceIsToldFromOtherMistakes() {
+    assertEquals(List.of(true, false, false, false), Stream.of("{\"a\":[1],\"a\":[2]}", "{\"a\":{\"a\":1}}", "{a", "")
+      .map(Buffer::buffer).map(WrittenJson::hasAFieldTwice).toList());
   }
 
   @Test

@@ -84,5 +84,6 @@ class WrittenOptionsTest {
         () -> new RaftOptions(new JsonObject().put("requestTimeout", written))).getMessage();
       assertTrue(message.startsWith("option 'requestTimeout' is '" + written + "'"), message);
     }
+    assertEquals(2000, new RaftOptions(new JsonObject().put("requestTimeout", "2.000s")).getRequestTimeout());
   }
 }

@@ -88,6 +88,9 @@ class KvRoutesTest {
     assertEquals(412, status(HttpMethod.PUT, "b", Map.of("If-Match", "\"1\"", "If-None-Match", "*")));
     assertEquals(400, status(HttpMethod.PUT, "b", Map.of("Content-Range", "bytes 0-0/2")));
     assertEquals(400, status(HttpMethod.PUT, "b", Map.of("If-Match", "*", "Idempotency-Key", "once")));
+    for (String other : List.of("k/", "k//", "x/%2E%2E/k")) {
+      assertEquals(400, send(HttpMethod.DELETE, other, "", Map.of()).statusCode(), other);
+    }
     assertEquals(413, status(HttpMethod.PUT, "b".repeat(1001), Map.of()));
     assertEquals("a", send(HttpMethod.GET, "k", "", Map.of()).bodyAsString());
   }

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster.internal;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.input.WrittenJson;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -39,12 +40,14 @@ public final class ConfiguredOptions {
   private final Map<String, Setting> settings = new LinkedHashMap<>();
 
   public ConfiguredOptions(Map<String, String> environment, Properties properties) {
-    new TreeMap<>(environment).forEach((name, text) -> {
-      if (name.startsWith(VARIABLE) && !SERVICE_LINK.matcher(name + "=" + text).matches()) {
+    new TreeMap<>(environment).forEach((written, text) -> {
+      String name = WrittenText.visible(written);
+      // a variable that a compose file passes on is empty if it was not set
+      if (name.startsWith(VARIABLE) && !text.isBlank() && !SERVICE_LINK.matcher(name + "=" + text).matches()) {
         String words = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
           .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
         settings.put(WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)),
-          new Setting(name, text.strip()));
+          new Setting(name, text.strip().replaceFirst("^([\"'])(.*)\\1$", "$2")));
       }
     });
     new TreeSet<>(properties.stringPropertyNames()).stream().filter(name -> name.startsWith(PROPERTY))
@@ -96,6 +99,6 @@ public final class ConfiguredOptions {
     } else if (usual instanceof Number && text.matches("-?\\d{1,18}")) {
       return Long.valueOf(text);
     }
-    return usual instanceof Number && text.matches("\\d+\\.\\d+") ? Double.valueOf(text) : text;
+    return usual instanceof Number && text.matches("\\d+\\.(?!000$)\\d+") ? Double.valueOf(text) : text;
   }
 }
