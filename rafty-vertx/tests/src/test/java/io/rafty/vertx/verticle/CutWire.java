@@ -41,6 +41,7 @@ public final class CutWire {
 
   private void join(NetSocket one) {
     connections.incrementAndGet();
+    one.closeHandler(closed -> connections.decrementAndGet());
     int before = cuts.get();
     one.pause();
     one.exceptionHandler(broken -> { });
@@ -66,7 +67,7 @@ public final class CutWire {
     sockets.forEach(socket -> socket.handler(dropped -> { }));
   }
 
-  /** How many connections were made so far. */
+  /** How many connections are open. */
   int connections() {
     return connections.get();
   }

@@ -80,7 +80,9 @@ class GroupsTest {
     }
     assertTrue(Stream.of(names).map(world::leader).distinct().count() > 1, "all groups are led by one server");
     assertTrue(world.threads.size() > 1, () -> "all groups run on one event loop: " + world.threads);
-    world.wires.forEach(wire -> assertEquals(SERVERS - 1, wire.connections(), "one from each other server"));
+    // a server that is slow to start has its first connections replaced
+    until("one connection from each other server",
+      () -> world.wires.stream().allMatch(wire -> wire.connections() == SERVERS - 1));
     long disks = Thread.getAllStackTraces().keySet().stream()
       .filter(thread -> thread.getName().startsWith("rafty-")).count();
     assertTrue(disks <= SERVERS * 8, () -> disks + " threads for disks");
