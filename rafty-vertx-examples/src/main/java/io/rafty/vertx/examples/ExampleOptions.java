@@ -76,7 +76,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
     Map<String, String> given = commandLine(args.stream().filter(arg -> !arg.equals(METRICS)).toList());
     boolean many = given.containsKey("servers") || given.containsKey("base-port");
     if (!many) {
-      ExampleVariables.read(OF_ONE, environment).forEach(given::putIfAbsent);
+      ExampleVariables.read(OF_ONE, Set.copyOf(given.keySet()), environment).forEach(given::putIfAbsent);
     }
     boolean one = given.containsKey("id");
     for (String name : new TreeSet<>(given.keySet())) {

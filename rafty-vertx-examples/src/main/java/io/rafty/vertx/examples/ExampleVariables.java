@@ -27,9 +27,10 @@ final class ExampleVariables {
   /**
    * The values of these options, by name. Other variables with the prefix belong to other programs.
    *
+   * @param given the options that the command line has
    * @throws UsageException for a variable that is nearly one of these, if that one is missing
    */
-  static Map<String, String> read(Set<String> options, Map<String, String> environment) {
+  static Map<String, String> read(Set<String> options, Set<String> given, Map<String, String> environment) {
     Map<String, String> values = new TreeMap<>();
     new TreeMap<>(environment).forEach((variable, value) -> {
       String clean = WrittenText.visible(variable).toUpperCase(Locale.ROOT);
@@ -45,7 +46,8 @@ final class ExampleVariables {
         return;
       }
       for (String option : new TreeSet<>(options)) {
-        if ((nearly(name, option) || option.equals(MEANT.get(name))) && !environment.containsKey(variable(option))) {
+        if ((nearly(name, option) || option.equals(MEANT.get(name))) && !given.contains(option)
+          && !environment.containsKey(variable(option))) {
           throw new UsageException("unknown variable " + variable + ": did you mean " + variable(option) + "?");
         }
       }

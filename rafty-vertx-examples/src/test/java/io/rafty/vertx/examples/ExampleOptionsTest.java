@@ -82,6 +82,9 @@ class ExampleOptionsTest {
     Map<String, String> environment = Map.of("RAFTY_ID", "b", "RAFTY_SERVERS", "a:1", "RAFTY_CA", "ca.pem",
       "RAFTY_PORT", "tcp://10.0.0.1:8081", "RAFTY_SERVICE_HOST", "10.0.0.1", "RAFTY_HOST", "b\r");
     assertEquals("b:8081", ExampleOptions.parse(List.of(), environment).servers().get(0).getAddress());
+    assertEquals(1, ExampleOptions.parse(List.of("--id", "b"), Map.of("RAFTY_IP", "10.0.0.1")).servers().size());
+    assertThrows(UsageException.class,
+      () -> ExampleOptions.parse(List.of("--id", "b"), Map.of("RAFTY_PEERS", "tcp://a:1,tcp://b:1")));
   }
 
   @Test

@@ -80,8 +80,9 @@ public final class Ports {
     String own = options.getAddress();
     String samePort = ":" + options.getPort();
     boolean unnamed = own.equals(RaftOptions.DEFAULT_HOST + samePort) || own.equals("0.0.0.0" + samePort);
-    if (unnamed && options.getPeers().stream().noneMatch(own::equalsIgnoreCase)
-      && options.getPeers().stream().anyMatch(peer -> peer.endsWith(samePort))) {
+    boolean listed = options.getPeers().stream().anyMatch(peer -> own.equalsIgnoreCase(peer)
+      || own.equals(peer.replace("127.0.0.1:", RaftOptions.DEFAULT_HOST + ":")));
+    if (unnamed && !listed && options.getPeers().stream().anyMatch(peer -> peer.endsWith(samePort))) {
       advise("this server calls itself " + own + ", which is not among its peers " + options.getPeers()
         + ": set option 'host' or 'address' to the name that the other servers use");
     }

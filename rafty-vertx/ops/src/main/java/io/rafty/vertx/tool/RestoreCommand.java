@@ -3,6 +3,7 @@ package io.rafty.vertx.tool;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,6 +71,9 @@ final class RestoreCommand implements Callable<Integer> {
   private Member member() {
     try {
       PeerAddress.parse(address);
+      if (WrittenText.hasInvisible(id)) {
+        throw new IllegalArgumentException(WrittenText.invisible("the id", id));
+      }
       return new Member(id, address, MemberRole.VOTER).in(context.newIncarnation());
     } catch (IllegalArgumentException e) {
       throw new ToolException(ExitCode.USAGE, e.getMessage(), e);
