@@ -17,7 +17,7 @@ record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
 
   /** What can happen. In a trace it is named in small letters. */
   enum Kind {
-    /** A message or an answer arrives. */
+    /** A message or an answer arrives; or all messages for a machine, if one is named. */
     DELIVER,
     /** It arrives, and will arrive again. */
     REPEAT,
@@ -62,7 +62,11 @@ record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
      * No faults: all messages arrive in order, and all disks write at once, until nothing is left to do. If the bits of
      * {@code other} name machines, only among these.
      */
-    SETTLE
+    SETTLE,
+    /** A server starts and greets the others, as in production. Without greetings, there are fewer states. */
+    GREET,
+    /** A server is asked to leave its cluster. */
+    LEAVE
   }
 
   static Action of(Kind kind) {
@@ -91,7 +95,7 @@ record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
     String[] words = line.split(" ", 2);
     Kind kind = Kind.valueOf(words[0].toUpperCase(Locale.ROOT));
     String rest = words.length == 1 ? "" : words[1];
-    if (kind == Kind.DELIVER || kind == Kind.REPEAT || kind == Kind.LOSE) {
+    if ((kind == Kind.DELIVER && !rest.matches("\\d+")) || kind == Kind.REPEAT || kind == Kind.LOSE) {
       return world.flights().stream().filter(flight -> flight.toString().equals(rest)).findFirst()
         .map(flight -> of(kind, flight));
     }

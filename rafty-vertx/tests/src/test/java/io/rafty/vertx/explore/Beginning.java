@@ -26,7 +26,12 @@ enum Beginning {
    */
   DEPOSED,
   /** Server 1 leads and is about to remove the last server: only its own memory has the change. */
-  CHANGING;
+  CHANGING,
+  /**
+   * The last server has acknowledged a command, and lost its disk. Server 1 leads and has added it again, empty. The
+   * acknowledgement is still in flight.
+   */
+  OVERTAKEN;
 
   private static final int ROUNDS = 3;
 
@@ -49,6 +54,11 @@ enum Beginning {
       case REPLACED -> replaced(servers);
       case DEPOSED -> deposed(servers);
       case CHANGING -> List.of(Action.of(Kind.REMOVE, 1, servers));
+      case OVERTAKEN -> List.of(Action.of(Kind.PROPOSE, 1), Action.of(Kind.DELIVER, servers),
+        Action.of(Kind.PERSIST, servers), Action.of(Kind.WIPE, servers), Action.of(Kind.START, servers),
+        Action.of(Kind.PAUSE, 1), Action.of(Kind.TIMEOUT, servers), Action.of(Kind.SETTLE),
+        Action.of(Kind.TIMEOUT, servers), Action.of(Kind.SETTLE), Action.of(Kind.TIMEOUT, servers),
+        Action.of(Kind.SETTLE));
       default -> List.of();
     });
     return actions;

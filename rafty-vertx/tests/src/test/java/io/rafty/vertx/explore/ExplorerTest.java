@@ -1,6 +1,7 @@
 package io.rafty.vertx.explore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
@@ -17,7 +18,7 @@ class ExplorerTest {
   @Test
   void noPathBreaksARule() {
     breakNothing(List.of(Scope.ELECTIONS, Scope.REPLICATION, Scope.HAND_OVER, Scope.ADDRESSES, Scope.LOST_DISK,
-      Scope.CHANGE), FuzzerTest.JUDGES, STATES);
+      Scope.CHANGE, Scope.GREETINGS, Scope.DEPARTURES), FuzzerTest.JUDGES, STATES);
   }
 
   /** If founding or joining ever takes more steps, so must the beginnings. */
@@ -30,6 +31,16 @@ class ExplorerTest {
     assertEquals(List.of(2), terms(Beginning.CHANGING, true));
     assertEquals(1, terms(Beginning.REPLACED, true).size());
     assertEquals(List.of(2, 3), terms(Beginning.DEPOSED, true));
+  }
+
+  @Test
+  void anAcknowledgementIsOvertakenByTheAdmissionOfTheNewDisk() {
+    World world = new World(3, World.PLAIN);
+    Beginning.OVERTAKEN.actions(3).forEach(world::act);
+    String log = Shapes.text(world.machine(1).log());
+    assertTrue(world.machine(1).leads() && log.endsWith("members[1,2,3?]]"), log);
+    assertEquals(List.of(), world.machine(3).log());
+    assertTrue(world.flights().toString().contains("life 3 says term 2 match 3"), world.flights()::toString);
   }
 
   private static List<Integer> terms(Beginning beginning, boolean led) {

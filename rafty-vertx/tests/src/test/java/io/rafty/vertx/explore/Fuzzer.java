@@ -38,7 +38,7 @@ record Fuzzer(Set<Judge> judges, Map<Kind, Integer> faults, List<Beginning> from
       Kind.START, 40, Kind.CRASH, 20, Kind.REPEAT, 20, Kind.LOSE, 10, Kind.PAUSE, 6));
     weights.putAll(Map.of(Kind.YIELD, 10, Kind.REMOVE, 3, Kind.SWAP, 4, Kind.WIPE, 3, Kind.REPLACE, 2,
       Kind.SETTLE, 15));
-    weights.putAll(Map.of(Kind.CHANGE, 4, Kind.SNAPSHOT, 8, Kind.INSTALL, 16));
+    weights.putAll(Map.of(Kind.CHANGE, 4, Kind.SNAPSHOT, 8, Kind.INSTALL, 16, Kind.LEAVE, 2));
     return weights;
   }
 
@@ -77,6 +77,9 @@ record Fuzzer(Set<Judge> judges, Map<Kind, Integer> faults, List<Beginning> from
         sides = random.nextBoolean() ? random.nextInt() : 0;
       }
       Action action = i < first.size() ? first.get(i) : any(world, random, sides);
+      if (action.kind() == Kind.START && seed % 3 == 2) {
+        action = Action.of(Kind.GREET, action.machine());
+      }
       if (!world.act(action)) {
         continue;
       }

@@ -31,6 +31,10 @@ enum Judge {
   STATE_MACHINE_SAFETY("State machine safety: if a server has applied a log entry at a given index, no other server"
     + " will ever apply a different log entry for the same index (figure 3)"),
 
+  /** TLA+, HandleAppendEntriesResponse: {@code matchIndex[i][j]} changes only by an answer of {@code j}. */
+  ACKNOWLEDGEMENTS("matchIndex: for each server, index of highest log entry known to be replicated on server (figure"
+    + " 2)"),
+
   /** A server may stop itself for its own mistakes, never for what others send. */
   RUNNING("No server stops because of anything that others did (guarantees)");
 

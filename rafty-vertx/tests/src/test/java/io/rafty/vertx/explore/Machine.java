@@ -157,10 +157,10 @@ final class Machine {
   }
 
   /** Starts a server on this machine. It has this address, and knows the addresses of the others. */
-  Step start(String address, List<String> seeds) {
+  Step start(String address, List<String> seeds, boolean greets) {
     return step(boots + 1, () -> {
       Process started = new Process(this, address, seeds);
-      started.take(nothing -> { });
+      started.take(greets ? first -> first.core().greet() : nothing -> { });
       return started;
     });
   }

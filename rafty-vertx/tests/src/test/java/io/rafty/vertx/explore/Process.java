@@ -1,5 +1,6 @@
 package io.rafty.vertx.explore;
 
+import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.protocol.CoreBench;
@@ -118,7 +119,14 @@ final class Process {
 
   void receive(Flight.Answer answer) {
     promises.arrives(answer);
+    List<NodeVitals.Follower> before = core.followers();
     Shapes.answer(core, now, answer.asked().send(), answer.reply());
+    for (NodeVitals.Follower follower : core.followers()) {
+      if (before.stream().anyMatch(old -> old.id().equals(follower.id()) && old.matchIndex() < follower.matchIndex())) {
+        promises.counted(answer, core.state().configuration().member(follower.id()).orElseThrow(),
+          follower.matchIndex());
+      }
+    }
   }
 
   void lost(Flight flight) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -91,6 +92,14 @@ final class Promises {
     }
     if (term > 0 && term == electionTerm) {
       voters.add(answer.name());
+    }
+  }
+
+  /** Because of this answer, the leader takes a member to have the log up to an index. */
+  void counted(Flight.Answer answer, Member member, long index) {
+    if (!member.serverId().equals(answer.name()) || index > Shapes.acknowledged(answer.reply())) {
+      find(Judge.ACKNOWLEDGEMENTS, life + " counts " + member.serverId() + " for the log up to " + index + ", but "
+        + answer.name() + " has answered: " + Shapes.text(answer.reply()));
     }
   }
 

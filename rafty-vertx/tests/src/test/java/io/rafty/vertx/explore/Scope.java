@@ -18,6 +18,11 @@ record Scope(Beginning beginning, Bounds bounds) {
   static final Scope LOST_DISK = new Scope(Beginning.LED, new Bounds(1, 2, 6).with(Kind.WIPE, 1));
   static final Scope CHANGE = new Scope(Beginning.CHANGING, new Bounds(1, 1, 6).with(Kind.CAMPAIGN, 1));
 
+  static final Scope GREETINGS = new Scope(Beginning.FOUNDED, new Bounds(1, 1, 6).with(Kind.CRASH, 2)
+    .with(Kind.GREET, 2).with(Kind.START, 0));
+  static final Scope DEPARTURES = new Scope(Beginning.LED, new Bounds(1, 3, 5).with(Kind.LEAVE, 3)
+    .with(Kind.CAMPAIGN, 1).with(Kind.PROPOSE, 0));
+
   /** Explores until all states, or {@code most} of them, are visited. */
   Explorer.Report explore(Set<Judge> judges, int most) {
     return new Explorer(SERVERS, beginning, bounds, judges).run(most);

@@ -96,13 +96,14 @@ final class World {
     boolean runs = number > 0 && machine(number).runs();
     boolean leads = runs && machine(number).leads();
     return switch (action.kind()) {
-      case DELIVER -> deliver(action.flight().orElseThrow(), false);
+      case DELIVER -> action.flight().map(flight -> deliver(flight, false)).orElseGet(() -> deliverTo(number));
       case REPEAT -> deliver(action.flight().orElseThrow(), true);
       case LOSE -> lose(action.flight().orElseThrow());
       case PERSIST -> runs && persist(number);
       case CRASH -> runs && action.other() <= machine(number).writing().map(Disk::parts).orElse(0)
         && take(number, action, from -> from.crash(action.other()));
-      case START -> !runs && start(number);
+      case START, GREET -> !runs && start(number, action.kind() == Kind.GREET);
+      case LEAVE -> runs && input(action, process -> process.core().leaving().begin(process.now()));
       case WIPE -> isSpare(number) && wipe(number);
       case REPLACE -> isSpare(number) && replace(number);
       case TIMEOUT -> runs && input(action, Process::timeout);
@@ -185,6 +186,12 @@ final class World {
       ? process -> process.receive(answer) : process -> process.receive(flight.asked())));
   }
 
+  private boolean deliverTo(int number) {
+    flights().stream().filter(flight -> flight instanceof Flight.Request
+      && place(flight.asked().send().address()) == number).forEach(flight -> deliver(flight, false));
+    return true;
+  }
+
   /** The machine that a flight would reach now, if a server runs there. */
   Optional<Machine> receiver(Flight flight) {
     int number = flight instanceof Flight.Answer ? flight.asked().machine()
@@ -215,10 +222,10 @@ final class World {
     return "a" + place;
   }
 
-  private boolean start(int number) {
+  private boolean start(int number, boolean greets) {
     int place = IntStream.range(1, places.length).filter(each -> places[each] == number).findFirst().orElseThrow();
     List<String> seeds = IntStream.rangeClosed(1, servers).mapToObj(World::address).toList();
-    return take(number, place, from -> from.start(address(place), seeds));
+    return take(number, List.of(place, greets), from -> from.start(address(place), seeds, greets));
   }
 
   /** True if another server has entries in its log: once the last log is lost, no rule can hold. */
@@ -269,7 +276,7 @@ final class World {
       Optional<Machine> writing = machines().stream().filter(each -> isAmong(each, among))
         .filter(each -> each.writing().isPresent()).findFirst();
       Optional<Flight> flight = flights().stream().filter(each -> isAmong(machine(each.sender()), among)
-        && receiver(each).filter(to -> !isAmong(to, among)).isEmpty()).findFirst();
+        && !isLate(each) && receiver(each).filter(to -> !isAmong(to, among)).isEmpty()).findFirst();
       if (writing.isPresent()) {
         persist(writing.get().number());
       } else if (flight.isEmpty()) {
@@ -279,6 +286,11 @@ final class World {
       }
     }
     throw new IllegalStateException("the cluster never comes to rest: " + flights());
+  }
+
+  /** The answer of a disk that is lost stays in flight, so that it can arrive when a new one has taken its place. */
+  private boolean isLate(Flight flight) {
+    return flight instanceof Flight.Answer answer && !answer.from().equals(machine(answer.sender()).life());
   }
 
   private static boolean isAmong(Machine machine, int numbers) {

@@ -31,6 +31,7 @@ public final class Judges {
   private final World world;
   private final Coverage coverage;
   private final Map<String, NodeState> told = new TreeMap<>();
+  private final TrueDepartures departures;
   private Observer observers;
   private Optional<Violation> violation = Optional.empty();
 
@@ -38,7 +39,8 @@ public final class Judges {
     this.cluster = cluster;
     this.world = cluster.world();
     this.coverage = cluster.coverage();
-    this.observers = Observers.all(cluster);
+    this.departures = new TrueDepartures(cluster);
+    this.observers = Observers.both(Observers.all(cluster), departures);
   }
 
   void add(Observer also) {
@@ -208,6 +210,11 @@ public final class Judges {
         throw new Violation("clusters apart", from.id() + " answers " + to.id() + " of another cluster: " + message);
       });
     }
+  }
+
+  /** A node has reported that it has left its cluster. */
+  void left(SimServer server) {
+    observe(server, () -> departures.left(server));
   }
 
   void nodeFailed(SimServer server, Throwable cause) {

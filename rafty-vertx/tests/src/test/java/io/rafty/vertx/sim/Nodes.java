@@ -31,4 +31,14 @@ public interface Nodes {
 
   /** Creates a store of snapshots. */
   SnapshotStore snapshots(Disk disk);
+
+  /** Creates the log of a group that shares a journal with others. */
+  default Log journaled(Env env, Disk ofJournal, Disk ofGroup, int segmentBytes) {
+    return PLAIN.journaled(env, ofJournal, ofGroup, segmentBytes);
+  }
+
+  /** Tells a node that the server of that address has missed the heartbeat which groups share. */
+  default void missing(RaftNode node, String address) {
+    PLAIN.missing(node, address);
+  }
 }

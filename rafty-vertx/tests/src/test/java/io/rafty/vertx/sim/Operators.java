@@ -71,6 +71,11 @@ final class Operators {
       .filter(leader -> leader.state().configuration().voters().size() > 3).ifPresent(leader -> {
         List<String> voters = leader.state().configuration().voters();
         String member = voters.get(fault.random().nextInt(voters.size()));
+        SimServer leaver = cluster.server(leader.state().configuration().member(member).orElseThrow());
+        if (fault.number() % 2 == 0 && leaver.running() && leaver.state().running()) {
+          leave(fault, leaver, leader);
+          return;
+        }
         chaos.tell(fault, asked, asked.id() + " is asked to remove " + member);
         if (fault.random().nextBoolean()) {
           deafenAtNextChange(fault, leader);
@@ -80,6 +85,19 @@ final class Operators {
           cluster.world().tell(member + " is removed");
         });
       }));
+  }
+
+  /** Its supervisor starts it again afterwards, whether it is out or not. */
+  private void leave(Fault fault, SimServer leaver, SimServer leader) {
+    chaos.tell(fault, leaver, leaver.id() + " leaves");
+    if (fault.random().nextBoolean()) {
+      deafenAtNextChange(fault, leader);
+    }
+    MembershipChange change = MembershipChange.NONE.removing(leaver.name());
+    possible.add(change);
+    removals.add(change);
+    chaos.downBy(leaver, fault);
+    leaver.leave(3_000).onSuccess(out -> removals.remove(change));
   }
 
   /** The others get the next configuration, but the leader never learns that, and steps down. */

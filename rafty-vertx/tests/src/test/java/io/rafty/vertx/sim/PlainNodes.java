@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.log.BusyJournal;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
@@ -91,5 +92,15 @@ public final class PlainNodes implements Nodes {
   @Override
   public SnapshotStore snapshots(Disk disk) {
     return FileSnapshots.create(disk);
+  }
+
+  @Override
+  public Log journaled(Env env, Disk ofJournal, Disk ofGroup, int segmentBytes) {
+    return new BusyJournal(env, ofJournal, ofGroup, segmentBytes);
+  }
+
+  @Override
+  public void missing(RaftNode node, String address) {
+    ((LocalNode) node).missing(address);
   }
 }

@@ -40,6 +40,7 @@ public final class SimCluster {
   private Plant plant = Plant.NONE;
   private double late;
   private boolean databases;
+  private boolean journals;
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean greets = true;
@@ -91,6 +92,16 @@ public final class SimCluster {
   public SimCluster onDatabases() {
     databases = true;
     return this;
+  }
+
+  /** Lets the logs of all servers write through a journal, as those of busy groups do. */
+  SimCluster withJournals() {
+    journals = true;
+    return this;
+  }
+
+  boolean hasJournals() {
+    return journals;
   }
 
   /** Sets the latency of disk operations for all servers added from now on, in microseconds. */

@@ -18,6 +18,7 @@ public final class SimDisks {
   private final SimDatabase database = new SimDatabase();
   private SimDisk log;
   private SimDisk snapshots;
+  private SimDisk journal;
   private Optional<String> damagedLog = Optional.empty();
   private Optional<String> damagedSnapshot = Optional.empty();
   private Optional<String> stray = Optional.empty();
@@ -30,6 +31,7 @@ public final class SimDisks {
     this.server = server;
     this.latency = latency;
     this.log = newDisk("disk");
+    this.journal = newDisk("journal");
     this.snapshots = newDisk("disk of snapshots");
   }
 
@@ -40,6 +42,11 @@ public final class SimDisks {
 
   SimDisk log() {
     return log;
+  }
+
+  /** The folder of the journal, which is empty unless the cluster has journals. */
+  SimDisk journal() {
+    return journal;
   }
 
   SimDisk snapshots() {
@@ -54,6 +61,7 @@ public final class SimDisks {
   /** Copies the files of another machine, which may be running. */
   void copy(SimDisks other) {
     log.copy(other.log);
+    journal.copy(other.journal);
     database.copy(other.database);
     snapshots.copy(other.snapshots);
   }
@@ -63,11 +71,13 @@ public final class SimDisks {
       database.losePower(cluster.world().split("power of database " + server.id() + " " + server.lives()));
     }
     log = log.crash();
+    journal = journal.crash();
     snapshots = snapshots.crash();
   }
 
   void kill() {
     log = log.kill();
+    journal = journal.kill();
     snapshots = snapshots.kill();
   }
 
@@ -75,6 +85,7 @@ public final class SimDisks {
   void replace() {
     database.lose();
     log = newDisk("disk");
+    journal = newDisk("journal");
     snapshots = newDisk("disk of snapshots");
     damagedLog = Optional.empty();
     damagedSnapshot = Optional.empty();
@@ -90,6 +101,7 @@ public final class SimDisks {
       stray = Optional.of("its snapshots are those of a log that is lost");
     }
     log = newDisk("disk");
+    journal = newDisk("journal");
     damagedLog = Optional.empty();
   }
 

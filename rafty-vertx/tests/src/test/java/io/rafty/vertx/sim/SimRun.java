@@ -28,6 +28,8 @@ public final class SimRun {
   /** The lowest rate of a clock. */
   static final double SLOWEST_CLOCK = 0.95;
 
+  /** One of so many seeds has its logs in journals. */
+  private static final int JOURNALS = 7;
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};
 
   private final SimCluster cluster;
@@ -62,6 +64,9 @@ public final class SimRun {
     if (Math.floorMod(seed, 5) == 3) {
       cluster.onDatabases();
     }
+    if (Math.floorMod(seed, JOURNALS) == JOURNALS - 1) {
+      cluster.withJournals().coverage().count("clusters with journals");
+    }
     LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver
       ? random.nextLong(3_000_000) : 50 + random.nextLong(2_000);
     cluster.diskLatency(latency);
@@ -77,13 +82,18 @@ public final class SimRun {
         }
       }
     });
-    cluster.watch(new TermsBegin()).watch(noAlarm);
+    cluster.watch(new TermsBegin()).watch(noAlarm).watch(new DeposedLeaders(cluster));
     chaos = new Chaos(cluster, mix, rarities, selection);
   }
 
   /** True if the cluster is idle so often that its leader slows down. Drawing this would change all existing seeds. */
   private static boolean isMostlyIdle(long seed) {
     return Math.floorMod(seed, 8) == 6;
+  }
+
+  /** The seed with that number among those whose servers have journals. */
+  public static long withJournal(long number) {
+    return (number + 1) * JOURNALS - 1;
   }
 
   private static List<String> witnesses(long seed) {

@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.spi.EntryType;
@@ -215,7 +216,10 @@ public final class SimServer {
       this::nodeFailed);
     machine = cluster.newMachine();
     Plant plant = cluster.plant();
-    Log log = plant.log(id, plant.nodes().log(plant.disk(id, disks.log()), options.getSegmentBytes()));
+    Disk disk = plant.disk(id, disks.log());
+    Log log = plant.log(id, cluster.hasJournals()
+      ? plant.nodes().journaled(env, disks.journal(), disk, options.getSegmentBytes())
+      : plant.nodes().log(disk, options.getSegmentBytes()));
     Log observed = plant.believed(id, new ObservedLog(log, record, this, cluster));
     StateMachine applier = cluster.dressed(this, machine);
     node = plant.node(this, plant.nodes().node(env, options, observed, plant.nodes().snapshots(disks.snapshots()),
@@ -268,6 +272,20 @@ public final class SimServer {
     int life = lives;
     return node.stop().onComplete(done -> {
       if (running && lives == life) {
+        kill();
+      }
+    });
+  }
+
+  /** Has the node leave its cluster, and then ends the process. */
+  public Future<Void> leave(long timeoutMillis) {
+    cluster.tell(this, Kind.NOTE, "is asked to leave");
+    int life = lives;
+    return node.leave(timeoutMillis).andThen(end -> {
+      if (end.succeeded()) {
+        cluster.judges().left(this);
+      }
+      if (lives == life) {
         kill();
       }
     });

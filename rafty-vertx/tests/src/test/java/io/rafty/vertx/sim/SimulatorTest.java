@@ -61,7 +61,8 @@ class SimulatorTest {
     "heartbeats of a leader at rest", "batches of several commands", "syncs of a database", "copies of a database",
     "servers set up twice", "machines back after they were replaced", "machines suspended with their clocks",
     "logs lost without their snapshots", "snapshots lost without their log", "halves of a disk refused",
-    "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster");
+    "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster",
+    "servers that left", "clusters with journals", "reads at deposed leaders");
 
   @Test
   void noSeedBreaksAnInvariant() {

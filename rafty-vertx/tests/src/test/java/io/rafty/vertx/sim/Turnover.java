@@ -181,9 +181,7 @@ public final class Turnover {
 
   /** The process ends with its node. */
   public Future<Void> leave(SimServer server, long timeoutMillis) {
-    cluster.tell(server, StoryEvent.Kind.NOTE, "is asked to leave");
-    return server.node().leave(timeoutMillis).andThen(end -> {
-      server.kill();
+    return server.leave(timeoutMillis).andThen(end -> {
       if (end.succeeded()) {
         members.remove(server);
       }

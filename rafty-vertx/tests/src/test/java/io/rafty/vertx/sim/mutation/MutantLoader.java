@@ -67,8 +67,8 @@ final class MutantLoader extends ClassLoader {
       || !onTop && name.matches("io\\.rafty\\.vertx\\.(node|protocol|log|session|explore)\\..*")));
   }
 
-  private byte[] original(String name) throws ClassNotFoundException {
-    try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+  static byte[] original(String name) throws ClassNotFoundException {
+    try (InputStream in = MutantLoader.class.getResourceAsStream("/" + name.replace('.', '/') + ".class")) {
       if (in == null) {
         throw new ClassNotFoundException(name);
       }

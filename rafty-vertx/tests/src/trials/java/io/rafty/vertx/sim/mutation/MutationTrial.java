@@ -15,4 +15,9 @@ class MutationTrial {
   void everyMutationOfSharedDataIsCaughtByTheInvariantThatShould() throws IOException {
     SharedMutationTest.HUNT.runLong();
   }
+
+  @Test
+  void soIsEveryBugInTheCodeThatTheSimulatorReplaces() throws IOException {
+    RealMutations.HUNT.runLong();
+  }
 }

@@ -1,0 +1,38 @@
+package io.rafty.vertx.sim;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
+
+/** Runs seeds on all cores, from {@code -Drafty.sim.from=S} on; or only {@code -Drafty.sim.seed=S}, with its story. */
+final class Seeds {
+
+  private Seeds() {
+  }
+
+  static void check(String test, long count, LongConsumer run) {
+    Long single = Long.getLong("rafty.sim.seed");
+    if (single != null) {
+      run.accept(single);
+      return;
+    }
+    long from = Long.getLong("rafty.sim.from", 0);
+    List<String> failures = LongStream.range(from, from + count).parallel().mapToObj(seed -> failure(seed, run))
+      .flatMap(Optional::stream).peek(System.out::println).toList();
+    assertTrue(failures.isEmpty(), () -> failures.size() + " of " + count + " seeds failed:\n"
+      + String.join("\n", failures) + "\nrepeat one with: ./mvnw -B -f rafty-vertx test -Dtest=" + test
+      + " -Drafty.sim.seed=S");
+  }
+
+  private static Optional<String> failure(long seed, LongConsumer run) {
+    try {
+      run.accept(seed);
+      return Optional.empty();
+    } catch (Violation broken) {
+      return Optional.of("seed " + seed + ": " + broken.getMessage().lines().findFirst().orElse(""));
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.rafty.vertx.sim;
+
+import org.junit.jupiter.api.Test;
+
+/** Seeded runs that a cluster under random faults seldom gets into: {@code -Drafty.sim.special.seeds=N} of each. */
+class SpecialRunsTest {
+
+  private static final long SEEDS = Long.getLong("rafty.sim.special.seeds", 10);
+
+  @Test
+  void anIdleGroupReplacesItsLeadersSoonAndReadsNothingStale() {
+    Seeds.check("SpecialRunsTest", SEEDS, seed -> IdleGroup.run(seed, Plant.NONE));
+  }
+
+  @Test
+  void allServersMayLeaveTogether() {
+    Seeds.check("SpecialRunsTest", 4 * SEEDS, seed -> Exodus.run(seed, Plant.NONE));
+  }
+}

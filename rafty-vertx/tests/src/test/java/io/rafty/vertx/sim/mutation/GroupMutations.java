@@ -1,0 +1,48 @@
+package io.rafty.vertx.sim.mutation;
+
+import static io.rafty.vertx.sim.mutation.Mutation.FUZZER;
+import static io.rafty.vertx.sim.mutation.Mutation.edit;
+
+import io.rafty.vertx.sim.Exodus;
+import io.rafty.vertx.sim.IdleGroup;
+import io.rafty.vertx.sim.SimRun;
+import java.util.List;
+
+/** Planted bugs that show only in idle groups, beside a journal, or when servers go for good. */
+final class GroupMutations {
+
+  private static final String LEASES = "Dissertation 6.4.1";
+  private static final String DEPOSED = "deposed leaders";
+
+  private GroupMutations() {
+  }
+
+  static List<Mutation> all() {
+    return List.of(
+      edit("A lease is stretched with the heartbeats of an idle leader", LEASES, "protocol/Lease",
+        "(options.getMinElectionTimeout() *", "(options.getIdleSlowdown() * options.getMinElectionTimeout() *", DEPOSED)
+        .by(IdleGroup::run),
+      edit("A leader that wakes takes silence for a lease", LEASES, "protocol/Quiescence",
+        "each -> each.heard(replica.now())",
+        "each -> { each.heard(replica.now()); each.confirmed(new Ready.Round(0, replica.now())); }", DEPOSED)
+        .by(IdleGroup::run),
+      edit("A follower sleeps on when its leader's server is silent", "Groups", "node/LocalNode",
+        " || now.leaderId().equals(Optional.of(member.id()))", "", IdleGroup.SHARED_HEARTBEAT).by(IdleGroup::run),
+      edit("A follower that is woken keeps its long timeout", "Groups", "protocol/ElectionTimer",
+        "      renew();\n      Election.rouse", "      Election.rouse", IdleGroup.SHARED_HEARTBEAT).by(IdleGroup::run),
+      edit("What only the journal has is forgotten at a start", "Groups", "log/JournaledLog",
+        ".compose(this::replay)", "", "durability")
+        .by((seed, plant) -> new SimRun(SimRun.withJournal(seed), plant).run()),
+      last("The last server goes before the removal of the others is committed",
+        "replica.membership().index() <= replica.commitIndex()", "true"),
+      last("The last voter goes, and leaves learners behind", "member.role().witnesses()", "!member.role().votes()"),
+      edit("The last server waits for its witness to take over", "Servers that come and go", "protocol/Leaving",
+        "member.role().witnesses()", "false", "liveness").by(Exodus::run),
+      edit("A late acknowledgement from a lost disk counts for the new one", "Dissertation 11.7.2",
+        "protocol/Followers", ".filter(each -> each.server().equals(server))", "", "acknowledgements").by(FUZZER));
+  }
+
+  private static Mutation last(String name, String text, String instead) {
+    return edit(name, "Servers that come and go", "protocol/Leaving", text, instead, "true departures").by(Exodus::run);
+  }
+}

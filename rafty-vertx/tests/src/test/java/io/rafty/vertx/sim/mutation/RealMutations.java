@@ -1,0 +1,84 @@
+package io.rafty.vertx.sim.mutation;
+
+import io.rafty.vertx.log.SyncedFolders;
+import io.rafty.vertx.node.SteadyClock;
+import io.rafty.vertx.sim.IdleGroup;
+import io.rafty.vertx.sim.Plant;
+import io.rafty.vertx.sim.Violation;
+import io.rafty.vertx.verticle.SilentServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Planted bugs in the code that the simulator replaces: real files, the real clock, and the server of groups. */
+final class RealMutations {
+
+  static final Hunt HUNT = new Hunt("real.md", 1, List.of(
+    sync("A real file is never synced", "log/FolderDisk", "        channel.force(false);\n", ""),
+    sync("A real folder is never synced", "log/FolderDisk", "    FolderLock.sync(folder);\n", ""),
+    sync("Of two real files, one is synced", "log/FolderDisk", "      other.force();\n", ""),
+    sync("A new data folder is not synced into its parent", "log/FolderLock", "        sync(path);\n", ""),
+    sync("A restored file is not synced", "FolderFiles", "    file.force(false);\n", ""),
+    sync("A restored folder is not synced", "FolderFiles", "channel.force(true);", "channel.size();"),
+    bug("A node reads a clock that can be set", new MutatedSources.Edit("node/VertxEnv",
+      "TimeUnit.NANOSECONDS.toMillis(nanos())", "System.currentTimeMillis()"), SteadyClock.class, SteadyClock.STEADY),
+    pulse("The heartbeat that groups share beats once", "RaftGroups", "      repeat(pulse);\n", ""),
+    pulse("The heartbeat that groups share wakes none of them", "RaftGroups", "silentServer + GroupName.path(name)",
+      "silentServer")));
+
+  /** Loads the whole library again, and the judges with it. */
+  private static final class Loader extends ClassLoader {
+
+    private final Map<String, byte[]> mutated;
+
+    Loader(Map<String, byte[]> mutated) {
+      super(RealMutations.class.getClassLoader());
+      this.mutated = mutated;
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (!name.startsWith("io.rafty.") || name.equals(Violation.class.getName())) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      if (loaded != null) {
+        return loaded;
+      }
+      byte[] bytes = mutated.containsKey(name) ? mutated.get(name) : MutantLoader.original(name);
+      return defineClass(name, bytes, 0, bytes.length);
+    }
+  }
+
+  private RealMutations() {
+  }
+
+  private static Mutation sync(String name, String file, String text, String instead) {
+    return bug(name, new MutatedSources.Edit(file, text, instead), SyncedFolders.class, SyncedFolders.SYNCED);
+  }
+
+  private static Mutation pulse(String name, String file, String text, String instead) {
+    return bug(name, new MutatedSources.Edit(file, text, instead), SilentServer.class, IdleGroup.SHARED_HEARTBEAT);
+  }
+
+  private static Mutation bug(String name, MutatedSources.Edit edit, Class<? extends Consumer<Path>> judge,
+                              String invariant) {
+    MutatedSources.edited(List.of(edit));
+    return Mutation.plant(name, "The real world", () -> Plant.NONE, invariant).by((seed, plant) -> {
+      try {
+        Object mutant = new Loader(MutatedSources.compile(List.of(edit))).loadClass(judge.getName()).getConstructor()
+          .newInstance();
+        Consumer.class.getMethod("accept", Object.class)
+          .invoke(mutant, Files.createTempDirectory(Path.of("target").toAbsolutePath(), "planted"));
+      } catch (ReflectiveOperationException | IOException e) {
+        if (e.getCause() instanceof Violation caught) {
+          throw caught;
+        }
+        throw new IllegalStateException(e);
+      }
+    });
+  }
+}
