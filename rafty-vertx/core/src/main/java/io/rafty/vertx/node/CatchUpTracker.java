@@ -10,6 +10,7 @@ final class CatchUpTracker {
   private long leaderCommit;
   private long goal = Long.MIN_VALUE;
   private long goalAt;
+  private boolean late;
   private boolean caughtUp;
 
   /**
@@ -39,10 +40,13 @@ final class CatchUpTracker {
     // A leader knows what is committed only after its first own entry, but its log contains all committed entries.
     long target = state.isLeader() ? state.lastIndex() : Math.max(leaderCommit, state.commitIndex());
     if (goal == Long.MIN_VALUE || state.lastApplied() >= goal) {
-      caughtUp = goal != Long.MIN_VALUE || state.lastApplied() >= target;
+      // a node that is behind by a long queue reaches each goal some time, but that is no reason to call it caught up
+      caughtUp = (goal != Long.MIN_VALUE && !late) || state.lastApplied() >= target;
+      late = false;
       goal = target;
       goalAt = now;
     } else if (now - goalAt > patience) {
+      late = true;
       caughtUp = false;
     }
   }

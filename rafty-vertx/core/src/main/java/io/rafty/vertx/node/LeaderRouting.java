@@ -7,6 +7,7 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.ClusterTime;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -21,6 +22,7 @@ final class LeaderRouting implements RequestTable.Performer {
   private final RaftCore core;
   private final Proposals proposals;
   private final Admission admission;
+  private final CommitQueue commits;
   private final PendingReplies replies;
   private final Outbound outbound;
   private final Runnable input;
@@ -41,6 +43,7 @@ final class LeaderRouting implements RequestTable.Performer {
     this.core = core;
     this.proposals = proposals;
     this.admission = new Admission(options, pace, proposals);
+    this.commits = new CommitQueue(options);
     this.replies = replies;
     this.outbound = outbound;
     this.input = input;
@@ -51,6 +54,7 @@ final class LeaderRouting implements RequestTable.Performer {
 
   /** Gives the protocol the commands that have waited for this turn. */
   void turn() {
+    commits.committed(context.env(), core.appliedState().commitIndex());
     gathering.turn(context.env(), () -> core.uncommittedBytes() > 0);
   }
 
@@ -145,14 +149,20 @@ final class LeaderRouting implements RequestTable.Performer {
     if (!admission.isShort(backlog) && core.takesCommands()) {
       admission.admit(now, backlog, () -> context.machine().isUrgent(envelope));
     }
+    long waiting = core.uncommittedBytes();
+    if (core.takesCommands()) {
+      commits.admit(now, core.term(), waiting, () -> context.machine().isUrgent(envelope));
+    }
     long most = options.getMaxPendingBytes();
     // An entry takes more memory than its request. So the limit for requests does not keep this room for urgent ones.
-    if (core.uncommittedBytes() > most && envelope.length() <= RequestLimits.URGENT + Envelope.MAX_OVERHEAD
+    if (waiting > most && envelope.length() <= RequestLimits.URGENT + Envelope.MAX_OVERHEAD
       && context.machine().isUrgent(envelope)) {
       most += RequestLimits.URGENT * RequestLimits.URGENT;
     }
     Envelope.stamp(envelope, clusterTime.of(core.term(), now, context.machine().time()));
-    return core.propose(now, envelope, most);
+    long index = core.propose(now, envelope, most);
+    commits.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
+    return index;
   }
 
   private void proposed(long now, long index, Completable<Buffer> handler) {

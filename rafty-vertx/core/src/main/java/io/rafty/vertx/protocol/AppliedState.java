@@ -80,6 +80,11 @@ public final class AppliedState {
     return lastApplied;
   }
 
+  /** The last entry that is known to be committed. */
+  public long commitIndex() {
+    return replica.commitIndex();
+  }
+
   /** How many entries of the log have yet to be applied one by one. */
   public long backlog() {
     return replica.log().lastIndex() - Math.max(lastApplied, restoredTo);

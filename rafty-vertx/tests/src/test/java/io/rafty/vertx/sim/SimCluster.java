@@ -31,6 +31,7 @@ public final class SimCluster {
 
   private final World world;
   private final Network network;
+  private final Names names;
   private final Coverage coverage = new Coverage();
   private final Map<String, SimServer> servers = new TreeMap<>();
   private final Judges judges;
@@ -48,6 +49,7 @@ public final class SimCluster {
   private SimCluster(World world, RandomGenerator links) {
     this.world = world;
     this.network = new Network(world, links);
+    this.names = new Names(world);
     this.judges = new Judges(this);
   }
 
@@ -166,6 +168,10 @@ public final class SimCluster {
   /** The links. */
   public Network network() {
     return network;
+  }
+
+  Names names() {
+    return names;
   }
 
   /** Counts of all events. */

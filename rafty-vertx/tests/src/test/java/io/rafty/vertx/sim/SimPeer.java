@@ -27,18 +27,22 @@ final class SimPeer implements Peer {
 
   private final SimCluster cluster;
   private final SimServer from;
-  private final String address;
+  private final String name;
   private final Overtaking overtaking = new Overtaking();
 
-  SimPeer(SimCluster cluster, SimServer from, String address) {
+  SimPeer(SimCluster cluster, SimServer from, String name) {
     this.cluster = cluster;
     this.from = from;
-    this.address = address;
+    this.name = name;
   }
 
   private <Q, A> Future<A> call(MessageKind<Q> requestKind, MessageKind<A> responseKind, Q request,
                                 BiFunction<RaftEndpoint, Q, Future<A>> handler) {
     Promise<A> response = Promise.promise();
+    String address = cluster.names().resolve(from, name);
+    if (address.equals(Names.SILENCE)) {
+      return response.future();
+    }
     // Operators give a new server only addresses of its own cluster: without a cluster id, it would join any other one.
     SimServer to = cluster.at(address);
     boolean foreign = to != null && to.cluster() != cluster;
@@ -100,7 +104,7 @@ final class SimPeer implements Peer {
   /** Always fails: this is only a hint, and the caller must tolerate its failure. */
   @Override
   public void warmUp() {
-    throw new IllegalStateException("cannot connect to " + address + " in advance");
+    throw new IllegalStateException("cannot connect to " + name + " in advance");
   }
 
   /** Likewise. */

@@ -16,7 +16,8 @@ class MutationTest {
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
       ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
-      TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all())
+      TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
+      FieldRunMutations.all())
       .flatMap(List::stream).toList());
 
   @Test

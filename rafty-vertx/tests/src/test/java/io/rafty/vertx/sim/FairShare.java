@@ -1,0 +1,51 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.RaftOptions;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * With a healthy majority, throughput returns to a fair share of what the slowest needed resource allows. Needed are
+ * the leader's state machine, and its links to the fastest followers that make a majority. No other server is.
+ */
+final class FairShare {
+
+  private static final double SHARE = 0.7;
+  /** To notice a trouble and change the leader, more than once. */
+  private static final long REACTION_MILLIS = 10_000;
+  private static final int SECONDS = 10;
+
+  private FairShare() {
+  }
+
+  /** Lets the cluster recover under load, and then measures it. */
+  static void judge(SimCluster cluster, List<Site> sites, Load load) {
+    cluster.run(REACTION_MILLIS);
+    if (2 * sites.stream().filter(Site::healthy).count() < sites.size()) {
+      return;
+    }
+    double least = sites.stream().filter(Site::healthy).mapToDouble(leader -> allowedBy(leader, sites)).min()
+      .orElseThrow();
+    // until its first command is overdue, a leader may not know better than to accept all, and they must be applied
+    cluster.run((long) (RaftOptions.DEFAULT_REQUEST_TIMEOUT * Load.PER_SECOND / least));
+    long before = load.answered();
+    double allowed = 0;
+    for (int second = 0; second < SECONDS; second++) {
+      // a leader that is sick, or none, is no excuse: a healthy server could lead
+      allowed += sites.stream().filter(Site::healthy).filter(site -> site.server().state().isLeader()).findFirst()
+        .map(leader -> allowedBy(leader, sites)).orElse(least);
+      cluster.run(1_000);
+    }
+    long answered = load.answered() - before;
+    if (answered < SHARE * allowed) {
+      throw new Violation(SlowLinks.FAIR_SHARE, answered + " of " + Math.round(allowed) + " possible commands were"
+        + " answered in " + SECONDS + " s");
+    }
+  }
+
+  private static double allowedBy(Site leader, List<Site> sites) {
+    double link = sites.stream().filter(site -> site != leader && site.healthy()).map(leader::bytesPerSecondTo)
+      .sorted(Comparator.reverseOrder()).toList().get(sites.size() / 2 - 1);
+    return Math.min(Load.PER_SECOND, Math.min(leader.commandsPerSecond(), link / Load.BYTES));
+  }
+}

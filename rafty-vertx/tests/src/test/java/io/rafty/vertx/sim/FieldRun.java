@@ -1,0 +1,145 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.SnapshotOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * A cluster with the default timeouts meets one to three troubles of the field, most of which never end. Besides the
+ * usual invariants, {@link TrueStatus} judges it all the time, and {@link FairShare} at the end.
+ */
+public final class FieldRun {
+
+  private static final long TIME_TO_LIVE_MICROS = 5_000_000;
+
+  private final SimCluster cluster;
+  private final RandomGenerator random;
+  private final List<Site> sites;
+  private final Load load;
+  private final List<String> troubles = new ArrayList<>();
+
+  private FieldRun(long seed, Plant plant) {
+    cluster = SimCluster.of(seed).plant(plant);
+    random = cluster.world().split("field");
+    long logBytes = random.nextBoolean() ? 0 : 500_000;
+    boolean leases = random.nextBoolean();
+    boolean preferences = random.nextInt(4) == 0;
+    int sessionMillis = random.nextBoolean() ? 0 : 600_000;
+    cluster.diskLatency(() -> 200 + random.nextLong(2_000)).limits(options -> options.setSegmentBytes(1 << 16)
+      .setSnapshots(new SnapshotOptions().setLogBytes(logBytes)).setLeaseReads(leases).setSessionTimeout(sessionMillis)
+      .setPriority(preferences && options.getNodeId().equals("1") ? 1 : 0));
+    if (random.nextInt(4) == 0) {
+      cluster.withJournals();
+    }
+    List<String> ids = random.nextInt(3) == 0 ? List.of("1", "2", "3", "4", "5") : List.of("1", "2", "3");
+    sites = ids.stream().map(id -> new Site(cluster, cluster.add(id, ids))).toList();
+    load = new Load(cluster);
+  }
+
+  /** Throws a {@link Violation} if an invariant is broken. */
+  public static void run(long seed, Plant plant) {
+    FieldRun run = new FieldRun(seed, plant);
+    try {
+      run.play();
+    } catch (Violation broken) {
+      String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
+      throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms after "
+        + run.troubles + "\n" + run.cluster.describe());
+    }
+  }
+
+  private void play() {
+    sites.forEach(Site::start);
+    cluster.run(3_000);
+    new TrueStatus(cluster, sites, load).keepAsking();
+    // in a quiet cluster, no write shows what is broken
+    boolean quiet = random.nextInt(4) == 0;
+    for (int left = 1 + random.nextInt(3); left > 0; left--) {
+      if (!quiet) {
+        load.begin();
+      }
+      cluster.run(random.nextInt(4_000));
+      trouble();
+    }
+    cluster.run(quiet ? 6_000 : 0);
+    load.begin();
+    FairShare.judge(cluster, sites, load);
+  }
+
+  private void trouble() {
+    Site any = sites.get(random.nextInt(sites.size()));
+    Site site = random.nextBoolean() ? any : sites.stream().filter(this::leads).findFirst().orElse(any);
+    List<Site> some = random.nextBoolean() ? sites : List.of(site);
+    switch (random.nextInt(9)) {
+      case 0 -> tell(List.of(site), "dies").forEach(Site::die);
+      case 1, 2 -> tell(List.of(site), "has disks that stall for ever").forEach(Site::stall);
+      case 3 -> tell(List.of(site), "hangs in apply").forEach(Site::hang);
+      case 4 -> {
+        long micros = 2_000 + random.nextLong(40_000);
+        tell(some, "takes " + micros / 1000 + " ms to apply").forEach(each -> each.applyIn(micros));
+      }
+      case 5, 6 -> narrow(some);
+      case 7 -> move(site);
+      default -> setBack(any);
+    }
+  }
+
+  private boolean leads(Site site) {
+    return cluster.leader().equals(Optional.of(site.server()));
+  }
+
+  private List<Site> tell(List<Site> victims, String what) {
+    String text = (victims.size() > 1 ? "each" : (leads(victims.get(0)) ? "leader " : "") + victims.get(0).id()) + " "
+      + what;
+    troubles.add(text + " at " + cluster.world().millis());
+    cluster.world().tell(text);
+    return victims;
+  }
+
+  /** Between half of what the load needs, and twice as much. */
+  private void narrow(List<Site> victims) {
+    long bytes = (long) (Load.PER_SECOND * Load.BYTES * random.nextDouble(0.5, 2));
+    tell(victims, "has links of " + bytes / 125 + " kbit/s").forEach(each -> each.carry(bytes));
+    for (Site from : sites) {
+      sites.stream().filter(to -> victims.contains(from) || victims.contains(to))
+        .forEach(to -> cluster.network().narrow(from.id(), to.id(), (long) (8 * from.bytesPerSecondTo(to)), 50_000));
+    }
+  }
+
+  /** As a pod does. At its old machine there is silence, a closed port, or another server of the cluster. */
+  private void move(Site site) {
+    if (site.healthy()) {
+      String instead = List.of(Names.SILENCE, "a closed port", sites.get((sites.indexOf(site) + 1) % sites.size()).id())
+        .get(random.nextInt(3));
+      tell(List.of(site), "moves, and its name leads to " + instead);
+      site.server().kill();
+      cluster.servers().forEach(caller ->
+        cluster.names().mislead(caller, site.id(), instead, random.nextLong(TIME_TO_LIVE_MICROS)));
+      site.start();
+    }
+  }
+
+  /**
+   * No protocol survives it if all that know of a promise forget it. So only a follower goes back in time, beside a
+   * healthy majority, and the next trouble waits until it has again what it had.
+   */
+  private void setBack(Site site) {
+    Runnable restore = site.server().image();
+    cluster.run(random.nextInt(4_000));
+    if (sites.stream().allMatch(Site::healthy) && cluster.leader().isPresent() && !leads(site)) {
+      tell(List.of(site), "is set back to an old image");
+      long had = site.server().durableIndex();
+      restore.run();
+      site.start();
+      long end = cluster.world().millis() + 30_000;
+      while (site.server().durableIndex() < had) {
+        if (cluster.world().millis() > end) {
+          throw new Violation("liveness", site.id() + " does not get back the entries up to " + had);
+        }
+        cluster.run(100);
+      }
+    }
+  }
+}

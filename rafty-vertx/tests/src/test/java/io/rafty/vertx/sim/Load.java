@@ -1,0 +1,46 @@
+package io.rafty.vertx.sim;
+
+import io.vertx.core.buffer.Buffer;
+
+/** Callers that send commands to the leader at a steady rate, whether earlier ones are answered or not. */
+final class Load {
+
+  static final int PER_SECOND = 100;
+  static final int BYTES = 2_000;
+
+  private final SimCluster cluster;
+  private boolean begun;
+  private long sent;
+  private long answered;
+  private long lastAnswer;
+
+  Load(SimCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  void begin() {
+    if (!begun) {
+      begun = true;
+      lastAnswer = cluster.world().millis();
+      send();
+    }
+  }
+
+  private void send() {
+    cluster.leader().ifPresent(leader -> leader.node().request(Buffer.buffer(new byte[BYTES]).setLong(0, sent++))
+      .onSuccess(result -> {
+        answered++;
+        lastAnswer = cluster.world().millis();
+      }));
+    cluster.world().after(1_000_000 / PER_SECOND, this::send);
+  }
+
+  long answered() {
+    return answered;
+  }
+
+  /** True if commands were sent all the time since then, and none was answered. */
+  boolean starvesSince(long millis) {
+    return begun && lastAnswer < millis;
+  }
+}

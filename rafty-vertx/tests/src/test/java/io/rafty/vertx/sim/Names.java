@@ -1,0 +1,30 @@
+package io.rafty.vertx.sim;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What servers still believe about a name that has moved to another machine, until its record expires for them. */
+final class Names {
+
+  /** The old machine is gone, and nothing answers there. */
+  static final String SILENCE = "a black hole";
+
+  private final World world;
+  private final Map<List<String>, String> stale = new HashMap<>();
+
+  Names(World world) {
+    this.world = world;
+  }
+
+  /** For this time, calls of a server to that name arrive at another address. */
+  void mislead(SimServer caller, String name, String instead, long micros) {
+    List<String> key = List.of(caller.id(), name);
+    stale.put(key, instead);
+    world.after(micros, () -> stale.remove(key));
+  }
+
+  String resolve(SimServer caller, String name) {
+    return stale.isEmpty() ? name : stale.getOrDefault(List.of(caller.id(), name), name);
+  }
+}

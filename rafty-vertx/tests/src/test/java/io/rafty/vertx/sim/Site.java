@@ -1,0 +1,118 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/** A server in the field, and the truth about it that the judges know: what is broken since when, and what is slow. */
+final class Site {
+
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final SimCluster cluster;
+  private final SimServer server;
+  private long applyMicros;
+  private double bytesPerSecond = Double.POSITIVE_INFINITY;
+  private long storesUntil = NEVER;
+  private boolean hangs;
+  private long appliesUntil = NEVER;
+
+  /** Takes time, and has no state worth mentioning. */
+  private final class Machine implements StateMachine {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      Promise<Buffer> done = Promise.promise();
+      if (hangs) {
+        appliesUntil = Math.min(appliesUntil, cluster.world().millis());
+      } else if (applyMicros == 0) {
+        done.complete(Buffer.buffer());
+      } else {
+        cluster.world().after(applyMicros, () -> done.complete(Buffer.buffer()));
+      }
+      return done.future();
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer(new byte[50_000]))));
+    }
+
+    @Override
+    public Future<Void> restore(long index, ChunkSource chunks) {
+      return chunks.forEach(chunk -> { });
+    }
+  }
+
+  Site(SimCluster cluster, SimServer server) {
+    this.cluster = cluster;
+    this.server = server;
+  }
+
+  SimServer server() {
+    return server;
+  }
+
+  String id() {
+    return server.id();
+  }
+
+  void start() {
+    cluster.machines(Machine::new);
+    server.start();
+  }
+
+  void die() {
+    server.crash();
+    storesUntil = Math.min(storesUntil, cluster.world().millis());
+  }
+
+  /** Both disks stand still for ever. */
+  void stall() {
+    server.disk().stall(true);
+    server.disks().journal().stall(true);
+    server.snapshotDisk().stall(true);
+    storesUntil = Math.min(storesUntil, cluster.world().millis());
+  }
+
+  /** The next command never returns. */
+  void hang() {
+    hangs = true;
+  }
+
+  void applyIn(long micros) {
+    applyMicros = micros;
+  }
+
+  void carry(double bytes) {
+    bytesPerSecond = bytes;
+  }
+
+  double bytesPerSecondTo(Site other) {
+    return Math.min(bytesPerSecond, other.bytesPerSecond);
+  }
+
+  double commandsPerSecond() {
+    return 1e6 / applyMicros;
+  }
+
+  boolean storedAt(long millis) {
+    return millis < storesUntil;
+  }
+
+  boolean appliedAt(long millis) {
+    return storedAt(millis) && millis < appliesUntil;
+  }
+
+  boolean stores() {
+    return storesUntil == NEVER;
+  }
+
+  /** Slow is not sick. */
+  boolean healthy() {
+    return stores() && !hangs;
+  }
+}

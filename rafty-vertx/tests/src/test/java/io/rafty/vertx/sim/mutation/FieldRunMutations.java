@@ -1,0 +1,30 @@
+package io.rafty.vertx.sim.mutation;
+
+import io.rafty.vertx.sim.FieldRun;
+import io.rafty.vertx.sim.SlowLinks;
+import java.util.List;
+
+/** Planted bugs that the two judges of {@link FieldRun} must catch, without a story that leads there. */
+final class FieldRunMutations {
+
+  private static final String STATUS = "true status";
+
+  private FieldRunMutations() {
+  }
+
+  static List<Mutation> all() {
+    return List.of(
+      bug("A leader takes commands that its links cannot carry in time", "node/CommitQueue", "wait > most", "false",
+        SlowLinks.FAIR_SHARE),
+      bug("A leader takes more than its state machine can ever apply", "node/Admission", "!urgent.getAsBoolean()",
+        "false", SlowLinks.FAIR_SHARE),
+      bug("A leader whose state machine hangs goes on leading", "protocol/LeaderPreference", ".or(() -> abler(leader))",
+        "", SlowLinks.FAIR_SHARE),
+      bug("A leader that applies nothing says that it has caught up", "node/CatchUpTracker",
+        "      caughtUp = false;\n", "", STATUS));
+  }
+
+  private static Mutation bug(String name, String file, String text, String instead, String invariant) {
+    return Mutation.edit(name, "Field runs", file, text, instead, invariant).by(FieldRun::run);
+  }
+}

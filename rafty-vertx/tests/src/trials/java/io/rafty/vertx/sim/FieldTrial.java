@@ -1,0 +1,26 @@
+package io.rafty.vertx.sim;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Many more seeds of the runs that have judges of their own. */
+@Timeout(3600)
+class FieldTrial {
+
+  private static final long SEEDS = 1_000;
+
+  @Test
+  void troublesOfTheField() {
+    Seeds.check("FieldTest", SEEDS, seed -> FieldRun.run(seed, Plant.NONE));
+  }
+
+  @Test
+  void idleGroups() {
+    Seeds.check("SpecialRunsTest", SEEDS, seed -> IdleGroup.run(seed, Plant.NONE));
+  }
+
+  @Test
+  void serversThatLeaveTogether() {
+    Seeds.check("SpecialRunsTest", SEEDS, seed -> Exodus.run(seed, Plant.NONE));
+  }
+}
