@@ -29,7 +29,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(263L, 1889L, 198L, 9L, 2L, 0L, 54L);
+  private static final List<Long> RICHEST = List.of(994L, 573L, 179L, 28L, 54L, 2L, 76L, 1002L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
