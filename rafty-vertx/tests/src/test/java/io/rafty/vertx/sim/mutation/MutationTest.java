@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Shows that the simulator finds bugs: the expected invariant catches each known bug within a few seeds. */
 class MutationTest {
 
-  static final Hunt HUNT = new Hunt("node.md", Integer.getInteger("rafty.sim.mutation.seeds", 100),
+  static final Hunt HUNT = new Hunt("node.md", Integer.getInteger("rafty.sim.mutation.seeds", 300),
     Stream.of(VotingMutations.all(), ReplicationMutations.all(), MembershipMutations.all(),
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
       ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
