@@ -35,6 +35,8 @@ import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The mistakes of a first application are reported with their cause. */
 class FirstMistakesTest {
@@ -76,13 +78,15 @@ class FirstMistakesTest {
     }
   }
 
-  @Test
-  void aServerThatItsPeersListUnderAnotherNameSaysSo() {
+  @ParameterizedTest
+  @CsvSource({"127.0.0.2, true", "127.0.0.1, false"})
+  void aServerThatItsPeersListUnderAnotherNameSaysSo(String listed, boolean other) {
     List<String> lines = new CopyOnWriteArrayList<>();
     logger.setFilter(line -> lines.add(line.getMessage()));
-    options.setPeers(List.of("127.0.0.1:" + port));
+    options.setPeers(List.of(listed + ":" + port));
     deploy(verticle(ECHO));
-    assertTrue(lines.stream().anyMatch(line -> line.contains("set option 'host' or 'address'")), lines::toString);
+    assertEquals(other, lines.stream().anyMatch(line -> line.contains("set option 'host' or 'address'")),
+      lines::toString);
   }
 
   @Test
