@@ -31,7 +31,7 @@ import javax.net.ssl.X509TrustManager;
  */
 public final class KeyCheck {
 
-  private static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA",
+  static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA",
     "EdDSA", "EdDSA");
   private static final byte[] SAMPLE = {1, 2, 3};
 

@@ -19,8 +19,6 @@ import javax.net.ssl.X509TrustManager;
  */
 final class OwnCertificate {
 
-  private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA");
-
   private OwnCertificate() {
   }
 
@@ -44,8 +42,9 @@ final class OwnCertificate {
 
   private static Stream<X509Certificate[]> chains(KeyManagerFactory own) {
     return Stream.of(own.getKeyManagers()).filter(X509KeyManager.class::isInstance).map(X509KeyManager.class::cast)
-      .flatMap(known -> KEY_TYPES.stream().flatMap(type -> Stream.ofNullable(known.getServerAliases(type, null)))
-        .flatMap(Stream::of).map(known::getCertificateChain));
+      .flatMap(known -> KeyCheck.SIGNATURES.keySet().stream()
+        .flatMap(type -> Stream.ofNullable(known.getServerAliases(type, null))).flatMap(Stream::of)
+        .map(known::getCertificateChain));
   }
 
   private static Optional<String> objection(X509TrustManager judge, X509Certificate[] chain, boolean asClient) {

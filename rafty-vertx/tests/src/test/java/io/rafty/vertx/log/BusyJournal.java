@@ -2,25 +2,26 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.spi.HardState;
-import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
-import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.Future;
 import java.util.List;
 
 /** The log of a group whose server has other busy groups, so that its entries go through the journal. */
-public final class BusyJournal implements Log {
+public final class BusyJournal extends ForwardingLog {
 
   private static final int LIMIT = 16 << 10;
   private static final long CHECKPOINT_MILLIS = 10_000;
 
   private final Journal journal;
-  private final Log log;
 
   /** Creates the journal and the log of one process. */
   public BusyJournal(Env env, Disk ofJournal, Disk ofGroup, int segmentBytes) {
-    journal = new Journal(ofJournal, LIMIT, env.random().nextLong());
-    log = new JournaledLog(journal, "simulated", ofGroup, segmentBytes);
+    this(env, new Journal(ofJournal, LIMIT, env.random().nextLong()), ofGroup, segmentBytes);
+  }
+
+  private BusyJournal(Env env, Journal journal, Disk ofGroup, int segmentBytes) {
+    super(new JournaledLog(journal, "simulated", ofGroup, segmentBytes));
+    this.journal = journal;
     checkpoints(env);
   }
 
@@ -32,28 +33,13 @@ public final class BusyJournal implements Log {
   }
 
   @Override
-  public Future<RecoveredLog> open() {
-    return log.open();
-  }
-
-  @Override
   public Future<Void> append(HardState hardState, List<LogEntry> entries) {
     journal.alternates("another");
-    return log.append(hardState, entries);
-  }
-
-  @Override
-  public Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes) {
-    return log.read(fromIndex, maxEntries, maxBytes);
-  }
-
-  @Override
-  public Future<Void> compact(long index, long term) {
-    return log.compact(index, term);
+    return super.append(hardState, entries);
   }
 
   @Override
   public Future<Void> close() {
-    return log.close().eventually(journal::close);
+    return super.close().eventually(journal::close);
   }
 }
