@@ -7,7 +7,8 @@ import io.rafty.vertx.input.WrittenPath;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.Routers;
@@ -216,7 +217,8 @@ public final class RaftGroups extends VerticleBase {
       return own.map(folder -> new NodeResources(bound, routers, guardedByTheServer -> { },
         () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
         () -> FileSnapshots.create(server.disks, bound.getDataFolder() + "/snapshots"),
-        () -> server.peers.group(name, groupOptions.getPeers()), node -> serve(server, routers, node)));
+        () -> server.peers.group(name, groupOptions.getPeers()),
+        Hosting.among(busyLeaders, () -> mayBeCalled(server)), node -> serve(server, routers, node)));
     }
 
     private RaftOptions bound(RaftOptions server) {
@@ -242,13 +244,7 @@ public final class RaftGroups extends VerticleBase {
 
     private void serve(Shared server, Routers routers, LocalNode node) {
       server.router.mount(name, node, routers.peers(), routers.clients());
-      node.countAmong(busyLeaders);
-      node.expectIdleLeaders(() -> mayBeCalled(server));
-      ports.register(node);
-      unmount = () -> {
-        ports.unregister(node);
-        server.router.unmount(name, node);
-      };
+      unmount = () -> server.router.unmount(name, node);
     }
 
     @Override

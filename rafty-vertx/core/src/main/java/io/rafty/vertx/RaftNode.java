@@ -1,7 +1,9 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.log.BackupStream;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -48,7 +50,8 @@ public interface RaftNode extends ReplicatedMachine {
    */
   static RaftNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                          PeersProvider peers) {
-    return LocalNode.create(vertx, options, log, snapshots, machines, peers).startingAfter(WarmUp.once());
+    return LocalNode.create(Env.of(vertx), options, log, snapshots, machines, peers,
+      Hosting.alone().after(WarmUp.once()));
   }
 
   /**

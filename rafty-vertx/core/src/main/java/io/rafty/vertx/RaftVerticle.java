@@ -1,7 +1,8 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.SingleNodeHost;
@@ -197,14 +198,15 @@ public final class RaftVerticle extends VerticleBase {
     Future<Void> warm = WarmUp.once();
     // first, so that an invalid address leaves no log to close
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
-    LocalNode made = LocalNode.create(vertx, bound, ownLog.orElseGet(resources.log()), snapshots(resources), machines,
-      peers).startingAfter(warm);
+    LocalNode made = LocalNode.create(Env.of(vertx), bound, ownLog.orElseGet(resources.log()), snapshots(resources),
+      machines, peers, resources.hosting().after(warm));
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, ports().security());
     resources.routers().mount(own::mountPeers, resources.guard(), authentication, own::mountClients);
     routes.accept(resources.routers().clients(), made);
     resources.serve().accept(made);
+    ports().register(made);
     return made.start();
   }
 

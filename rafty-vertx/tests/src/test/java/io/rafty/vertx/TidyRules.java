@@ -90,7 +90,7 @@ final class TidyRules {
 
   /** The node and the protocol get their time from the environment alone, so that a simulator can control it. */
   static List<String> timers(SourceFile file) {
-    boolean simulated = file.packageName().matches("io\\.rafty\\.vertx\\.(node|protocol)");
+    boolean simulated = file.packageName().matches("io\\.rafty\\.vertx\\.(node|protocol).*");
     return !simulated || isEnvironment(file) ? List.of() : found(file, file.code(), TIMER, "starts a timer");
   }
 

@@ -190,7 +190,7 @@ class TidyTest {
     permits("protocol", "import io.rafty.vertx.spi.LogEntry;", "import java.util.random.RandomGenerator;",
       "import io.vertx.core.buffer.Buffer;", "import io.rafty.vertx.RejectedException.Reason;",
       "class A { Object a = Arrays.copyOf(b, 1); }");
-    permits("node", "import io.rafty.vertx.protocol.Ready;", "import io.vertx.core.Future;");
+    permits("node", "import io.rafty.vertx.protocol.raft.Ready;", "import io.vertx.core.Future;");
     permits("log", "import java.nio.channels.FileChannel;", "import io.vertx.core.Future;");
     permits("http", "import io.vertx.ext.web.client.WebClient;",
       "import io.netty.handler.codec.http.HttpHeaderNames;");

@@ -12,7 +12,7 @@ import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;

@@ -8,10 +8,10 @@ import java.util.Deque;
  * arrives later is ignored. All calls of one object have the same timeout, so they expire in the order in which they
  * were made.
  */
-final class Calls {
+public final class Calls {
 
   /** A call in progress. */
-  static final class Call {
+  public static final class Call {
 
     private final long deadline;
     private Runnable expired;
@@ -27,16 +27,16 @@ final class Calls {
   private final Deque<Call> open = new ArrayDeque<>();
   private int count;
 
-  Calls(long patienceMillis) {
+  public Calls(long patienceMillis) {
     this.patience = patienceMillis;
   }
 
-  int size() {
+  public int size() {
     return count;
   }
 
   /** Begins a call. Runs {@code expired} at its deadline, unless {@link #end} is called first. */
-  Call begin(long now, Runnable expired) {
+  public Call begin(long now, Runnable expired) {
     Call call = new Call(now + patience, expired);
     open.add(call);
     count++;
@@ -44,7 +44,7 @@ final class Calls {
   }
 
   /** Ends a call. Returns false if it was over already, so that its answer came too late. */
-  boolean end(Call call) {
+  public boolean end(Call call) {
     if (call.over) {
       return false;
     }
@@ -59,7 +59,7 @@ final class Calls {
   }
 
   /** Ends all calls whose deadline is over; with {@link Long#MAX_VALUE} all calls. */
-  void expire(long now) {
+  public void expire(long now) {
     while (!open.isEmpty() && open.peek().deadline <= now) {
       Call call = open.remove();
       if (!call.over) {
@@ -70,7 +70,7 @@ final class Calls {
     }
   }
 
-  long deadline() {
+  public long deadline() {
     return open.isEmpty() ? Long.MAX_VALUE : open.peek().deadline;
   }
 }

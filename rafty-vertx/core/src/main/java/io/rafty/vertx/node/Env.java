@@ -1,7 +1,7 @@
 package io.rafty.vertx.node;
 
-import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -104,9 +104,6 @@ public interface Env {
   default boolean greets() {
     return true;
   }
-
-  /** Called once, when the node has stopped itself because of a failure. */
-  void fatal(Throwable cause);
 
   /** Writes a line to the application's log. */
   default void log(Level level, String line, Optional<Throwable> cause) {

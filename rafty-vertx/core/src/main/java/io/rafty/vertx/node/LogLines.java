@@ -33,31 +33,28 @@ import java.util.stream.Collectors;
 public final class LogLines {
 
   private static final String NO_GROUP = "default";
-  private static final List<String> OF_MACHINE = List.of("DiskStalled", "SnapshotsFailing", "KeysFailing", "Diverged");
   /** With more members than this, learners are only counted. */
   private static final int MOST_NAMED = 12;
 
   private final Env env;
   private final String nodeId;
   private final String group;
+  private final boolean quiet;
   private long term;
   private boolean running;
-  private boolean quiet;
   private Role role = Role.LEARNER;
   private String note = NodeState.NOT_STARTED;
 
-  LogLines(Env env, String nodeId, String group) {
+  /** If {@code quiet}, all but failures, disks and keys is logged at DEBUG. */
+  public LogLines(Env env, String nodeId, String group, boolean quiet) {
+    this.quiet = quiet;
     this.env = env;
     this.nodeId = nodeId;
     this.group = group.isEmpty() ? NO_GROUP : group;
   }
 
-  void quiet() {
-    quiet = true;
-  }
-
   /** The state has changed. Called before the events that result from the change. */
-  void changed(NodeState state) {
+  public void changed(NodeState state) {
     boolean stopped = running && !state.running();
     term = state.term();
     running = state.running();
@@ -65,12 +62,13 @@ public final class LogLines {
       note = state.note();
       // A node that stops reports the same text in its Stopped event.
       if (!note.isEmpty() && !stopped) {
-        write(state.running() ? Level.INFO : Level.WARNING, "Note", new JsonObject().put("note", note));
+        write(unlessQuiet(state.running() ? Level.INFO : Level.WARNING),
+          "Note", new JsonObject().put("note", note));
       }
     }
   }
 
-  void happened(RaftEvent event) {
+  public void happened(RaftEvent event) {
     JsonObject details = event instanceof ConfigurationChanged changed ? members(changed.configuration())
       : event.details();
     details.remove("term");
@@ -78,7 +76,17 @@ public final class LogLines {
       env.log(Level.ERROR, line("StateMachineFailed", details), Optional.of(failed.cause()));
       return;
     }
-    write(level(event), event.getClass().getSimpleName(), details);
+    Level level = level(event);
+    write(isOfMachine(event) ? level : unlessQuiet(level), event.getClass().getSimpleName(), details);
+  }
+
+  private static boolean isOfMachine(RaftEvent event) {
+    return event instanceof DiskStalled || event instanceof SnapshotsFailing || event instanceof KeysFailing
+      || event instanceof Diverged;
+  }
+
+  private Level unlessQuiet(Level level) {
+    return quiet ? Level.DEBUG : level;
   }
 
   private Level level(RaftEvent event) {
@@ -101,33 +109,33 @@ public final class LogLines {
   }
 
   /** The node has stopped itself. */
-  void failed(Throwable cause) {
+  public void failed(Throwable cause) {
     env.log(Level.ERROR, line("Failed", new JsonObject().put("why", String.valueOf(cause.getMessage()))),
       Optional.of(cause));
   }
 
   /** Reports a problem that does not stop the node. */
-  void trouble(String what, Throwable cause) {
+  public void trouble(String what, Throwable cause) {
     env.log(Level.WARNING, line("Trouble", new JsonObject().put("what", what)), Optional.of(cause));
   }
 
   /** Names a mistake of the application. */
-  void advise(String what) {
-    write(Level.WARNING, "Advice", new JsonObject().put("what", what));
+  public void advise(String what) {
+    write(unlessQuiet(Level.WARNING), "Advice", new JsonObject().put("what", what));
   }
 
-  void setBack(String member) {
+  public void setBack(String member) {
     advise("server '" + member + "' has lost entries that it had stored, and gets them again: its data folder is an old"
       + " copy, or its disk does not keep what is synced. Find out which: on two servers, this can lose commands");
   }
 
   /** Logs advice to the operator about a server that has no node yet. */
   public static void advise(Env env, String nodeId, String what) {
-    new LogLines(env, nodeId, "").advise(what);
+    new LogLines(env, nodeId, "", false).advise(what);
   }
 
   private void write(Level level, String event, JsonObject details) {
-    env.log(quiet && !OF_MACHINE.contains(event) ? Level.DEBUG : level, line(event, details), Optional.empty());
+    env.log(level, line(event, details), Optional.empty());
   }
 
   private String line(String event, JsonObject details) {

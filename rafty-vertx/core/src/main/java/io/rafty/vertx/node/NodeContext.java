@@ -1,17 +1,148 @@
 package io.rafty.vertx.node;
 
+import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * What all parts of a node share.
- *
- * @param env     the node's thread, clock and randomness
- * @param thread  brings results back to the node's thread
- * @param machine the application's state machines, behind the table of applied commands
+ * What all features of a node share, and the only way onto its thread. Whatever a log, peer or state machine of the
+ * application answers is handled there, or dropped if the node has stopped meanwhile. No exception is lost.
  */
-record NodeContext(Env env, NodeThread thread, RaftOptions options, Log log, SnapshotStore store,
-                   SessionMachine machine, LogLines lines) {
+public final class NodeContext {
+
+  private final Env env;
+  private final RaftOptions options;
+  private final Log log;
+  private final SnapshotStore store;
+  private final SessionMachine machine;
+  private final LogLines lines;
+  private final Consumer<Throwable> broken;
+  private Runnable turn = () -> { };
+  private boolean turnPending;
+  private boolean closed;
+
+  /**
+   * Creates the context of one node.
+   *
+   * @param machine the application's state machines, behind the table of applied commands
+   * @param broken  called with every exception thrown by the node's own code on its thread
+   */
+  public NodeContext(Env env, RaftOptions options, Log log, SnapshotStore store, SessionMachine machine, LogLines lines,
+                     Consumer<Throwable> broken) {
+    this.env = env;
+    this.options = options;
+    this.log = log;
+    this.store = store;
+    this.machine = machine;
+    this.lines = lines;
+    this.broken = broken;
+  }
+
+  public Env env() {
+    return env;
+  }
+
+  public RaftOptions options() {
+    return options;
+  }
+
+  public Log log() {
+    return log;
+  }
+
+  public SnapshotStore store() {
+    return store;
+  }
+
+  public SessionMachine machine() {
+    return machine;
+  }
+
+  public LogLines lines() {
+    return lines;
+  }
+
+  /** Sets what {@link #wake} runs. It must call {@link #awake} before it takes the protocol's output. */
+  public void onWake(Runnable task) {
+    turn = () -> run(task);
+  }
+
+  /** There is new input: schedules one turn, unless one is pending. */
+  public void wake() {
+    if (!turnPending) {
+      turnPending = true;
+      env.execute(turn);
+    }
+  }
+
+  /** Input from now on needs another turn. */
+  public void awake() {
+    turnPending = false;
+  }
+
+  /** The node has stopped: no task runs any more. */
+  public void close() {
+    closed = true;
+  }
+
+  /** Runs a task after those that wait already. May be called from any thread. */
+  public void later(Runnable task) {
+    env.execute(() -> run(task));
+  }
+
+  /** Runs a task after a delay. */
+  public Env.Timer after(long delayMillis, Runnable task) {
+    return env.schedule(delayMillis, () -> run(task));
+  }
+
+  /** Calls code of the application. An exception, or null instead of a Future, becomes a failed Future. */
+  public static <T> Future<T> safely(Supplier<Future<T>> question) {
+    try {
+      return Objects.requireNonNull(question.get(), "null was returned instead of a Future");
+    } catch (RuntimeException | Error e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  /** Calls code of the application, and handles the answer on the node's thread. */
+  public <T> void ask(Supplier<Future<T>> question, Consumer<T> success, Consumer<Throwable> failure) {
+    back(safely(question), success, failure);
+  }
+
+  /** Calls code that the node cannot do without: a failure stops the node, with {@code failure} as the reason. */
+  public <T> void demand(Supplier<Future<T>> question, Consumer<T> success, String failure) {
+    ask(question, success, cause -> {
+      throw new NodeFailedException(failure + ": " + cause.getMessage(), cause);
+    });
+  }
+
+  /** Handles an answer on the node's thread. */
+  public <T> void back(Future<T> answer, Consumer<T> success, Consumer<Throwable> failure) {
+    answer.onComplete(result -> {
+      Runnable handle = result.succeeded() ? () -> success.accept(result.result())
+        : () -> failure.accept(result.cause());
+      if (env.inContext()) {
+        run(handle);
+      } else {
+        later(handle);
+      }
+    });
+  }
+
+  private void run(Runnable task) {
+    if (closed) {
+      return;
+    }
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      broken.accept(e);
+    }
+  }
 }

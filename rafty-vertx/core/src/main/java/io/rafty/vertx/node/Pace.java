@@ -7,7 +7,7 @@ import java.util.Arrays;
  * Measures how long the state machine takes for an entry. Only the time in which it has work counts. The clock is read
  * for each batch, and for a single command only if that did not complete at once.
  */
-final class Pace {
+public final class Pace {
 
   private static final int SAMPLES = 16;
   /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
@@ -43,25 +43,25 @@ final class Pace {
   private double millisPerCall;
   private long slice = Long.MAX_VALUE;
 
-  Pace(Env env, RaftOptions options) {
+  public Pace(Env env, RaftOptions options) {
     this.env = env;
     this.largestBatch = options.getMaxEntriesPerAppend();
     this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
   }
 
   /** The state machine gets work. */
-  void begin() {
+  public void begin() {
     working = true;
     since = env.nanos();
   }
 
   /** The state machine gets several commands in one call. */
-  void batchCalled() {
+  public void batchCalled() {
     calls++;
   }
 
   /** So many commands have been applied since the node started. */
-  void reached(long total) {
+  public void reached(long total) {
     if (!working || total == applied) {
       return;
     }
@@ -92,12 +92,12 @@ final class Pace {
   }
 
   /** How many commands may hold the node's thread in a row, before heartbeats and new requests need their turn. */
-  long slice() {
+  public long slice() {
     return slice;
   }
 
   /** The state machine has no more work. */
-  void end(long total) {
+  public void end(long total) {
     reached(total);
     working = false;
   }
@@ -118,13 +118,13 @@ final class Pace {
   }
 
   /** How long a command would wait behind so many entries: as measured, or as the current call has taken already. */
-  long delay(long backlog) {
+  public long delay(long backlog) {
     return backlog <= 0 || !working ? millisFor(Math.max(0, backlog))
       : Math.max(millisFor(backlog), (long) ((env.nanos() - since) / NANOS_PER_MILLI));
   }
 
   /** How many milliseconds so many entries will take; 0 as long as that is not known. */
-  long millisFor(long backlog) {
+  public long millisFor(long backlog) {
     double singly = backlog * millisPerEntry;
     return (long) (millisPerCall == 0 ? singly
       : Math.min(singly, millisPerCall * Math.max(CALLS_FOR_ANY_BACKLOG, backlog / largestBatch)));

@@ -1,11 +1,16 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -16,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /** Calls that the protocol has not answered yet. Each has a number, which the protocol's reply names. */
-final class PendingReplies {
+public final class PendingReplies implements Feature {
 
   private record Call<T>(Promise<T> promise, Function<Ready.Reply, T> answer) {
 
@@ -31,54 +36,63 @@ final class PendingReplies {
     }
   }
 
-  private final Env env;
+  private final NodeContext context;
+  private final RaftCore core;
   private final Map<Long, Call<?>> calls = new HashMap<>();
   private long lastNumber;
 
-  PendingReplies(Env env) {
-    this.env = env;
+  public PendingReplies(NodeContext context, RaftCore core) {
+    this.context = context;
+    this.core = core;
   }
 
-  Future<AppendEntriesResponse> append(LongConsumer input) {
-    return number(reply -> ((Ready.AppendReply) reply).response(), input);
+  public Future<AppendEntriesResponse> append(AppendEntries request) {
+    return number(reply -> ((Ready.AppendReply) reply).response(), call -> core.receive(now(), call, request));
   }
 
-  Future<RequestVoteResponse> vote(LongConsumer input) {
-    return number(reply -> ((Ready.VoteReply) reply).response(), input);
+  public Future<RequestVoteResponse> vote(RequestVote request) {
+    return number(reply -> ((Ready.VoteReply) reply).response(), call -> core.receive(now(), call, request));
   }
 
-  Future<JoinResponse> join(LongConsumer input) {
-    return number(reply -> ((Ready.JoinReply) reply).response(), input);
+  public Future<JoinResponse> join(JoinRequest request) {
+    return number(reply -> ((Ready.JoinReply) reply).response(), call -> core.receive(now(), call, request));
   }
 
   /** Asks for the read index, on behalf of this server or of another one. */
-  Future<Long> read(LongConsumer input) {
-    return number(reply -> ((Ready.ReadReply) reply).index(), input);
+  public Future<Long> readIndex() {
+    return number(reply -> ((Ready.ReadReply) reply).index(), call -> core.readIndex(now(), call));
   }
 
-  Future<InstallSnapshotResponse> snapshot(LongConsumer input) {
+  public Future<InstallSnapshotResponse> snapshot(LongConsumer input) {
     return number(reply -> ((Ready.SnapshotReply) reply).response(), input);
   }
 
   /** A request of an operator. */
-  Future<Buffer> operation(LongConsumer input) {
-    return number(reply -> ((Ready.OperationReply) reply).result(), input);
+  public Future<Buffer> operation(CommandRequest.Kind kind, Buffer body) {
+    return number(reply -> ((Ready.OperationReply) reply).result(), call -> core.receive(now(), call, kind, body));
   }
 
   private <T> Future<T> number(Function<Ready.Reply, T> answer, LongConsumer input) {
-    Promise<T> promise = env.promise();
+    Promise<T> promise = context.env().promise();
     long number = ++lastNumber;
     calls.put(number, new Call<>(promise, answer));
     input.accept(number);
+    context.wake();
     return promise.future();
   }
 
-  void reply(Ready.Reply reply) {
-    calls.remove(reply.call()).end(reply);
+  private long now() {
+    return context.env().now();
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    ready.replies().forEach(reply -> calls.remove(reply.call()).end(reply));
   }
 
   /** The node stops: all open calls fail with an unknown outcome. */
-  void abandon(String why) {
+  @Override
+  public void abandon(String why) {
     List<Call<?>> waiting = List.copyOf(calls.values());
     calls.clear();
     waiting.forEach(call -> call.promise().fail(new UnknownOutcomeException(why)));

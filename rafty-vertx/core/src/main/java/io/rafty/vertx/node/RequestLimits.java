@@ -3,26 +3,59 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * Limits the number and the bytes of the requests that are open at this server; a request beyond them is rejected at
  * once. A leader also limits the uncommitted bytes in its log, and a connection the bytes on their way to another
  * server.
  */
-final class RequestLimits {
+public final class RequestLimits {
 
   /** How many urgent requests are admitted beyond the limit, and how many bytes each of them may have. */
-  static final int URGENT = 1024;
+  public static final int URGENT = 1024;
 
   private final RaftOptions options;
+  private final SessionMachine machine;
+  private final RaftCore core;
+  private final IntSupplier lingering;
   private int open;
   private long bytes;
 
-  RequestLimits(RaftOptions options) {
-    this.options = options;
+  /** {@code lingering} counts the requests that are still open, although their callers may have given up. */
+  public RequestLimits(NodeContext context, RaftCore core, IntSupplier lingering) {
+    this.options = context.options();
+    this.machine = context.machine();
+    this.core = core;
+    this.lingering = lingering;
+  }
+
+  /** Rejects a command or a read that needs the cluster, if this server serves no more. */
+  public void admitToCluster() {
+    if (!core.retirement().isEmpty()) {
+      throw new RejectedException(Reason.STOPPED, core.retirement());
+    }
+  }
+
+  /** Admits a request that needs a working state machine. */
+  public void admit(String name, Buffer body, BooleanSupplier urgent) {
+    if (!machine.has(name)) {
+      throw unknownMachine(name);
+    }
+    if (core.appliedState().failedAt() > 0) {
+      throw core.appliedState().refusal();
+    }
+    admit(body, 0, urgent);
+  }
+
+  public RejectedException unknownMachine(String name) {
+    return new RejectedException(Reason.NO_SUCH_MACHINE, "server '" + options.getNodeId() + "' has no state machine '"
+      + name + "': check the name, and that all servers run a version that has it", core.leaderId());
   }
 
   /**
@@ -30,15 +63,14 @@ final class RequestLimits {
    * is open.
    *
    * @param overhead  by how many bytes the body may exceed the largest command
-   * @param lingering the requests that are still open, although their callers may have given up
    * @param urgent    whether the request cannot wait; only called if it would be rejected otherwise
    */
-  void admit(Buffer body, int overhead, int lingering, String leaderId, BooleanSupplier urgent) {
+  public void admit(Buffer body, int overhead, BooleanSupplier urgent) {
     if (body.length() > options.getMaxCommandBytes() + overhead) {
       throw new RejectedException(Reason.TOO_LARGE, "the command has " + body.length()
-        + " bytes; option maxCommandBytes allows " + options.getMaxCommandBytes(), leaderId);
+        + " bytes; option maxCommandBytes allows " + options.getMaxCommandBytes(), core.leaderId());
     }
-    int requests = Math.max(open, lingering);
+    int requests = open();
     boolean many = requests >= options.getMaxPendingRequests();
     boolean large = bytes > 0 && bytes + body.length() > options.getMaxPendingBytes();
     if ((many || large) && requests < options.getMaxPendingRequests() + URGENT && body.length() <= URGENT + overhead
@@ -48,37 +80,37 @@ final class RequestLimits {
     if (many) {
       throw new RejectedException(Reason.OVERLOADED, requests
         + " requests are open; option maxPendingRequests allows " + options.getMaxPendingRequests()
-        + ". Retry a little later", leaderId);
+        + ". Retry a little later", core.leaderId());
     }
     if (large) {
       throw new RejectedException(Reason.OVERLOADED, "requests of " + bytes + " bytes are open, and this one has "
         + body.length() + "; option maxPendingBytes allows " + options.getMaxPendingBytes()
-        + ". Retry a little later", leaderId);
+        + ". Retry a little later", core.leaderId());
     }
   }
 
-  int open() {
-    return open;
+  public int open() {
+    return Math.max(open, lingering.getAsInt());
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 
   /** Counts a request as open until {@link #leave} is called. */
-  void enter(Buffer body) {
+  public void enter(Buffer body) {
     open++;
     bytes += body.length();
   }
 
   /** A request has ended. */
-  void leave(Buffer body) {
+  public void leave(Buffer body) {
     open--;
     bytes -= body.length();
   }
 
   /** Counts a request as open until its outcome is known. */
-  <T> Future<T> hold(Buffer body, Future<T> outcome) {
+  public <T> Future<T> hold(Buffer body, Future<T> outcome) {
     enter(body);
     outcome.onComplete(over -> leave(body));
     return outcome;

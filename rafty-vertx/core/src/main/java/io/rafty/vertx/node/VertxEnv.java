@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
 import io.vertx.core.Closeable;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
@@ -9,10 +10,15 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
+import io.vertx.core.spi.tracing.SpanKind;
+import io.vertx.core.spi.tracing.TagExtractor;
 import io.vertx.core.spi.tracing.VertxTracer;
+import io.vertx.core.tracing.TracingPolicy;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -21,6 +27,22 @@ import java.util.random.RandomGenerator;
 final class VertxEnv implements Env {
 
   private static final Logger LOGGER = LoggerFactory.getLogger("io.rafty.vertx");
+  private static final TagExtractor<List<Map.Entry<String, String>>> TAGS = new TagExtractor<>() {
+    @Override
+    public int len(List<Map.Entry<String, String>> tags) {
+      return tags.size();
+    }
+
+    @Override
+    public String name(List<Map.Entry<String, String>> tags, int index) {
+      return tags.get(index).getKey();
+    }
+
+    @Override
+    public String value(List<Map.Entry<String, String>> tags, int index) {
+      return tags.get(index).getValue();
+    }
+  };
 
   private final Vertx vertx;
   private final ContextInternal context;
@@ -104,12 +126,20 @@ final class VertxEnv implements Env {
       return Span.NONE;
     }
     VertxTracer<?, ?> tracer = caller.tracer();
-    return Spans.begin(tracer, caller, operation, tags);
+    return begin(tracer, caller, operation, tags);
   }
 
-  /** Does nothing: the node has written the failure to the log already. */
-  @Override
-  public void fatal(Throwable cause) {
+  /** The tracer knows requests from one party to another, and returns no span if the caller has none. */
+  private static <S> Span begin(VertxTracer<?, S> tracer, Context caller, String operation,
+                            Supplier<Map<String, String>> tags) {
+    S span = tracer.sendRequest(caller, SpanKind.RPC, TracingPolicy.PROPAGATE, list(tags.get()), operation,
+      (header, value) -> { }, TAGS);
+    return span == null ? Span.NONE
+      : (last, failure) -> tracer.receiveResponse(caller, list(last), span, failure.orElse(null), TAGS);
+  }
+
+  private static List<Map.Entry<String, String>> list(Map<String, String> tags) {
+    return List.copyOf(new TreeMap<>(tags).entrySet());
   }
 
   @Override

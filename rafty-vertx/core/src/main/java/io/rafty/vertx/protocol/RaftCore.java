@@ -6,6 +6,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -13,6 +14,18 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.raft.AppliedState;
+import io.rafty.vertx.protocol.raft.Election;
+import io.rafty.vertx.protocol.raft.ElectionTimer;
+import io.rafty.vertx.protocol.raft.Following;
+import io.rafty.vertx.protocol.raft.Handover;
+import io.rafty.vertx.protocol.raft.Invariant;
+import io.rafty.vertx.protocol.raft.LeaderPreference;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.protocol.raft.Voting;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -26,7 +39,7 @@ import java.util.random.RandomGenerator;
  * It never calls other code and never blocks.
  *
  * <p>This class has the rules for all servers (Raft paper, figure 2) and the changes of role. The roles themselves are
- * in {@link Following}, {@link Election} and {@link Leadership}.
+ * in {@link Following}, {@link Election} and {@link Leadership}; who the members are is up to {@link MemberManager}.
  */
 public final class RaftCore {
 
@@ -34,12 +47,10 @@ public final class RaftCore {
   private final Screening screening;
   private final Voting voting;
   private final Following following;
-  private final MembershipChanges changes;
-  private final JoinClient joinClient;
   private final SnapshotProtocol snapshots;
   private final ElectionTimer electionTimer;
-  private final Greetings greetings;
-  private final LeaderTasks leaderTasks;
+  private final Handover handover;
+  private final MemberManager members;
   private Optional<Election> election = Optional.empty();
   private Optional<Leadership> leadership = Optional.empty();
 
@@ -51,26 +62,22 @@ public final class RaftCore {
    */
   public RaftCore(RaftOptions options, RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied,
                   RandomGenerator random, long now) {
-    this.replica = new Replica(options, Founding.freshWithoutEntries(recovered), snapshot, lastApplied, random, now);
+    this.replica = new Replica(options, MemberManager.recover(recovered), snapshot, lastApplied, random, now);
     this.screening = new Screening(replica, this::observeTerm);
     this.voting = new Voting(replica);
     this.following = new Following(replica);
-    this.changes = new MembershipChanges(replica);
-    this.joinClient = new JoinClient(replica);
     this.snapshots = new SnapshotProtocol(this, replica, screening, snapshot);
-    this.leaderTasks = new LeaderTasks(replica, changes);
+    long process = random.nextLong() >>> 1;
     this.electionTimer = new ElectionTimer(replica);
-    this.greetings = new Greetings(replica, joinClient, electionTimer);
-  }
-
-  /** The server can be reached from now on, and tells the others. */
-  public void greet() {
-    greetings.begin();
+    LeaderPreference preference = new LeaderPreference(replica);
+    this.handover = new Handover(replica, preference);
+    this.members = new MemberManager(replica, electionTimer, preference, process,
+      !recovered.hardState().server().equals(ServerId.NONE));
   }
 
   /** The latest time at which {@link #tick} must be called. */
   public long deadline() {
-    return Math.min(leadership.map(Leadership::deadline).orElse(electionTimer.deadline()), joinClient.deadline());
+    return Math.min(leadership.map(Leadership::deadline).orElse(electionTimer.deadline()), members.deadline());
   }
 
   /** Time has passed. */
@@ -80,26 +87,28 @@ public final class RaftCore {
       if (!leadership.get().hasQuorum() || replica.diskStalled()) {
         follow(Member.NO_ID);
       } else {
-        leaderTasks.tick(leadership.get());
+        leadership.get().tick();
+        members.tend(leadership.get());
+        handover.toPreferred(leadership.get());
       }
     } else if (electionTimer.lost()) {
       if (!electionTimer.asksInDoubt()) {
         replica.leaderId(Member.NO_ID);
-        greetings.missLeader();
+        members.missLeader();
       }
       if (replica.mayCampaign()) {
         election = Optional.of(Election.preVote(replica));
         checkElection();
       }
     }
-    joinClient.tick(leadership.isEmpty() && electionTimer.lonely());
+    members.tick(leadership.isEmpty() && electionTimer.lonely());
     replica.checkInvariants();
   }
 
   /** Discovery has returned these addresses. */
   public void seeds(long now, List<String> addresses) {
     replica.now(now);
-    joinClient.seeds(addresses);
+    members.seeds(addresses);
   }
 
   /** An AppendEntries message has arrived from a leader. */
@@ -115,7 +124,7 @@ public final class RaftCore {
     electionTimer.stretch(request.timeoutFactor());
     following.receive(call, request);
     replica.hearsay().heard(request);
-    if (leaderTasks.takesOver(request)) {
+    if (handover.takesOver(request)) {
       election = Optional.of(Election.begin(replica, true));
     }
     replica.checkInvariants();
@@ -169,19 +178,14 @@ public final class RaftCore {
     return replica.applied();
   }
 
-  /** Whether this server wants to leave, and whether it is out. */
-  public Leaving leaving() {
-    return replica.leaving();
+  /** Founding, joining and leaving. */
+  public MemberManager members() {
+    return members;
   }
 
-  /** Whether this server may found a cluster alone, and lead it. */
-  public Solitude solitude() {
-    return replica.solitude();
-  }
-
-  /** Tells the server at that address where this one is. */
-  public void introduceTo(String address) {
-    joinClient.introduceTo(address);
+  /** Why this server serves no more, and what the operator can do; empty if it serves. */
+  public String retirement() {
+    return replica.retirement();
   }
 
   /** A candidate asks for this server's vote. */
@@ -201,7 +205,7 @@ public final class RaftCore {
         electionTimer.askAgainSoon();
       }
       if (granted && election.isEmpty()) {
-        greetings.giveWay();
+        members.giveWay();
       }
     } else {
       observeTerm(request.term());
@@ -229,15 +233,14 @@ public final class RaftCore {
   /** A server introduces itself. */
   public void receive(long now, long call, JoinRequest request) {
     replica.now(now);
-    changes.answer(call, request, joinClient.peers(), leadership);
-    greetings.received(request, leadership);
+    members.receive(call, request, leadership);
     replica.checkInvariants();
   }
 
   /** A follower has answered. */
   public void answered(long now, Ready.SendAppend sent, AppendEntriesResponse response) {
     replica.now(now);
-    replica.leaving().settled(sent.message());
+    members.settled(sent.message());
     if (screening.believes(sent.message().to(), response.term())) {
       leadership.ifPresent(leader -> leader.answered(sent, response));
     }
@@ -261,12 +264,10 @@ public final class RaftCore {
       lost(now, sent);
       return;
     }
-    changes.answered(sent.address(), response, leadership);
-    if (replica.copyCheck().met() && (leadership.isPresent() || election.isPresent())) {
+    members.answered(sent.address(), response, leadership);
+    if (members.isCopy() && (leadership.isPresent() || election.isPresent())) {
       follow(Member.NO_ID);
     }
-    joinClient.answered(sent.address(), response);
-    greetings.answered(sent.address(), response);
     replica.checkInvariants();
   }
 
@@ -274,10 +275,10 @@ public final class RaftCore {
   public void lost(long now, Ready.Send sent) {
     replica.now(now);
     if (sent instanceof Ready.SendAppend append) {
-      replica.leaving().settled(append.message());
+      members.settled(append.message());
       leadership.ifPresent(leader -> leader.lost(append));
     } else if (sent instanceof Ready.SendJoin join) {
-      replica.copyCheck().settled(join.address());
+      members.lost(join.address());
     }
   }
 
@@ -285,7 +286,7 @@ public final class RaftCore {
   public void persisted(long now) {
     replica.now(now);
     replica.persisted();
-    greetings.persisted();
+    members.persisted();
     election.ifPresent(Election::persisted);
     checkElection();
     leadership.ifPresent(Leadership::advanceCommitIndex);
@@ -324,23 +325,49 @@ public final class RaftCore {
   /** A request of an operator that takes time. It is rejected if this server is not the leader. */
   public void receive(long now, long call, CommandRequest.Kind kind, Buffer body) {
     replica.now(now);
-    leaderTasks.receive(call, kind, body, leadership);
+    settle();
+    try {
+      if (kind == CommandRequest.Kind.TRANSFER) {
+        handover.begin(call, body.toString(), leader());
+      } else {
+        members.change(call, body, leader());
+      }
+    } catch (IllegalArgumentException e) {
+      replica.reply(new Ready.Refusal(call, replica.invalid(e.getMessage())));
+    } catch (RejectedException e) {
+      replica.reply(new Ready.Refusal(call, e));
+    }
     replica.checkInvariants();
   }
 
   /** Returns what has to be done, each item once. Called once per turn. */
   public Ready drain() {
     if (leadership.filter(Leadership::removed).isPresent()) {
-      leaderTasks.nameSuccessor(leadership.get());
+      if (handover.nameSuccessor(leadership.get())) {
+        members.handingOver();
+      }
       follow(Member.NO_ID);
     }
-    if (!replica.solitude().conflict().isEmpty()) {
+    if (!replica.retirement().isEmpty()) {
       follow(Member.NO_ID);
     }
-    joinClient.askToLeave();
-    leaderTasks.settle(leadership);
+    settle();
     leadership.ifPresent(Leadership::replicate);
-    return replica.drain(snapshots.laggard());
+    return replica.drain(laggard());
+  }
+
+  /** Answers the requests of operators whose outcome is decided. */
+  private void settle() {
+    if (replica.applied().failedAt() > 0) {
+      leadership.ifPresent(handover::toPreferred);
+    }
+    members.advance(leadership);
+    handover.settle(leadership);
+  }
+
+  /** The lowest match index of the live followers, if this server leads: the log should keep all later entries. */
+  public long laggard() {
+    return leadership.map(Leadership::laggard).orElse(Long.MAX_VALUE);
   }
 
   /** The last entry that may be applied: committed, and durable on this server. */
@@ -355,7 +382,12 @@ public final class RaftCore {
 
   /** The leader's address; empty if the leader or its address is not known. */
   public String leaderAddress() {
-    return changes.leaderAddress();
+    return replica.leaderAddress();
+  }
+
+  /** True if this server knows where the leader of a later term than this one is. */
+  public boolean knowsLeaderAfter(long term) {
+    return replica.term() > term && !replica.leaderAddress().isEmpty();
   }
 
   /** The leader's id, or {@link Member#NO_ID}. */
@@ -385,7 +417,7 @@ public final class RaftCore {
 
   /** The state of this server, as far as the protocol knows it. */
   public NodeState state() {
-    String note = joinClient.note().isEmpty() ? screening.trouble() : joinClient.note();
+    String note = members.note().isEmpty() ? screening.trouble() : members.note();
     return replica.describe(leadership.isPresent(), election.isPresent(), note);
   }
 

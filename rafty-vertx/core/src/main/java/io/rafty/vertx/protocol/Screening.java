@@ -7,6 +7,7 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;

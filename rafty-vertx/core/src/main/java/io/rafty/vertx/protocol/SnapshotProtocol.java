@@ -3,6 +3,10 @@ package io.rafty.vertx.protocol;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.protocol.raft.Invariant;
+import io.rafty.vertx.protocol.raft.Progress;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -60,11 +64,6 @@ public final class SnapshotProtocol {
       replica.applied().lastApplied());
     replica.log().compactTo(index);
     replica.checkInvariants();
-  }
-
-  /** The lowest match index of the live followers, if this server leads: the log should keep all later entries. */
-  public long laggard() {
-    return core.leadership().map(Leadership::laggard).orElse(Long.MAX_VALUE);
   }
 
   /**

@@ -2,7 +2,8 @@ package io.rafty.vertx.server;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -24,11 +25,11 @@ public interface NodeHost {
    * @param log       creates the log, unless the application has set one
    * @param snapshots creates the snapshot store that belongs to that log
    * @param peers     connects to other servers, unless the application has set a provider
-   * @param serve     called after the routes are mounted: the node then receives requests, and reports problems with
-   *                  keys
+   * @param serve     called after the routes are mounted: the node then receives requests
    */
   record NodeResources(RaftOptions options, Routers routers, Consumer<Router> guard, Supplier<Log> log,
-                       Supplier<SnapshotStore> snapshots, Supplier<PeersProvider> peers, Consumer<LocalNode> serve) {
+                       Supplier<SnapshotStore> snapshots, Supplier<PeersProvider> peers, Hosting hosting,
+                       Consumer<LocalNode> serve) {
   }
 
   /** Prepares the server for one node, on the current context. */

@@ -7,8 +7,8 @@ import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
 import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -98,13 +98,10 @@ public final class Ports {
         .orElse(Future.succeededFuture()));
   }
 
-  /** Registers a node, which then reports problems with the keys and secrets of its server as events. */
+  /** Until its end, the node reports problems with the keys and secrets of its server as events. */
   public void register(LocalNode node) {
     nodes.add(node);
-  }
-
-  public void unregister(LocalNode node) {
-    nodes.remove(node);
+    node.ended().onComplete(end -> nodes.remove(node));
   }
 
   public Future<Boolean> reload() {

@@ -4,6 +4,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -27,7 +28,7 @@ public final class SingleNodeHost implements NodeHost {
     return ports.open(vertx).map(bound -> new NodeResources(bound, ports.routers(), ports::guard,
       () -> FileLog.create(vertx, bound.getDataFolder(), bound.getSegmentBytes()),
       () -> FileSnapshots.create(vertx, bound.getDataFolder() + "/snapshots"), () -> peers(vertx, bound),
-      ports::register));
+      Hosting.alone(), node -> { }));
   }
 
   private PeersProvider peers(Vertx vertx, RaftOptions bound) {

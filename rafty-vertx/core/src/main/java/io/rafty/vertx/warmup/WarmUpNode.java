@@ -9,7 +9,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.SnapshotStore;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -96,10 +96,5 @@ final class WarmUpNode implements Env {
   @Override
   public RandomGenerator random() {
     return random;
-  }
-
-  @Override
-  public void fatal(Throwable cause) {
-    killed = true;
   }
 }

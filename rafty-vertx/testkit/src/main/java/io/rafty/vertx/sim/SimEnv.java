@@ -3,7 +3,6 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.node.Env;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -15,7 +14,6 @@ public class SimEnv implements Env {
   private final World world;
   private final RandomGenerator random;
   private final SimClock clock;
-  private final Consumer<Throwable> fatal;
   private final boolean greets;
   private final Runnable afterTask;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -23,14 +21,12 @@ public class SimEnv implements Env {
   private boolean paused;
   private boolean dead;
 
-  public SimEnv(World world, boolean greets, RandomGenerator random, SimClock clock, Runnable afterTask,
-                Consumer<Throwable> fatal) {
+  public SimEnv(World world, boolean greets, RandomGenerator random, SimClock clock, Runnable afterTask) {
     this.world = world;
     this.greets = greets;
     this.random = random;
     this.clock = clock;
     this.afterTask = afterTask;
-    this.fatal = fatal;
   }
 
   @Override
@@ -76,11 +72,6 @@ public class SimEnv implements Env {
   @Override
   public RandomGenerator random() {
     return random;
-  }
-
-  @Override
-  public void fatal(Throwable cause) {
-    fatal.accept(cause);
   }
 
   /** Runs a task now, or when the process resumes. */

@@ -16,8 +16,7 @@ final class ServerEnv extends SimEnv {
   private boolean crashed;
 
   ServerEnv(Simulation simulation, String id, RandomGenerator random) {
-    super(simulation.world(), true, random, new SimClock(simulation.world(), 1), () -> { },
-      cause -> simulation.found(Finding.of("The node of " + id + " has failed: " + cause.getMessage(), cause)));
+    super(simulation.world(), true, random, new SimClock(simulation.world(), 1), () -> { });
     this.simulation = simulation;
     this.id = id;
   }

@@ -8,7 +8,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.SimDisk;
 import io.vertx.core.Future;
 import java.util.List;
@@ -82,8 +82,16 @@ final class SimulatedServer {
       all, peers);
     node.onEvent(this::told);
     life = Optional.of(new Life(env, node, instance, machines));
-    return node.start().onFailure(cause ->
-      simulation.found(Finding.of(id + " cannot start: " + cause.getMessage(), cause)));
+    node.onEvent(event -> {
+      if (event instanceof RaftEvent.Stopped) {
+        node.ended().onFailure(cause -> found("The node of " + id + " has failed", cause));
+      }
+    });
+    return node.start().onFailure(cause -> found(id + " cannot start", cause));
+  }
+
+  private void found(String what, Throwable cause) {
+    simulation.found(Finding.of(what + ": " + cause.getMessage(), cause));
   }
 
   /** A node goes on after these, but the simulated disks never fail: the state machine is at fault. */

@@ -178,11 +178,6 @@ final class PlayedWorld implements Env, Transport {
   }
 
   @Override
-  public void fatal(Throwable cause) {
-    throw new AssertionError(cause);
-  }
-
-  @Override
   public RandomGenerator random() {
     return random;
   }

@@ -20,7 +20,8 @@ import io.rafty.vertx.cluster.internal.vertx.ClusterData;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Context;
@@ -177,8 +178,7 @@ public final class InProcessManagers implements AutoCloseable {
           public Peer connect(String address) {
             return network.connect(address);
           }
-        });
-      replica.foundAtOnce();
+        }, Hosting.managed());
       network.register(ofReplica.getAddress(), replica);
       replicas.add(replica);
       return replica;

@@ -23,7 +23,8 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.SimClock;
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.spi.Peer;
@@ -59,7 +60,7 @@ final class SimHost implements Host {
     this.owner = owner;
     this.clockError = random.nextLong(1000);
     this.env = new SimEnv(fleet.world, true, random, new SimClock(fleet.world, random.nextDouble(0.99, 1.01)),
-      afterTask, cause -> fleet.broken(Guarantee.NO_FAILURE, owner + " has failed: " + cause).initCause(cause));
+      afterTask);
   }
 
   @Override
@@ -142,8 +143,13 @@ final class SimHost implements Host {
         public Peer connect(String address) {
           return new Connection(group, address.split("/")[0]);
         }
-      });
-    node.foundAtOnce();
+      }, Hosting.managed());
+    node.onEvent(event -> {
+      if (event instanceof RaftEvent.Stopped) {
+        node.ended().onFailure(cause ->
+          fleet.broken(Guarantee.NO_FAILURE, owner + " has failed: " + cause).initCause(cause));
+      }
+    });
     served.put(group, node);
     node.onEvent(event -> fleet.check(!(event instanceof RaftEvent.Diverged), Guarantee.EQUAL_REPLICAS,
       () -> owner + " reports " + event + " in " + group));

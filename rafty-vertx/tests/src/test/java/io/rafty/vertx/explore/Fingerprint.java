@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * <li><b>The pace of commits</b>: no scope has enough of them to delay a notice to the followers.
  * <li><b>The measured speed of links</b>: no scope fills a window. It also decides which previous entry a heartbeat
  * names, and whether a failure is ignored as outdated, which is the same as a lost answer.
- * <li><b>Parsed entries</b>, a cache; and <b>what only matters when servers come and go</b>: no scope sets maxVoters,
+ * <li><b>Parsed entries and the rest of the member manager</b>, which only save work.
+ * <li><b>What only matters when servers come and go</b>: no scope sets maxVoters,
  * leaves, or has a new id at an old address.
  * <li><b>Options, priorities, notes for people, and random generators</b>, which are always the same or have no effect.
  * </ul>
@@ -37,7 +38,8 @@ final class Fingerprint {
 
   private static final Set<String> LEFT_OUT = Set.of("RaftOptions", "LogTail", "Preference", "JoinClient.note",
     "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt", "Progress.added",
-    "Progress.failing", "Followers.slowestLearner", "Leaving", "Window", "Sent.flight");
+    "Progress.failing", "Followers.slowestLearner", "Leaving",
+    "MemberManager.restingIn", "MemberManager.restingPriority", "Window", "Sent.flight");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;

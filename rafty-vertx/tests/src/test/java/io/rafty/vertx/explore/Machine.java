@@ -1,7 +1,7 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -160,7 +160,7 @@ final class Machine {
   Step start(String address, List<String> seeds, boolean greets) {
     return step(boots + 1, () -> {
       Process started = new Process(this, address, seeds);
-      started.take(greets ? first -> first.core().greet() : nothing -> { });
+      started.take(greets ? first -> first.core().members().greet() : nothing -> { });
       return started;
     });
   }

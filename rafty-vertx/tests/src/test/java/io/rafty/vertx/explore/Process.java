@@ -5,7 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;

@@ -103,7 +103,7 @@ final class World {
       case CRASH -> runs && action.other() <= machine(number).writing().map(Disk::parts).orElse(0)
         && take(number, action, from -> from.crash(action.other()));
       case START, GREET -> !runs && start(number, action.kind() == Kind.GREET);
-      case LEAVE -> runs && input(action, process -> process.core().leaving().begin(process.now()));
+      case LEAVE -> runs && input(action, process -> process.core().members().leave(process.now()));
       case WIPE -> isSpare(number) && wipe(number);
       case REPLACE -> isSpare(number) && replace(number);
       case TIMEOUT -> runs && input(action, Process::timeout);

@@ -6,7 +6,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.Journal;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.spi.Peer;
@@ -70,7 +70,7 @@ final class PlayedServer {
           return new PlayedPeer(cluster, PlayedServer.this, address);
         }
       });
-    return node.start();
+    return node.start().onSuccess(started -> node.ended().onFailure(cause -> cluster.stopped(this, cause)));
   }
 
   /** Kills the process, and starts another one on the same disks. */
@@ -121,11 +121,6 @@ final class PlayedServer {
     @Override
     public RandomGenerator random() {
       return random;
-    }
-
-    @Override
-    public void fatal(Throwable cause) {
-      cluster.stopped(PlayedServer.this, cause);
     }
 
     private void run(Runnable task) {

@@ -9,6 +9,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -27,11 +28,6 @@ class FailedNodeTest {
       if (level == Level.ERROR) {
         throw new OutOfMemoryError("no memory for a log line");
       }
-    }
-
-    @Override
-    public void fatal(Throwable cause) {
-      // expected
     }
   }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class LogLinesTest {
 
   private final List<String> written = new ArrayList<>();
-  private final LogLines lines = new LogLines(new Surroundings(), "a", "orders");
+  private final LogLines lines = new LogLines(new Surroundings(), "a", "orders", false);
 
   private static NodeState state(long term, boolean running, String note) {
     return new NodeState("a", Role.FOLLOWER, term, Optional.empty(), Optional.empty(), 0, 0, 0, 0, Configuration.NONE,
@@ -154,10 +154,6 @@ class LogLinesTest {
     @Override
     public RandomGenerator random() {
       throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public void fatal(Throwable cause) {
     }
   }
 }

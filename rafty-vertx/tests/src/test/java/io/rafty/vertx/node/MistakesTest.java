@@ -13,6 +13,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.Journal;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;

@@ -50,9 +50,4 @@ public class PassingTime implements Env {
   public RandomGenerator random() {
     return random;
   }
-
-  @Override
-  public void fatal(Throwable cause) {
-    throw new AssertionError(cause);
-  }
 }

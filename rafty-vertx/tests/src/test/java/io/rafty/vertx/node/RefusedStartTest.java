@@ -11,6 +11,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;

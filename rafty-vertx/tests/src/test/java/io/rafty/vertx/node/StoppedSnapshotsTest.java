@@ -10,6 +10,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

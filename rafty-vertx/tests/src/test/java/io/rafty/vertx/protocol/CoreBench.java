@@ -15,6 +15,8 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
@@ -125,13 +127,11 @@ public final class CoreBench {
   }
 
   private RecoveredLog recovered() {
-    Terms terms = new Terms(0, 0, List.of());
     List<TermRun> runs = new ArrayList<>();
     for (LogEntry entry : disk) {
-      if (terms.at(entry.index() - 1) != entry.term()) {
+      if (runs.isEmpty() || runs.get(runs.size() - 1).term() != entry.term()) {
         runs.add(new TermRun(entry.index(), entry.term()));
       }
-      terms.appended(entry.index(), entry.term());
     }
     return new RecoveredLog(hardState, disk.size(), runs,
       disk.stream().filter(entry -> entry.type() == EntryType.CONFIGURATION).toList());
@@ -140,6 +140,11 @@ public final class CoreBench {
   /** The protocol itself. */
   public RaftCore core() {
     return core;
+  }
+
+  /** The role of the server, which must lead. */
+  public Leadership leadership() {
+    return core.leadership().orElseThrow();
   }
 
   /** The time. */

@@ -20,6 +20,7 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;

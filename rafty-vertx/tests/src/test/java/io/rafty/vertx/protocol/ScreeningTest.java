@@ -15,6 +15,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;

@@ -10,6 +10,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

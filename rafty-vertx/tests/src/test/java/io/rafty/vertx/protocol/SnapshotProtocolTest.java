@@ -15,6 +15,7 @@ import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;

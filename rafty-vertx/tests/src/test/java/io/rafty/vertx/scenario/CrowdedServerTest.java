@@ -8,7 +8,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
@@ -42,9 +43,8 @@ class CrowdedServerTest {
     @Override
     public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                          PeersProvider peers) {
-      LocalNode node = LocalNode.create(env, options, log, snapshots, StateMachines.of(machine), peers);
-      node.countAmong(busyLeaders);
-      return node;
+      return LocalNode.create(env, options, log, snapshots, StateMachines.of(machine), peers,
+        Hosting.among(busyLeaders, () -> true));
     }
 
     @Override

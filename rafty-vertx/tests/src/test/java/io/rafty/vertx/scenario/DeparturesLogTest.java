@@ -10,7 +10,7 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.CoreBench;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

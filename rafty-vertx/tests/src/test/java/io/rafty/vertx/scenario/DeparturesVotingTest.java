@@ -9,7 +9,7 @@ import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.CoreBench;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.HardState;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;

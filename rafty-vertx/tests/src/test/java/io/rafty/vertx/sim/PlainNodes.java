@@ -10,7 +10,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.shared.Election;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftMap;

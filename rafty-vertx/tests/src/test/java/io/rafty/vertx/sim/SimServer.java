@@ -212,8 +212,7 @@ public final class SimServer {
     lives++;
     running = true;
     RandomGenerator random = cluster.world().split("life " + id + " " + lives);
-    env = new SimEnv(cluster.world(), cluster.greets(), random, clock, () -> cluster.judges().changed(this),
-      this::nodeFailed);
+    env = new SimEnv(cluster.world(), cluster.greets(), random, clock, () -> cluster.judges().changed(this));
     machine = cluster.newMachine();
     Plant plant = cluster.plant();
     Disk disk = plant.disk(id, disks.log());
@@ -226,7 +225,7 @@ public final class SimServer {
       applier, peers()));
     node.onEvent(event -> cluster.judges().told(this, event));
     cluster.judges().starting(this);
-    return node.start().onFailure(this::nodeFailed);
+    return node.start().onFailure(this::nodeFailed).onSuccess(started -> node.ended().onFailure(this::nodeFailed));
   }
 
   private PeersProvider peers() {

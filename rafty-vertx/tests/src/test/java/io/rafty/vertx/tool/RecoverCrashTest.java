@@ -13,7 +13,7 @@ import io.rafty.vertx.log.FolderReport;
 import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.Ready;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;

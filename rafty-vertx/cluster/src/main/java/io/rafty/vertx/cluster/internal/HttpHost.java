@@ -22,7 +22,8 @@ import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.LocalNode;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
@@ -301,15 +302,12 @@ public final class HttpHost implements Host {
       public Peer connect(String address) {
         return connections.connect(address);
       }
-    });
-    node.logQuietly();
-    node.foundAtOnce();
+    }, Hosting.managed());
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));
     router.mount(group, node, routers.peers(), routers.clients());
     ports.register(node);
-    node.ended().onComplete(end -> ports.unregister(node));
     return node;
   }
 

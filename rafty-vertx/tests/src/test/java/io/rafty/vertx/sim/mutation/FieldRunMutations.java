@@ -14,13 +14,13 @@ final class FieldRunMutations {
 
   static List<Mutation> all() {
     return List.of(
-      bug("A leader takes commands that its links cannot carry in time", "node/CommitQueue", "wait > most", "false",
-        SlowLinks.FAIR_SHARE),
-      bug("A leader takes more than its state machine can ever apply", "node/Admission", "!urgent.getAsBoolean()",
+      bug("A leader takes commands that its links cannot carry in time", "node/commands/Overload", "wait > most",
         "false", SlowLinks.FAIR_SHARE),
-      bug("A leader whose state machine hangs goes on leading", "protocol/LeaderPreference", ".or(() -> abler(leader))",
-        "", SlowLinks.FAIR_SHARE),
-      bug("A leader that applies nothing says that it has caught up", "node/CatchUpTracker",
+      bug("A leader takes more than its state machine can ever apply", "node/commands/Overload",
+        "(full || now - machineFullAt < CALM_MILLIS)", "false", SlowLinks.FAIR_SHARE),
+      bug("A leader whose state machine hangs goes on leading", "protocol/raft/LeaderPreference",
+        ".or(() -> abler(leader))", "", SlowLinks.FAIR_SHARE),
+      bug("A leader that applies nothing says that it has caught up", "node/events/CatchUpTracker",
         "      caughtUp = false;\n", "", STATUS));
   }
 

@@ -14,21 +14,21 @@ final class FoundMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("Half a founding is never taken back", FOUND, "protocol/Founding",
+      edit("Half a founding is never taken back", FOUND, "protocol/members/Founding",
         "if (hard.fresh() || recovered.lastIndex() > 0) {", "if (hard.term() >= 0) {", "liveness")
         .by(Troubles::foundings),
-      edit("A leader that has moved does not say so", FOUND, "protocol/MembershipChanges",
-        "if (moved.isPresent()) {", "if (moved.isPresent() && reserved) {", "liveness").byScenario("all-move"),
-      edit("Two snapshots in a row are restored as one and a half", FOUND, "node/Applier",
+      edit("A leader that has moved does not say so", FOUND, "protocol/members/Admission",
+        ".filter(addressCheck::provedBy)", ".filter(self -> false)", "liveness").byScenario("all-move"),
+      edit("Two snapshots in a row are restored as one and a half", FOUND, "node/machine/Applier",
         "ahead = index > core.applicable() ? index : 0;", "ahead = 0;", "fail stop")
         .by(LateSnapshots::inARow),
-      edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/Snapshots",
+      edit("A snapshot is taken that is no newer than the one there is", FOUND, "node/snapshots/Snapshots",
         " && core.lastApplied() > compaction.newest()", "", "durability", "fail stop").by(LateSnapshots::known),
-      edit("A leader that is always busy looks after nothing", FOUND, "protocol/Leadership", "nextAfter(lastTick)",
+      edit("A leader that is always busy looks after nothing", FOUND, "protocol/raft/Leadership", "nextAfter(lastTick)",
         "nextAfter(replica.now())", "liveness").by(Troubles::crowds),
-      edit("A node that has stopped says that it runs", FOUND, "node/Announcer", "if (over) {",
+      edit("A node that has stopped says that it runs", FOUND, "node/events/Announcer", "if (over) {",
         "if (over && !state.running()) {", "true events"),
-      edit("A follower that loses its disk meanwhile gets no snapshot again", FOUND, "protocol/Followers",
+      edit("A follower that loses its disk meanwhile gets no snapshot again", FOUND, "protocol/raft/Followers",
         "known.server().equals(member.serverId())", "known.installing() || known.server().equals(member.serverId())",
         "liveness"));
   }

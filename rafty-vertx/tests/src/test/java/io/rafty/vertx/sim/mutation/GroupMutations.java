@@ -19,16 +19,16 @@ final class GroupMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("A lease is stretched with the heartbeats of an idle leader", LEASES, "protocol/Lease",
+      edit("A lease is stretched with the heartbeats of an idle leader", LEASES, "protocol/raft/Lease",
         "(options.getMinElectionTimeout() *", "(options.getIdleSlowdown() * options.getMinElectionTimeout() *", DEPOSED)
         .by(IdleGroup::run),
-      edit("A leader that wakes takes silence for a lease", LEASES, "protocol/Quiescence",
+      edit("A leader that wakes takes silence for a lease", LEASES, "protocol/raft/Quiescence",
         "each -> each.heard(replica.now())",
         "each -> { each.heard(replica.now()); each.confirmed(new Ready.Round(0, replica.now())); }", DEPOSED)
         .by(IdleGroup::run),
-      edit("A follower sleeps on when its leader's server is silent", "Groups", "node/LocalNode",
+      edit("A follower sleeps on when its leader's server is silent", "Groups", "node/loop/LocalNode",
         " || now.leaderId().equals(Optional.of(member.id()))", "", IdleGroup.SHARED_HEARTBEAT).by(IdleGroup::run),
-      edit("A follower that is woken keeps its long timeout", "Groups", "protocol/ElectionTimer",
+      edit("A follower that is woken keeps its long timeout", "Groups", "protocol/raft/ElectionTimer",
         "      renew();\n      Election.rouse", "      Election.rouse", IdleGroup.SHARED_HEARTBEAT).by(IdleGroup::run),
       edit("What only the journal has is forgotten at a start", "Groups", "log/JournaledLog",
         ".compose(this::replay)", "", "durability")
@@ -36,13 +36,14 @@ final class GroupMutations {
       last("The last server goes before the removal of the others is committed",
         "replica.membership().index() <= replica.commitIndex()", "true"),
       last("The last voter goes, and leaves learners behind", "member.role().witnesses()", "!member.role().votes()"),
-      edit("The last server waits for its witness to take over", "Servers that come and go", "protocol/Leaving",
+      edit("The last server waits for its witness to take over", "Servers that come and go", "protocol/members/Leaving",
         "member.role().witnesses()", "false", "liveness").by(Exodus::run),
       edit("A late acknowledgement from a lost disk counts for the new one", "Dissertation 11.7.2",
-        "protocol/Followers", ".filter(each -> each.server().equals(server))", "", "acknowledgements").by(FUZZER));
+        "protocol/raft/Followers", ".filter(each -> each.server().equals(server))", "", "acknowledgements").by(FUZZER));
   }
 
   private static Mutation last(String name, String text, String instead) {
-    return edit(name, "Servers that come and go", "protocol/Leaving", text, instead, "true departures").by(Exodus::run);
+    return edit(name, "Servers that come and go", "protocol/members/Leaving", text, instead, "true departures")
+      .by(Exodus::run);
   }
 }

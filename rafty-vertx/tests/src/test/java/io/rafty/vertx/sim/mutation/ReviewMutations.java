@@ -19,26 +19,26 @@ final class ReviewMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("A candidate leads before its own term is durable", REVIEW, "protocol/Election",
+      edit("A candidate leads before its own term is durable", REVIEW, "protocol/raft/Election",
         "granted.contains(replica.self()) && ", "", "persistence").by(FUZZER),
       edit("A server answers messages that are for another one", REVIEW, "protocol/Screening",
         "if (!to.equals(replica.self())) {", "if (to.name().isEmpty()) {", "votes", "acknowledgements").by(FUZZER),
       edit("A server answers messages that are for another incarnation", REVIEW, "protocol/Screening",
         "if (!to.equals(replica.self())) {", "if (!to.name().equals(replica.selfId())) {", "votes",
         "acknowledgements").by(FUZZER),
-      edit("A server founds a cluster beside one that it has found", REVIEW, "protocol/Founding",
+      edit("A server founds a cluster beside one that it has found", REVIEW, "protocol/members/Founding",
         "answer.standing() != Standing.FRESH && answer.standing() != Standing.FOUNDED", "answer.peers().isEmpty()",
         "election safety").by(FUZZER),
-      edit("A server with a new disk passes for the member that it was", REVIEW, "protocol/Replica",
+      edit("A server with a new disk passes for the member that it was", REVIEW, "protocol/raft/Replica",
         "Math.max(1, random.nextLong() >>> 11)", "1", "leader completeness").by(FUZZER),
-      edit("A new log is begun beside old snapshots", REVIEW, "node/Start",
+      edit("A new log is begun beside old snapshots", REVIEW, "node/loop/Start",
         "if (!cluster.equals(recovered.hardState().clusterId())) {", "if (cluster.equals(\"no cluster\")) {",
         "durability", "one change at a time"),
       edit("A flipped bit in the last write is taken for a torn write", REVIEW, "log/Recovery",
         "&& scan.follows(frame)) {\n        throw", "&& end < 0) {\n        throw", "durability"),
       edit("Only one file has the hard state", REVIEW, "log/HardStateFile",
         "    copy.write(record.number() % 2 * SLOT, ByteBuffer.wrap(bytes));\n", "", "durability"),
-      edit("A change of members that has begun is reported as rejected", REVIEW, "protocol/Reconfiguration",
+      edit("A change of members that has begun is reported as rejected", REVIEW, "protocol/members/Reconfiguration",
         "pending.entry == 0 && !leads", "!leads", "rejected changes").by(Focus.CHANGES_OF_MEMBERS::run));
   }
 }

@@ -21,24 +21,27 @@ final class SlowLinkMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("Heartbeats wait behind entries", FIELD, "protocol/Leadership", "follower.heartbeatAfter(replica.now())",
-        "follower.nextIndex() - 1", FAIR_SHARE).by(LARGE_COMMANDS),
-      edit("Entries have one second to arrive", FIELD, "node/Outbound", "entries == 0 ?", "entries >= 0 ?", FAIR_SHARE)
+      edit("Heartbeats wait behind entries", FIELD, "protocol/raft/Leadership",
+        "follower.heartbeatAfter(replica.now())", "follower.nextIndex() - 1", FAIR_SHARE).by(LARGE_COMMANDS),
+      edit("Entries have one second to arrive", FIELD, "node/peers/Peers", "entries == 0 ?", "entries >= 0 ?",
+        FAIR_SHARE)
         .by(LARGE_COMMANDS),
-      edit("Nobody asks what has become of entries", FIELD, "protocol/Leadership",
+      edit("Nobody asks what has become of entries", FIELD, "protocol/raft/Leadership",
         "if (follower.bytes().asks(replica.now())) {", "if (false) {", "liveness"),
-      edit("The window does not follow the link", FIELD, "protocol/Window", "Math.max(LEAST, measured)", "limit",
+      edit("The window does not follow the link", FIELD, "protocol/raft/Window", "Math.max(LEAST, measured)", "limit",
         FAIR_SHARE).by((seed, plant) -> new SlowLinks(seed, plant).limit(10, 0).keepsTheQueueShort()),
-      edit("A snapshot is sent one chunk at a time", FIELD, "node/Delivery", "inFlight.size() >= trust / TRUST",
-        "!inFlight.isEmpty()", FAIR_SHARE).by(FAR_SNAPSHOT),
-      edit("A chunk is dropped while another is stored", FIELD, "node/SnapshotReceiver",
+      edit("A snapshot is sent one chunk at a time", FIELD, "node/snapshots/Delivery",
+        "inFlight.size() >= trust / TRUST", "!inFlight.isEmpty()", FAIR_SHARE).by(FAR_SNAPSHOT),
+      edit("A chunk is dropped while another is stored", FIELD, "node/snapshots/SnapshotReceiver",
         "busy && waiting.size() < Delivery.MOST_CHUNKS", "false", FAIR_SHARE)
         .by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 12 << 20, 64 << 20).followerReturns(20, 100)
           .withAHiccup().snapshot(12 << 20)),
-      edit("The log does not wait for a follower that gains ground", FIELD, "node/Compaction", " || lacks < lag", "",
+      edit("The log does not wait for a follower that gains ground", FIELD, "node/snapshots/Compaction",
+        " || lacks < lag", "",
         FAIR_SHARE).by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 900_000, 50_000).followerReturns(1, 20)
           .catchesUpBeside(0.6)),
-      edit("The log waits for a follower without a bound", FIELD, "node/Compaction", " || tooLong()", "", FAIR_SHARE)
+      edit("The log waits for a follower without a bound", FIELD, "node/snapshots/Compaction", " || tooLong()", "",
+        FAIR_SHARE)
         .by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 1 << 18, 200_000).followerReturns(0.25, 20)
           .keepsTheLogBelow(20 << 18, 30)));
   }

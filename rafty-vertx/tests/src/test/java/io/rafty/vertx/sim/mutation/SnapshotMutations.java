@@ -17,25 +17,25 @@ final class SnapshotMutations {
         "if (meta.lastIncludedIndex() <= replica.log().lastIndex()) {", "committed entries", "state machine safety")
         .by(SnapshotScript::conflict),
       edit("A snapshot that was found beside another log does not replace it", "Figure 13, rule 7",
-        "node/Start",
+        "node/loop/Start",
         "return index > log.lastIndex() || TermRun.termAt(index, log.termRuns(), log.baseTerm())"
           + " != meta.lastIncludedTerm();", "return false;",
         "fail stop", "committed entries").by(SnapshotScript::crash),
-      edit("The state machine is not restored from a leader's snapshot", "Figure 13, rule 8", "node/Restore",
-        "thread.ask(() -> context.machine().restore(index, chunks), restored -> {",
-        "thread.ask(() -> io.vertx.core.Future.<Void>succeededFuture(), restored -> {",
+      edit("The state machine is not restored from a leader's snapshot", "Figure 13, rule 8", "node/snapshots/Restore",
+        "context.ask(() -> context.machine().restore(index, chunks), restored -> {",
+        "context.ask(() -> io.vertx.core.Future.<Void>succeededFuture(), restored -> {",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
-      edit("A snapshot is said to contain what came after it", "Section 7", "node/SnapshotTaker",
-        "SnapshotMeta meta = core.snapshots().next();\n      source = thread.ask(this::capture);\n"
-          + "      thread.back(source, chunks -> {",
-        "source = thread.ask(this::capture);\n      thread.back(source, chunks -> {\n"
+      edit("A snapshot is said to contain what came after it", "Section 7", "node/snapshots/SnapshotTaker",
+        "SnapshotMeta meta = core.snapshots().next();\n      source = NodeContext.safely(this::capture);\n"
+          + "      context.back(source, chunks -> {",
+        "source = NodeContext.safely(this::capture);\n      context.back(source, chunks -> {\n"
           + "      SnapshotMeta before = core.snapshots().next();\n"
           + "      SnapshotMeta meta ="
           + " new SnapshotMeta(before.lastIncludedIndex() + (core.applicable() > before.lastIncludedIndex() ? 1 : 0),"
           + " before.lastIncludedTerm(), before.configuration(), before.configurationIndex());",
         "state machine safety", "equal replicas", "linearizability", "fail stop", "durability", "exactly once",
         "one change at a time"),
-      edit("Commands go on while the state is captured", "Dissertation 5.1", "node/Snapshots",
+      edit("Commands go on while the state is captured", "Dissertation 5.1", "node/snapshots/Snapshots",
         "return taker.captured();", "return Future.succeededFuture();",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("The log is shortened before the database is synced", "Dissertation 5.2", "session/Slot",
@@ -44,18 +44,19 @@ final class SnapshotMutations {
         "startedWith >= needed;", "startedWith >= notes.index();", "state machine safety"),
       edit("The checksum goes on over results that are not known", "Dissertation 5.2", "session/Outcomes",
         "checksum.unknown(index);", "", "equal replicas"),
-      edit("A snapshot has the members of the latest entry, applied or not", "Dissertation 5.1", "protocol/Membership",
+      edit("A snapshot has the members of the latest entry, applied or not", "Dissertation 5.1",
+        "protocol/raft/Membership",
         "Placed inForce = placed.get(0);", "Placed inForce = latest();", "fail stop", "one change at a time"),
-      edit("A piece is kept wherever it belongs", "Figure 13, rule 3", "node/SnapshotReceiver",
+      edit("A piece is kept wherever it belongs", "Figure 13, rule 3", "node/snapshots/SnapshotReceiver",
         "piece.offset() != position || (piece", "(piece", "fail stop", "equal replicas")
         .by(SnapshotScript::doubled),
-      edit("Halves of two leaders' snapshots are joined", "Section 7", "node/SnapshotReceiver",
+      edit("Halves of two leaders' snapshots are joined", "Section 7", "node/snapshots/SnapshotReceiver",
         "term == piece.term() && meta", "meta", "equal replicas").by(HalfSnapshots::ofTwoLeaders),
-      edit("A full disk of snapshots stops the server", "Section 7", "node/SnapshotTrouble",
+      edit("A full disk of snapshots stops the server", "Section 7", "node/snapshots/Snapshots",
         "if (!SnapshotStore.mayWorkLater(cause)) {", "if (true) {", "fail stop").byScenario("full-snapshot-disk"),
-      edit("A snapshot that could not be stored shortens the log", "Section 7", "node/SnapshotTaker",
+      edit("A snapshot that could not be stored shortens the log", "Section 7", "node/snapshots/SnapshotTaker",
         "}, cause -> ask(writer::abort, aborted -> giveUp(cause)));",
-        "}, cause -> {\n          taken.accept(meta);\n          end();\n        });", "fail stop")
+        "}, cause -> {\n          owner.taken(meta);\n          end();\n        });", "fail stop")
         .byScenario("full-snapshot-disk"),
       edit("A snapshot is believed after a failed fsync", "fsyncgate", "log/SnapshotWriter",
         "file.force();\n      file.close();",

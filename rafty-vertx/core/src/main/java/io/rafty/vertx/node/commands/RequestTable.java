@@ -1,0 +1,421 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.SessionId;
+import io.vertx.core.Completable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.stream.LongStream;
+
+/**
+ * All requests that callers of this server wait for. Each is retried until its outcome is known or its timeout is over,
+ * and waits if there is no leader. Commands get numbers in a session of this server (dissertation, section 6.3), unless
+ * their caller has a key or a session: so they can safely be sent again when an answer was lost. Callers do not see
+ * this. A server that restarts begins a new session.
+ */
+public final class RequestTable {
+
+  /** Takes requests to the leader. */
+  interface Performer {
+
+    /** Carries out a request or rejects it. Throws nothing. */
+    void perform(long now, Kind kind, Buffer body, Completable<Buffer> outcome);
+
+    /** Whether this server is the leader: no answer can then be lost on its way. */
+    boolean isLeader();
+
+    /** The last entry that this server has applied. */
+    long lastApplied();
+  }
+
+  /**
+   * Identifies a command, so that it can be sent again: see {@link Envelope}.
+   *
+   * @param number 0 to use the command's place in the table, so that many commands can share this object
+   * @param own    true if the command is first made here; false if the caller has named the index applied before it
+   */
+  private record Identity(SessionId session, long number, long lowest, boolean keyed, boolean own) {
+  }
+
+  private static final int SMALLEST = 16;
+  private static final Buffer RELEASED = Buffer.buffer();
+  private static final Promise<Buffer> NOBODY = Promise.promise();
+
+  private final Env env;
+  private final NodeContext context;
+  private final RaftOptions options;
+  private final RequestLimits limits;
+  private final Performer performer;
+  /** The session of this server, once it has one. */
+  private Optional<Identity> own = Optional.empty();
+  private long first;
+  /** The open requests by number, in a ring buffer. Those that have ended are removed, to free their bytes. */
+  private PendingRequest[] open = new PendingRequest[SMALLEST];
+  private long lowest = 1;
+  private long next = 1;
+  private final Envelope.Writer writer;
+  /** Saves a digest for each command. An entry lasts as long as the client's exchange, which holds the name. */
+  private final Map<String, SessionId> clients = new WeakHashMap<>();
+  private boolean armed;
+
+  /**
+   * Creates an empty table.
+   *
+   * @param machine the name of the state machine that the commands are for
+   * @param limits  counts the open requests, whether they wait for an answer or for their next attempt
+   */
+  RequestTable(String machine, NodeContext context, RequestLimits limits, Performer performer) {
+    this.writer = new Envelope.Writer(machine);
+    this.env = context.env();
+    this.context = context;
+    this.options = context.options();
+    this.limits = limits;
+    this.performer = performer;
+  }
+
+  /** A request of an operator. */
+  public Future<Buffer> request(Kind kind, Buffer body) {
+    return make(kind, body, Optional.empty(), true, 0);
+  }
+
+  /** A command. If sessions are switched off, it is not sent again after an answer was lost. */
+  public Future<Buffer> request(Buffer command) {
+    if (options.getSessionTimeout() == 0) {
+      return make(Kind.COMMAND, command, Optional.empty(), true, 0);
+    }
+    if (own.isEmpty() || next - Math.max(first, lowest) >= Envelope.WINDOW) {
+      first = next;
+      own = Optional.of(new Identity(SessionId.draw(env.random()), 0, first, false, true));
+    }
+    return make(Kind.COMMAND, command, own, true, performer.lastApplied());
+  }
+
+  /** A command with an idempotency key. */
+  public Future<Buffer> request(String key, Buffer command) {
+    return make(command, new Identity(SessionId.ofKey(key), 1, 1, true, true), true, performer.lastApplied());
+  }
+
+  /** A command with an idempotency key that may have been used since entry {@code since}. */
+  public Future<Buffer> request(String key, long since, Buffer command) {
+    return make(command, new Identity(SessionId.ofKey(key), 1, 1, true, false), true, since);
+  }
+
+  /** A command of a client that finds the leader itself. */
+  public Future<Buffer> request(ClientCommand command) {
+    Identity identity = command.hasKey() ? new Identity(SessionId.ofKey(command.session()), 1, 1, true, false)
+      : new Identity(clients.computeIfAbsent(command.session(), SessionId::ofClient), command.number(),
+        command.lowest(), false, false);
+    return make(command.command(), identity, false, command.since());
+  }
+
+  private Future<Buffer> make(Buffer command, Identity identity, boolean waits, long since) {
+    return make(Kind.COMMAND, command, Optional.of(identity), waits, since);
+  }
+
+  private Future<Buffer> make(Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long since) {
+    long now = env.now();
+    limits.enter(body);
+    PendingRequest request = new PendingRequest(kind, body, identity, waits, next, since,
+      now + options.getRequestTimeout());
+    if (next - lowest == open.length) {
+      grow();
+    }
+    open[at(next++)] = request;
+    Future<Buffer> outcome = request.outcome();
+    attempt(now, request);
+    arm();
+    return outcome;
+  }
+
+  private void grow() {
+    PendingRequest[] more = new PendingRequest[open.length * 2];
+    for (long each = lowest; each < next; each++) {
+      more[(int) (each & (more.length - 1))] = open[at(each)];
+    }
+    open = more;
+  }
+
+  private int at(long place) {
+    return (int) (place & (open.length - 1));
+  }
+
+  private void attempt(long now, PendingRequest request) {
+    // A leader has the command in its log. To repeat it would only be more work for a server that is slow already.
+    long silentUntil = performer.isLeader() ? Long.MAX_VALUE
+      : now + 2 * (request.attempts + 1) * options.getMaxElectionTimeout();
+    Buffer body = request.attempt(writer, lowest, silentUntil, options.getSessionTimeout());
+    performer.perform(now, request.kind, body, request);
+  }
+
+  /** A request has ended; its caller is notified next. */
+  private void ended(PendingRequest request) {
+    limits.leave(request.body);
+    open[at(request.place)] = null;
+    while (lowest < next && open[at(lowest)] == null) {
+      lowest++;
+    }
+  }
+
+  /** An attempt was answered. */
+  private void answered(PendingRequest request, Buffer answer) {
+    if (request.over()) {
+      return;
+    }
+    if (request.kind != Kind.COMMAND) {
+      request.end(answer);
+      return;
+    }
+    switch (Answer.kind(answer)) {
+      case RESULT -> request.end(Answer.result(answer));
+      case FAILED -> request.end(Answer.failure(answer));
+      case EXPIRED -> expired(request, Answer.index(answer));
+      case FORGOTTEN -> request.end(new UnknownOutcomeException("the command was already applied or given up, and its"
+        + " answer is no longer known"));
+      case REUSED -> request.end(new RejectedException(Reason.KEY_REUSED,
+        "the idempotency key was used before, for another command: use a key for one command only"));
+      case MALFORMED -> request.end(new RejectedException(Reason.MALFORMED,
+        "the leader could not read the command: do all servers run the same version?"));
+    }
+  }
+
+  /** The command's session may be among those forgotten. The command is sent again only if it was never applied. */
+  private void expired(PendingRequest request, long index) {
+    if (request.renew(index)) {
+      attempt(env.now(), request);
+    } else if (request.mayBeKnown()) {
+      request.end(new RejectedException(Reason.KEY_EXPIRED, "keys that were used after entry " + request.since
+        + " are forgotten, and this key may be one of them: if the command was never sent before, send it with a newer"
+        + " index"));
+    } else {
+      request.end(new UnknownOutcomeException("the session or key was forgotten before the outcome was known:"
+        + " option sessionTimeout is " + options.getSessionTimeout() + ", and the number of sessions is limited"));
+    }
+  }
+
+  /** An attempt has failed. The request is sent again later if that is safe, until its deadline. */
+  private void attemptFailed(PendingRequest request, Throwable failure) {
+    long now = env.now();
+    request.failed(failure, now + request.attempts * options.getHeartbeatInterval());
+    boolean again = request.allRejected() ? passes(request, failure) : request.repeatable();
+    if (!again || now >= request.deadline) {
+      request.giveUp();
+    }
+  }
+
+  /** Whether the reason for a rejection is likely to pass, and does not lie in the request itself. */
+  private boolean passes(PendingRequest request, Throwable failure) {
+    return switch (failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE) {
+      // a command that has been in a log may only be sent again if the cluster would recognize it
+      case NOT_LEADER -> options.getMaxHops() > 0 && request.repeatable();
+      case NO_LEADER, TOO_MANY_HOPS -> request.waits;
+      case TRANSFERRING -> request.waits && request.kind == Kind.COMMAND;
+      case CHANGE_IN_PROGRESS -> request.kind == Kind.CHANGE;
+      // after an election, all requests that waited for a leader reach it at once
+      case OVERLOADED -> request.waits && request.attempts > 1;
+      default -> false;
+    };
+  }
+
+  private void arm() {
+    if (!armed) {
+      armed = true;
+      context.after(options.getHeartbeatInterval(), () -> {
+        armed = false;
+        long now = env.now();
+        retry(now, now);
+        if (lowest < next) {
+          arm();
+        }
+      });
+    }
+  }
+
+  /** Sends requests again that are due by {@code silence}, unless a repetition could apply them twice. */
+  private void retry(long now, long silence) {
+    for (PendingRequest each : open()) {
+      boolean mayRepeat = each.repeatable() || each.allRejected();
+      // the leader has the same timeout, and knows more about the outcome
+      long deadline = each.deadline + (mayRepeat ? 0 : options.getHeartbeatInterval());
+      if (!each.over() && deadline <= now) {
+        each.giveUp();
+      } else if (!each.over() && mayRepeat && each.retryAt <= silence) {
+        attempt(now, each);
+      }
+    }
+  }
+
+  private List<PendingRequest> open() {
+    return LongStream.range(lowest, next).mapToObj(each -> open[at(each)]).filter(Objects::nonNull).toList();
+  }
+
+  /** There is a new leader: sends again at once what the old leader may have left unanswered. */
+  void leaderFound() {
+    retry(env.now(), Long.MAX_VALUE);
+  }
+
+  /** The node is about to stop. */
+  void abandon(String why) {
+    open().forEach(each -> each.end(each.allRejected() ? new RejectedException(Reason.STOPPED, why)
+      : new UnknownOutcomeException(why)));
+  }
+
+  /**
+   * A request that a caller of this server waits for, and what is known about the attempts to carry it out. When it
+   * ends, it releases command, result and caller, because a repeated attempt may keep the request itself in memory for
+   * seconds.
+   */
+  private final class PendingRequest implements Completable<Buffer> {
+
+    private final Kind kind;
+    private final Optional<Identity> identity;
+    private final boolean waits;
+    private final long place;
+    private final long deadline;
+    private Buffer body;
+    private Promise<Buffer> caller;
+    private Optional<Throwable> latest = Optional.empty();
+    private long since;
+    private long retryAt;
+    private int attempts;
+    private int rejected;
+
+    /**
+     * Creates a request that has not been sent yet.
+     *
+     * @param waits whether this server waits for a leader on behalf of the caller
+     * @param place the place of the request in the table
+     * @param since an index that was applied before the request was first made
+     */
+    PendingRequest(Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long place, long since,
+                   long deadline) {
+      this.caller = env.promise();
+      this.kind = kind;
+      this.body = body;
+      this.identity = identity;
+      this.waits = waits;
+      this.place = place;
+      this.since = since;
+      this.deadline = deadline;
+    }
+
+    Future<Buffer> outcome() {
+      return caller.future();
+    }
+
+    boolean over() {
+      return caller == NOBODY;
+    }
+
+    /** Begins an attempt. Each attempt gets an envelope of its own, because the leader writes into it. */
+    Buffer attempt(Envelope.Writer writer, long lowestOpen, long silentUntil, long sessionTimeout) {
+      attempts++;
+      retryAt = silentUntil;
+      if (kind != Kind.COMMAND) {
+        return body;
+      }
+      if (identity.isEmpty()) {
+        return writer.plain(body);
+      }
+      Identity known = identity.get();
+      if (known.keyed()) {
+        return writer.keyed(known.session(), since, sessionTimeout, body);
+      }
+      long lowest = known.own() ? Math.max(known.lowest(), lowestOpen) : known.lowest();
+      long number = known.number() == 0 ? place : known.number();
+      return writer.numbered(known.session(), number, lowest, since, sessionTimeout, body);
+    }
+
+    /**
+     * The outcome of an attempt. The request itself receives it, because each command would need a handler otherwise.
+     */
+    @Override
+    public void complete(Buffer answer, Throwable failure) {
+      if (failure == null) {
+        answered(this, answer);
+      } else {
+        attemptFailed(this, failure);
+      }
+    }
+
+    void failed(Throwable failure, long again) {
+      retryAt = Math.min(retryAt, again);
+      if (failure instanceof RejectedException) {
+        rejected++;
+      }
+      if (!(failure instanceof RejectedException) || rejected == attempts) {
+        latest = Optional.of(failure);
+      }
+    }
+
+    /** True if no attempt was carried out. */
+    boolean allRejected() {
+      return rejected == attempts;
+    }
+
+    /** Whether the request can safely be sent again when the outcome of an attempt is unknown. */
+    boolean repeatable() {
+      return identity.isPresent();
+    }
+
+    /**
+     * The session has expired. If all earlier attempts were rejected, the command counts as new from now on.
+     *
+     * @return whether the command can be sent again, as one that was first made after entry {@code index}
+     */
+    boolean renew(long index) {
+      if (!identity.orElseThrow().own() || rejected < attempts - 1) {
+        return false;
+      }
+      rejected++;
+      since = index;
+      return true;
+    }
+
+    /** True if no attempt was applied on behalf of this call, but the caller may have sent the command before. */
+    boolean mayBeKnown() {
+      return !identity.orElseThrow().own() && rejected == attempts - 1;
+    }
+
+    void end(Buffer result) {
+      if (!over()) {
+        release().complete(result);
+      }
+    }
+
+    void end(Throwable failure) {
+      if (!over()) {
+        release().fail(failure);
+      }
+    }
+
+    private Promise<Buffer> release() {
+      ended(this);
+      Promise<Buffer> waiting = caller;
+      caller = NOBODY;
+      body = RELEASED;
+      return waiting;
+    }
+
+    /** Ends the request with what is known about its outcome. */
+    void giveUp() {
+      end(latest.filter(failure -> allRejected() || !(failure instanceof RejectedException)).orElseGet(() ->
+        new UnknownOutcomeException("not answered in time; the command may still be applied")));
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** From a command to its entry and its answer, behind {@link io.rafty.vertx.node.commands.Commands}. */
+package io.rafty.vertx.node.commands;

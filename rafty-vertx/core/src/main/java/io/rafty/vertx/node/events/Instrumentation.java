@@ -1,0 +1,145 @@
+package io.rafty.vertx.node.events;
+
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.RaftMeasurements;
+import io.rafty.vertx.spi.RaftMeasurements.Outcome;
+import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Counts requests, and reports to the application's {@link RaftMeasurements} and tracer. Without these, all calls pass
+ * straight through.
+ */
+public final class Instrumentation {
+
+  private static final List<String> OPERATIONS = Stream.of(RequestKind.values())
+    .map(kind -> "rafty." + kind.name().toLowerCase(Locale.ROOT)).toList();
+
+  private final Env env;
+  private final Supplier<Map<String, String>> tags;
+  private final LogLines lines;
+  private final Traffic traffic;
+  private volatile RaftMeasurements measurements = RaftMeasurements.NONE;
+
+  public Instrumentation(Env env, LogLines lines, String nodeId, String group) {
+    this.env = env;
+    this.tags = () -> Map.of("rafty.node", nodeId, "rafty.group", group);
+    this.lines = lines;
+    this.traffic = new Traffic(env.now());
+  }
+
+  Traffic traffic() {
+    return traffic;
+  }
+
+  public void tick(long now) {
+    traffic.tick(now);
+  }
+
+  public void measure(RaftMeasurements by) {
+    measurements = Objects.requireNonNull(by, "measurements");
+  }
+
+  private boolean on() {
+    return measurements != RaftMeasurements.NONE;
+  }
+
+  /** Wraps {@code then}, which runs once these entries are durable, to measure the write that is about to begin. */
+  public <T> Consumer<T> writing(List<LogEntry> entries, Consumer<T> then) {
+    if (!on()) {
+      return then;
+    }
+    long began = env.nanos();
+    return durable -> {
+      long nanos = env.nanos() - began;
+      long bytes = entries.stream().mapToLong(LogEntry::size).sum();
+      tell(to -> to.logWritten(entries.size(), bytes, nanos));
+      then.accept(durable);
+    };
+  }
+
+  /** Wraps {@code then}, which runs once a member has answered, to measure the message that is about to be sent. */
+  public <T> Consumer<T> asking(String memberId, int entries, Consumer<T> then) {
+    if (!on()) {
+      return then;
+    }
+    long began = env.nanos();
+    return answer -> {
+      long nanos = env.nanos() - began;
+      tell(to -> to.peerAnswered(memberId, entries, nanos));
+      then.accept(answer);
+    };
+  }
+
+  /** Begins the span of a request, on the caller's thread. */
+  public Env.Span span(RequestKind kind) {
+    return env.span(OPERATIONS.get(kind.ordinal()), tags);
+  }
+
+  /** Counts a request, on the caller's thread, and wraps the work that will carry it out on the node's. */
+  public <N> Function<N, Future<Buffer>> observed(RequestKind kind, Function<N, Future<Buffer>> request) {
+    Function<N, Future<Buffer>> work = traffic.count() ? node -> timed(() -> request.apply(node)) : request;
+    return on() ? node -> measured(kind, () -> work.apply(node)) : work;
+  }
+
+  private Future<Buffer> timed(Supplier<Future<Buffer>> work) {
+    traffic.advance(env.now());
+    long began = env.nanos();
+    return work.get().onSuccess(answer -> traffic.took(env.nanos() - began));
+  }
+
+  /** Measures a request from start to end, including one that is rejected at once. */
+  private <T> Future<T> measured(RequestKind kind, Supplier<Future<T>> work) {
+    long began = env.nanos();
+    try {
+      return work.get().onComplete(end -> ended(kind, end.succeeded() ? Outcome.OK : outcome(end.cause()), began));
+    } catch (RejectedException e) {
+      ended(kind, Outcome.REJECTED, began);
+      throw e;
+    }
+  }
+
+  private void ended(RequestKind kind, Outcome outcome, long began) {
+    long nanos = env.nanos() - began;
+    tell(to -> to.requestEnded(kind, outcome, nanos));
+  }
+
+  /** Reports the vitals after a turn; they are computed only if measurements are on. */
+  public void turned(Supplier<NodeVitals> vitals) {
+    if (on()) {
+      NodeVitals now = vitals.get();
+      tell(to -> to.turned(now));
+    }
+  }
+
+  private static Outcome outcome(Throwable failure) {
+    if (failure instanceof RejectedException) {
+      return Outcome.REJECTED;
+    }
+    return failure instanceof UnknownOutcomeException ? Outcome.UNKNOWN : Outcome.FAILED;
+  }
+
+  /** An exception in the measurements must not affect the node: it switches them off. */
+  private void tell(Consumer<RaftMeasurements> what) {
+    try {
+      what.accept(measurements);
+    } catch (RuntimeException e) {
+      measurements = RaftMeasurements.NONE;
+      lines.trouble("measurements are switched off: the RaftMeasurements object threw an exception", e);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** What operators see of a node: {@link io.rafty.vertx.node.events.Events}, reports and measurements. */
+package io.rafty.vertx.node.events;

@@ -1,0 +1,454 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.Printable;
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Announcer;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.machine.MachineLife;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.RaftEndpoint;
+import io.rafty.vertx.spi.RaftMeasurements;
+import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The public side of a node: its life cycle, and the way from any thread to the node's thread and back. {@link
+ * NodeLoop} has what the node does while it runs.
+ */
+public final class LocalNode implements RaftNode {
+
+  /** A node starts once, and ends by being stopped or by a failure. */
+  private enum Lifecycle { NEW, STARTING, RUNNING, ENDED }
+
+  private final Env env;
+  private final RaftOptions options;
+  private final Hosting hosting;
+  private final PeerCache peerCache;
+  private final PeersProvider provider;
+  private final NodeContext context;
+  private final Announcer announcer;
+  private final Inspection inspection;
+  private final Instrumentation instrumentation;
+  private final LogLines lines;
+  private final MachineLife life;
+  private final RaftEndpoint endpoint;
+  private final ReplicatedMachine requests;
+  private final Env.Timer home;
+  private Lifecycle lifecycle = Lifecycle.NEW;
+  private Optional<NodeLoop> loop = Optional.empty();
+  /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
+  private final Promise<Void> started;
+  /** Without a context, since it may be asked for after Vert.x was closed. */
+  private final Promise<Void> ended = Promise.promise();
+  private Optional<Future<Void>> stopped = Optional.empty();
+  private Optional<Future<Void>> left = Optional.empty();
+  /** Completes when another node may use the log. */
+  private Future<Void> released = Future.succeededFuture();
+
+  /** Creates the only node of a server, without a warm-up. */
+  public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
+                                 PeersProvider peers) {
+    return create(env, options, log, snapshots, machines, peers, Hosting.alone());
+  }
+
+  /** Creates a node. Every node is made here, whoever serves it. */
+  public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
+                                 PeersProvider peers, Hosting hosting) {
+    return new LocalNode(env, new RaftOptions(options).validate(), log, snapshots, machines, peers, hosting);
+  }
+
+  private LocalNode(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
+                    PeersProvider peers, Hosting hosting) {
+    String id = options.getNodeId();
+    this.env = env;
+    this.options = options;
+    this.provider = peers;
+    this.hosting = hosting.reaching(peers);
+    this.started = env.promise();
+    this.lines = new LogLines(env, id, group(), hosting.quiet());
+    this.life = new MachineLife(machines, env, lines);
+    this.context = new NodeContext(env, options, log, snapshots, life.sessions(options), lines, this::fail);
+    this.announcer = new Announcer(id, lines::trouble);
+    this.peerCache = new PeerCache(peers,
+      (address, why) -> context.later(() -> announcer.report(new RaftEvent.ConnectionFailing(id, address, why))));
+    this.instrumentation = new Instrumentation(env, lines, id, group());
+    this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation);
+    this.requests = machine(StateMachines.UNNAMED);
+    this.endpoint = new NodeEndpoint(this, inspection);
+    onChange(lines::changed).onEvent(lines::happened).onEvent(inspection::told);
+    this.home = env.whenOver(this::halt);
+  }
+
+  @Override
+  public Future<Void> start() {
+    return enter(() -> {
+      if (lifecycle != Lifecycle.NEW) {
+        return Future.failedFuture(new IllegalStateException("node '" + options.getNodeId()
+          + "' was started before: create a new one"));
+      }
+      lifecycle = Lifecycle.STARTING;
+      new Start(context, provider, peerCache).run(hosting.warmUp(), begin -> {
+        if (!options.isWitness()) {
+          life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
+        }
+        loop = Optional.of(new NodeLoop(context, hosting, peerCache, announcer, instrumentation, inspection, begin));
+        lifecycle = Lifecycle.RUNNING;
+        loop.get().begin();
+        started.tryComplete();
+      }, failure -> {
+        close();
+        announcer.ended(failure.getMessage());
+        release().onComplete(released -> {
+          started.tryFail(failure);
+          ended.tryFail(failure);
+        });
+      });
+      return started.future();
+    });
+  }
+
+  @Override
+  public Future<Void> stop() {
+    return outlast(() -> {
+      if (stopped.isEmpty()) {
+        Future<?> handedOver = lifecycle == Lifecycle.RUNNING ? loop.orElseThrow().farewell().handOver()
+          : Future.succeededFuture();
+        stopped = Optional.of(handedOver.transform(end -> halt()));
+      }
+      return stopped.get();
+    });
+  }
+
+  @Override
+  public Future<Void> leave(long timeoutMillis) {
+    return outlast(() -> {
+      if (left.isEmpty()) {
+        left = Optional.of(running(node -> node.farewell().leave(timeoutMillis)).eventually(this::halt));
+      }
+      return left.get();
+    });
+  }
+
+  @Override
+  public Future<Void> ended() {
+    return outlast(ended::future);
+  }
+
+  private Future<Void> halt() {
+    if (lifecycle == Lifecycle.ENDED) {
+      return released;
+    }
+    close();
+    return end("the node was stopped", new RejectedException(Reason.STOPPED, "node '" + options.getNodeId()
+      + "' was stopped before it had started")).onComplete(released -> ended.tryComplete());
+  }
+
+  /** Fail-stop: a node that can no longer guarantee correctness stops. */
+  private void fail(Throwable cause) {
+    if (lifecycle == Lifecycle.STARTING || lifecycle == Lifecycle.RUNNING) {
+      close();
+      try {
+        end("failed: " + cause.getMessage(), cause);
+        lines.failed(cause);
+      } finally {
+        // neither a disk that does not answer nor a lack of memory may prevent the server from being restarted
+        ended.tryFail(Printable.of(cause));
+      }
+    }
+  }
+
+  private void close() {
+    lifecycle = Lifecycle.ENDED;
+    context.close();
+  }
+
+  private Future<Void> end(String why, Throwable cause) {
+    loop.ifPresent(running -> running.abandon("node '" + options.getNodeId() + "': " + why));
+    announcer.ended(why);
+    release().onComplete(done -> started.tryFail(cause));
+    loop.ifPresent(running -> running.farewell().endLeave(why));
+    return released;
+  }
+
+  private Future<Void> release() {
+    home.cancel();
+    released = Future.join(NodeContext.safely(context.log()::close), NodeContext.safely(context.store()::close),
+      peerCache.close(), life.close()).<Void>mapEmpty().otherwiseEmpty();
+    return released;
+  }
+
+  /** Reports why files with keys and secrets cannot be used; empty once they can. May be called from any thread. */
+  public void keysFailing(String why) {
+    context.later(() -> announcer.keys(why));
+  }
+
+  /** Ends the idle state if this node follows or leads the one at that address. May be called from any thread. */
+  public void missing(String address) {
+    NodeState now = state();
+    if (now.configuration().members().stream().anyMatch(member -> member.address().equals(address)
+      && (now.isLeader() || now.leaderId().equals(Optional.of(member.id()))))) {
+      context.later(() -> loop.ifPresent(running -> running.peers().suspect()));
+    }
+  }
+
+  @Override
+  public Future<Buffer> request(Buffer command) {
+    return requests.request(command);
+  }
+
+  @Override
+  public Future<Buffer> request(String key, Buffer command) {
+    return requests.request(key, command);
+  }
+
+  @Override
+  public Future<Buffer> request(String key, long since, Buffer command) {
+    return requests.request(key, since, command);
+  }
+
+  @Override
+  public Future<Buffer> read(Buffer query) {
+    return requests.read(query);
+  }
+
+  @Override
+  public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
+    return requests.readStale(query, maxAgeMillis);
+  }
+
+  @Override
+  public Future<Buffer> readLocal(Buffer query) {
+    return requests.readLocal(query);
+  }
+
+  @Override
+  public ReplicatedMachine machine(String name) {
+    return new Requests(Objects.requireNonNull(name, "name"), this);
+  }
+
+  @Override
+  public Future<SnapshotStore.Reader> snapshot() {
+    return running(NodeLoop::snapshot);
+  }
+
+  @Override
+  public Future<Configuration> changeMembers(MembershipChange change) {
+    try {
+      change.add().values().forEach(provider::check);
+    } catch (IllegalArgumentException e) {
+      return Future.failedFuture(new RejectedException(Reason.MALFORMED, e.getMessage()));
+    }
+    return running(node -> node.commands().operate(Kind.CHANGE, change.toJson().toBuffer()))
+      .map(Configuration::fromBuffer);
+  }
+
+  @Override
+  public Future<Configuration> skip(long index) {
+    return running(node -> inspection.nobodyHasApplied(index, announcer.latest().configuration()))
+      .compose(nobody -> running(node -> node.commands().operate(Kind.CHANGE, MemberManager.skipRequest(index))))
+      .map(Configuration::fromBuffer);
+  }
+
+  @Override
+  public Future<String> transferLeadership() {
+    return transferLeadership(Member.NO_ID);
+  }
+
+  @Override
+  public Future<String> transferLeadership(String memberId) {
+    Objects.requireNonNull(memberId, "memberId");
+    return running(node -> node.commands().operate(Kind.TRANSFER, Buffer.buffer(memberId))).map(Buffer::toString);
+  }
+
+  @Override
+  public RaftEndpoint endpoint() {
+    return endpoint;
+  }
+
+  @Override
+  public NodeState state() {
+    return announcer.latest();
+  }
+
+  @Override
+  public String group() {
+    String address = options.getAddress();
+    int path = address.lastIndexOf(Beat.GROUPS);
+    return path < 0 ? "" : address.substring(path + Beat.GROUPS.length());
+  }
+
+  @Override
+  public Future<NodeVitals> vitals() {
+    NodeState latest = announcer.latest();
+    return latest.running() ? enter(() -> Future.succeededFuture(loop.orElseThrow().vitals()))
+      : Future.succeededFuture(NodeVitals.notRunning(latest));
+  }
+
+  @Override
+  public Future<JsonObject> inspect(String memberId) {
+    Objects.requireNonNull(memberId, "memberId");
+    return enter(() -> {
+      boolean running = lifecycle == Lifecycle.RUNNING;
+      if (memberId.equals(options.getNodeId())) {
+        return running ? inspection.own(loop.orElseThrow().vitals())
+          : Future.succeededFuture(inspection.report(NodeVitals.notRunning(announcer.latest())));
+      }
+      Configuration configuration = announcer.latest().configuration();
+      Optional<Member> member = configuration.member(memberId).filter(known -> running);
+      return member.map(other -> inspection.of(other, configuration.clusterId()))
+        .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NOT_CONFIRMED, "node '" + options.getNodeId()
+          + "' " + (running ? "knows no member '" + memberId + "'" : "is not running"))));
+    });
+  }
+
+  @Override
+  public RaftNode measure(RaftMeasurements measurements) {
+    instrumentation.measure(measurements);
+    return this;
+  }
+
+  @Override
+  public RaftNode onChange(Handler<NodeState> handler) {
+    announcer.add(handler);
+    return this;
+  }
+
+  @Override
+  public RaftNode onEvent(Handler<RaftEvent> handler) {
+    announcer.addWatcher(handler);
+    return this;
+  }
+
+  /** Runs work on the thread of a running node, from any thread. */
+  <T> Future<T> running(Function<NodeLoop, Future<T>> work) {
+    return enter(() -> {
+      if (lifecycle == Lifecycle.RUNNING) {
+        return work.apply(loop.orElseThrow());
+      }
+      return Future.failedFuture(new RejectedException(Reason.STOPPED,
+        "node '" + options.getNodeId() + "' is not running: " + announcer.latest().note()));
+    });
+  }
+
+  /** The same for a request of the application, which is observed from call to answer. */
+  Future<Buffer> observe(RequestKind kind, Function<NodeLoop, Future<Buffer>> request) {
+    Function<NodeLoop, Future<Buffer>> work = instrumentation.observed(kind, request);
+    Env.Span span = instrumentation.span(kind);
+    if (span == Env.Span.NONE) {
+      return running(work);
+    }
+    AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
+    return running(node -> work.apply(node).onComplete(end -> position.set(node.position())))
+      .onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
+  }
+
+  /** Runs work on the node's thread, and completes the result on the caller's context, if there is one. */
+  private <T> Future<T> enter(Supplier<Future<T>> work) {
+    return env.call(() -> guarded(work));
+  }
+
+  /** The same for results that a caller without a context, such as a main method, may use after Vert.x was closed. */
+  private Future<Void> outlast(Supplier<Future<Void>> work) {
+    Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
+    if (env.inContext()) {
+      guarded(work).onComplete(promise);
+      return promise.future();
+    }
+    return env.call(promise, () -> guarded(work));
+  }
+
+  private <T> Future<T> guarded(Supplier<Future<T>> work) {
+    try {
+      return work.get();
+    } catch (RejectedException e) {
+      return Future.failedFuture(e);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+      return Future.failedFuture(e);
+    }
+  }
+
+  /** The application's requests to one of the node's state machines, passed to the node's thread. */
+  private record Requests(String name, LocalNode node) implements ReplicatedMachine {
+
+    @Override
+    public Future<Buffer> request(Buffer command) {
+      Objects.requireNonNull(command, "command");
+      return node.observe(RequestKind.COMMAND, loop -> loop.commands().admit(name, command).request(command));
+    }
+
+    @Override
+    public Future<Buffer> request(String key, Buffer command) {
+      Objects.requireNonNull(command, "command");
+      return keyed(key, loop -> loop.commands().admit(name, command).request(key, command));
+    }
+
+    @Override
+    public Future<Buffer> request(String key, long since, Buffer command) {
+      Objects.requireNonNull(command, "command");
+      if (since < 0) {
+        return Future.failedFuture(new IllegalArgumentException("an index must not be negative: " + since));
+      }
+      return keyed(key, loop -> loop.commands().admit(name, command).request(key, since, command));
+    }
+
+    private Future<Buffer> keyed(String key, Function<NodeLoop, Future<Buffer>> work) {
+      if (!Envelope.validKey(key)) {
+        return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
+          + Envelope.MAX_KEY_LENGTH + " printable ASCII characters without spaces, not '" + key + "'"));
+      }
+      return node.observe(RequestKind.COMMAND, work);
+    }
+
+    @Override
+    public Future<Buffer> read(Buffer query) {
+      Objects.requireNonNull(query, "query");
+      return node.observe(RequestKind.READ, loop -> loop.reads().read(name, query, 0, true));
+    }
+
+    @Override
+    public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
+      Objects.requireNonNull(query, "query");
+      return node.observe(RequestKind.STALE_READ, loop -> loop.reads().read(name, query, maxAgeMillis, true));
+    }
+
+    @Override
+    public Future<Buffer> readLocal(Buffer query) {
+      Objects.requireNonNull(query, "query");
+      return node.observe(RequestKind.LOCAL_READ, loop -> loop.reads().local(name, query));
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.spi.RaftEndpoint;
+import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+
+/** Requests from other servers and from clients, passed to the node's thread. */
+record NodeEndpoint(LocalNode node, Inspection inspection) implements RaftEndpoint {
+
+  @Override
+  public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
+    return node.running(loop -> loop.appendEntries(request));
+  }
+
+  @Override
+  public Future<RequestVoteResponse> requestVote(RequestVote request) {
+    return node.running(loop -> loop.requestVote(request));
+  }
+
+  @Override
+  public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
+    return node.running(loop -> loop.snapshots().receive(request));
+  }
+
+  @Override
+  public Future<CommandResponse> command(CommandRequest request) {
+    Future<Buffer> answer = node.running(loop -> {
+      loop.refuseForeign(request.clusterId());
+      return request.kind() == CommandRequest.Kind.INSPECT ? inspected(loop, request)
+        : loop.commands().forwarded(request);
+    });
+    return answer.map(CommandResponse::result)
+      .recover(failure -> Future.succeededFuture(CommandResponse.failure(failure)));
+  }
+
+  /** A server that was just added has no configuration yet, but must report how much of its snapshot it has. */
+  private Future<Buffer> inspected(NodeLoop loop, CommandRequest request) {
+    if (request.body().length() > 0) {
+      return Future.succeededFuture(loop.applier().compare(request.body()).toBuffer());
+    }
+    return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
+  }
+
+  @Override
+  public Future<JoinResponse> join(JoinRequest request) {
+    return node.running(loop -> loop.join(request));
+  }
+
+  @Override
+  public void disconnected(String serverId) {
+    node.running(loop -> {
+      loop.disconnected(serverId);
+      return Future.succeededFuture();
+    });
+  }
+
+  @Override
+  public Future<Buffer> request(String machine, ClientCommand command) {
+    return node.observe(RequestKind.COMMAND,
+      loop -> loop.commands().admit(machine, command.command()).request(command));
+  }
+
+  @Override
+  public Future<Buffer> read(String machine, Buffer query, long maxAgeMillis) {
+    return node.observe(maxAgeMillis > 0 ? RequestKind.STALE_READ : RequestKind.READ,
+      loop -> loop.reads().read(machine, query, maxAgeMillis, false));
+  }
+}

@@ -1,0 +1,250 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.Pace;
+import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.events.Announcer;
+import io.rafty.vertx.node.events.Events;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.machine.Applier;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonArray;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * A running node. Each input goes to the protocol at once, and schedules a turn if none is pending; the turn carries
+ * out everything that the protocol has decided. So all inputs in one pass of the event loop share one write to the log,
+ * and one message to each peer.
+ */
+final class NodeLoop {
+
+  private final NodeContext context;
+  private final Env env;
+  private final RaftCore core;
+  private final Instrumentation instrumentation;
+  private final RequestLimits limits;
+  private final PendingReplies replies;
+  private final Peers peers;
+  private final Events events;
+  private final Commands commands;
+  private final Reads reads;
+  private final Snapshots snapshots;
+  private final Applier applier;
+  private final Farewell farewell;
+  /** In the order of a turn: messages leave before the disk is asked, and events tell of all that has happened. */
+  private final Feature[] features;
+  private long alarm = Long.MAX_VALUE;
+  private Env.Timer timer = () -> { };
+
+  NodeLoop(NodeContext context, Hosting hosting, PeerCache peerCache, Announcer announcer,
+           Instrumentation instrumentation, Inspection inspection, Start.Beginning beginning) {
+    this.context = context;
+    this.env = context.env();
+    this.instrumentation = instrumentation;
+    this.core = new RaftCore(context.options(), beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
+      env.random(), env.now());
+    context.machine().started();
+    core.appliedState().openWith(context.machine().commandCheck().opening());
+    Pace pace = new Pace(env, context.options());
+    this.limits = new RequestLimits(context, core, this::lingering);
+    this.replies = new PendingReplies(context, core);
+    this.peers = new Peers(context, core, peerCache, instrumentation, hosting.idleLeaders(), this::tick);
+    this.events = new Events(context, core, announcer, peers::troubles);
+    this.commands = new Commands(context, core, limits, pace, replies, peers, hosting.busyLeaders());
+    this.reads = new Reads(context, core, limits, replies, peers);
+    this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
+    this.applier = new Applier(context, core, pace, commands, reads, snapshots, events, inspection);
+    this.farewell = new Farewell(context, core, commands);
+    this.features = new Feature[] {peers, this::store, snapshots, replies, applier, commands, reads, events, farewell};
+    inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
+      .put("setBack", new JsonArray(core.setBack())));
+    context.onWake(this::turn);
+  }
+
+  void begin() {
+    events.publish();
+    peers.begin();
+    tick();
+  }
+
+  private void turn() {
+    for (Feature feature : features) {
+      feature.beforeTurn();
+    }
+    context.awake();
+    Ready ready = core.drain();
+    for (Feature feature : features) {
+      feature.turn(ready);
+    }
+    instrumentation.turned(this::vitals);
+    rearm();
+  }
+
+  /** Sets the one timer for all deadlines. It may fire early, but never late. */
+  private void rearm() {
+    long deadline = core.deadline();
+    for (Feature feature : features) {
+      deadline = Math.min(deadline, feature.deadline());
+    }
+    if (deadline < alarm) {
+      timer.cancel();
+      alarm = deadline;
+      timer = context.after(Math.max(0, deadline - env.now()), () -> {
+        alarm = Long.MAX_VALUE;
+        tick();
+      });
+    }
+  }
+
+  private void tick() {
+    long now = env.now();
+    for (Feature feature : features) {
+      feature.tick(now);
+    }
+    instrumentation.tick(now);
+    if (now >= core.deadline()) {
+      core.tick(now);
+    }
+    context.wake();
+  }
+
+  /** The node is about to stop: ends all open requests, each before the calls that it waits for. */
+  void abandon(String why) {
+    timer.cancel();
+    for (int i = features.length - 1; i >= 0; i--) {
+      features[i].abandon(why);
+    }
+  }
+
+  /** The log's share of a turn. */
+  private void store(Ready ready) {
+    ready.write().ifPresent(this::write);
+    ready.fetches().forEach(this::fetch);
+  }
+
+  private void write(Ready.Write write) {
+    Log log = context.log();
+    Consumer<Void> done = instrumentation.writing(write.entries(), durable -> {
+      core.persisted(env.now());
+      write.reset().ifPresent(applier::restore);
+      context.wake();
+    });
+    Future<Void> written = NodeContext.safely(() -> write.reset()
+      .map(meta -> log.compact(meta.lastIncludedIndex(), meta.lastIncludedTerm())
+        .compose(replaced -> log.append(write.hardState(), write.entries())))
+      .orElseGet(() -> log.append(write.hardState(), write.entries())));
+    applier.writesTakeTime(!written.isComplete());
+    context.demand(() -> written, done, "the log failed");
+  }
+
+  private void fetch(Ready.Fetch fetch) {
+    RaftOptions options = context.options();
+    context.demand(() -> context.log().read(fetch.fromIndex(), options.getMaxEntriesPerAppend(),
+      options.getMaxBytesPerAppend()), entries -> {
+        core.fetched(env.now(), fetch, entries);
+        context.wake();
+      }, "the log cannot be read");
+  }
+
+  Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
+    peers.called(request.clusterId(), request.to());
+    Future<AppendEntriesResponse> answer = replies.append(request);
+    events.heard(request);
+    return answer;
+  }
+
+  Future<RequestVoteResponse> requestVote(RequestVote request) {
+    peers.called(request.clusterId(), request.to());
+    return replies.vote(request);
+  }
+
+  Future<JoinResponse> join(JoinRequest request) {
+    if (request.fresh() && !context.machine().accepts(request)) {
+      return Future.succeededFuture(JoinResponse.otherApplication(context.options().getNodeId()));
+    }
+    peers.introduced(request);
+    return replies.join(request);
+  }
+
+  void disconnected(String serverId) {
+    core.disconnected(env.now(), serverId);
+    context.wake();
+  }
+
+  /** Rejects a request that is meant for another cluster. */
+  void refuseForeign(String clusterId) {
+    if (!clusterId.equals(core.clusterId())) {
+      throw new RejectedException(Reason.FOREIGN_CLUSTER, "this server belongs to cluster '" + core.clusterId()
+        + "', but the request is for cluster '" + clusterId + "'");
+    }
+  }
+
+  /** A snapshot that contains every command acknowledged before this call. */
+  Future<SnapshotStore.Reader> snapshot() {
+    Promise<SnapshotStore.Reader> promise = env.promise();
+    reads.barrier(() -> snapshots.request().onComplete(promise)).onFailure(promise::tryFail);
+    return promise.future();
+  }
+
+  private int lingering() {
+    return commands.proposals().size() + peers.forwarded() + reads.size();
+  }
+
+  /** Term and applied index for traces. While a leader answers a command, the index of that command. */
+  Map<String, String> position() {
+    return Map.of("rafty.term", Long.toString(core.term()), "rafty.index", Long.toString(applier.appliedTo()));
+  }
+
+  NodeVitals vitals() {
+    return events.vitals(limits, applier.appliedEntries(), snapshots.transfers());
+  }
+
+  Commands commands() {
+    return commands;
+  }
+
+  Reads reads() {
+    return reads;
+  }
+
+  Snapshots snapshots() {
+    return snapshots;
+  }
+
+  Peers peers() {
+    return peers;
+  }
+
+  Applier applier() {
+    return applier;
+  }
+
+  Farewell farewell() {
+    return farewell;
+  }
+}

@@ -1,0 +1,150 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.input.WrittenPath;
+import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.peers.ClusterCheck;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.TermRun;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The steps from a closed log to a running node. A refused start must change nothing. So the checks come before the
+ * snapshot is restored, perhaps into a database, and a newer snapshot replaces the log only after it has been read.
+ */
+final class Start {
+
+  /** What a node begins with. */
+  record Beginning(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied) {
+  }
+
+  private static final int PATIENCE_IN_ELECTIONS = 10;
+  private static final String OR_REJOIN = ". Or, only if 'rafty status' shows that the other servers have a leader,"
+    + " move both folders aside, and start this server with them as its peers: it joins again";
+
+  private final NodeContext context;
+  private final PeersProvider provider;
+  private final PeerCache peerCache;
+
+  Start(NodeContext context, PeersProvider provider, PeerCache peerCache) {
+    this.context = context;
+    this.provider = provider;
+    this.peerCache = peerCache;
+  }
+
+  /** The steps do not wait for the warm-up; only their success does. */
+  void run(Future<Void> warmUp, Consumer<Beginning> success, Consumer<Throwable> failure) {
+    open(beginning -> context.back(warmUp, warm -> success.accept(beginning), failure), failure);
+  }
+
+  private void open(Consumer<Beginning> success, Consumer<Throwable> failure) {
+    context.ask(() -> {
+      provider.check(context.options().getAddress());
+      return context.log().open();
+    }, recovered -> {
+      String owner = recovered.hardState().server().name();
+      String id = context.options().getNodeId();
+      Optional<Throwable> mistake = mistakeInId().filter(found -> !owner.equals(id));
+      if (mistake.isPresent()) {
+        failure.accept(mistake.get());
+      } else if (owner.isEmpty() || owner.equals(id)) {
+        snapshot(recovered, success, failure);
+      } else {
+        failure.accept(new LogUnavailableException("the log belongs to server '" + owner + "', not to '"
+          + context.options().getNodeId() + "': start this server with its own data folder"));
+      }
+    }, cause -> failure.accept(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
+  }
+
+  /** A server that has such an id already keeps it. The name of its folder is often made of it, too. */
+  private Optional<Throwable> mistakeInId() {
+    String id = context.options().getNodeId();
+    if (WrittenText.hasInvisible(id)) {
+      return Optional.of(new IllegalArgumentException(WrittenText.invisible("the nodeId", id)));
+    }
+    if (WrittenPath.isForAShell(id, true)) {
+      return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"
+        + " shell would replace: write the id itself"));
+    }
+    return WrittenText.isGarbled(id)
+      ? Optional.of(new IllegalArgumentException(WrittenText.notInLocale("the nodeId '" + id + "'")))
+      : Optional.empty();
+  }
+
+  private void snapshot(RecoveredLog recovered, Consumer<Beginning> success, Consumer<Throwable> failure) {
+    context.ask(context.store()::open, snapshot -> {
+      String cluster = snapshot.map(meta -> meta.configuration().clusterId()).orElse(recovered.hardState().clusterId());
+      if (!cluster.equals(recovered.hardState().clusterId())) {
+        failure.accept(new LogUnavailableException("the newest snapshot is of cluster " + cluster + ", but the log "
+          + (recovered.hardState().fresh() ? "is empty" : "belongs to cluster " + recovered.hardState().clusterId())
+          + ": restore the log that belongs to the snapshot" + OR_REJOIN));
+      } else if (recovered.baseIndex() > snapshot.map(SnapshotMeta::lastIncludedIndex).orElse(0L)) {
+        failure.accept(new LogUnavailableException("the log begins after entry " + recovered.baseIndex() + ", but "
+          + snapshot.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
+            .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log" + OR_REJOIN));
+      } else if (recovered.hardState().fresh() || recovered.lastIndex() == 0 && snapshot.isEmpty()) {
+        restore(recovered, snapshot, success, failure);
+      } else {
+        checkCluster(recovered.hardState(), () -> restore(recovered, snapshot, success, failure), failure);
+      }
+    }, failure);
+  }
+
+  /**
+   * True if the log lacks the last entry that the snapshot covers, or has another entry in its place. Snapshot and log
+   * are written one after the other, so a crash can leave a new snapshot beside the old log. Then the snapshot replaces
+   * the log, as it would have without the crash (Raft paper, figure 13, rules 6 and 7).
+   */
+  private static boolean replaces(SnapshotMeta meta, RecoveredLog log) {
+    long index = meta.lastIncludedIndex();
+    return index > log.lastIndex() || TermRun.termAt(index, log.termRuns(), log.baseTerm()) != meta.lastIncludedTerm();
+  }
+
+  /** The log after the snapshot has replaced it. */
+  private static RecoveredLog replaced(SnapshotMeta meta, RecoveredLog log) {
+    return new RecoveredLog(log.hardState(), meta.lastIncludedIndex(), meta.lastIncludedTerm(),
+      meta.lastIncludedIndex(), List.of(), List.of());
+  }
+
+  private void restore(RecoveredLog found, Optional<SnapshotMeta> snapshot, Consumer<Beginning> success,
+                       Consumer<Throwable> failure) {
+    Optional<SnapshotMeta> newer = snapshot.filter(meta -> replaces(meta, found));
+    RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
+    Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
+      : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
+    context.ask(context.machine()::lastApplied, lastApplied -> {
+      if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
+        failure.accept(new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
+          + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together. Put back"
+          + " the data folder of this database, or, after 'rafty restore' or to join again, move the database aside"));
+      } else if (snapshot.isPresent()) {
+        Restore.run(context, index ->
+          context.ask(replaceLog, done -> success.accept(new Beginning(recovered, snapshot, index)), failure), failure);
+      } else {
+        success.accept(new Beginning(recovered, snapshot, 0));
+      }
+    }, failure);
+  }
+
+  private void checkCluster(HardState hardState, Runnable success, Consumer<Throwable> failure) {
+    Promise<List<String>> addresses = context.env().promise();
+    Env.Timer patience = context.env().schedule(PATIENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout(),
+      () -> addresses.tryComplete(List.of()));
+    context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
+      unknown -> addresses.tryComplete(List.of()));
+    context.back(addresses.future().onComplete(known -> patience.cancel()), known -> context.back(
+      ClusterCheck.run(context, peerCache, hardState, known), nothing -> success.run(), failure), failure);
+  }
+}

@@ -1,0 +1,403 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.Pace;
+import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.Proposals;
+import io.rafty.vertx.node.events.Events;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.session.Batch;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Applies committed entries to the state machine, in order and one call at a time (Raft paper, section 5.3). Entries
+ * come from memory if they are still there, otherwise from the log. Between two batches, other tasks on the event loop
+ * get their turn.
+ */
+public final class Applier implements Feature {
+
+  /**
+   * The most entries in one batch. A client sends its next command when it has its answer, so answers should not wait
+   * for all the others. Not used where a write to the log takes time: there, a write costs the same for one entry as
+   * for a thousand, and all next commands should share it.
+   */
+  private static final int AT_ONCE = 512;
+
+  /** After so many bytes of results, the event loop gets a turn to send them: until then they are in memory. */
+  private static final int RESULT_BYTES = 1 << 20;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Proposals proposals;
+  private final Reads reads;
+  private final Snapshots snapshots;
+  private final Events events;
+  private final FailedMachine failedMachine;
+  private final Digests digests;
+  private final ReplicaCheck check;
+  private final BlockedApply blocked;
+  private final Pace pace;
+  private final Supplier<Future<Buffer>> apply;
+  private Optional<Runnable> interruption = Optional.empty();
+  private List<LogEntry> batch = List.of();
+  private int next;
+  private LogEntry applying;
+  private long appliedTo;
+  private long appliedBytes;
+  private long appliedEntries;
+  private long appliedCommands;
+  private int resultBytes;
+  /** The commands that have completed at once since the thread was last free. */
+  private long inARow;
+  /** The last entry in the restored state, if the log does not reach that far yet; otherwise 0. */
+  private long ahead;
+  private boolean busy;
+  private boolean writesTakeTime = true;
+
+  public Applier(NodeContext context, RaftCore core, Pace pace, Commands commands, Reads reads, Snapshots snapshots,
+                 Events events, Inspection inspection) {
+    this.context = context;
+    this.core = core;
+    this.proposals = commands.proposals();
+    this.reads = reads;
+    this.snapshots = snapshots;
+    this.events = events;
+    this.pace = pace;
+    this.failedMachine = new FailedMachine(context, core.appliedState(), core.state().lastIndex(),
+      core.state().configuration().skipped(), this::machineFailed);
+    this.digests = new Digests(context);
+    this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots,
+      commands::handOver);
+    this.blocked = new BlockedApply(context, context.lines()::advise);
+    this.appliedTo = core.lastApplied();
+    this.apply = () -> context.machine().apply(applying.index(), applying.data());
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    failedMachine.settle();
+    reads.settle();
+    core.appliedState().delay(pace.delay(core.appliedState().committedBacklog()));
+    advance();
+    // otherwise these get their turn at the end of the current batch
+    if (!busy && (snapshots.requested() || digests.wanted())) {
+      endBatch();
+    }
+  }
+
+  @Override
+  public long deadline() {
+    return check.deadline();
+  }
+
+  @Override
+  public void tick(long now) {
+    check.tick(now, core.followers());
+  }
+
+  /** Answers the leader, which compares the replicas. */
+  public JsonObject compare(Buffer question) {
+    return check.answer(question);
+  }
+
+  /** The state machine has failed: fails all waiting requests. */
+  private void machineFailed(Throwable cause) {
+    String why = core.appliedState().refusal().getMessage() + ". Cause: " + cause;
+    events.machineFailed(core.appliedState().failedAt(), cause);
+    proposals.abandon(why);
+    reads.abandon(why);
+    snapshots.failRequests(core.appliedState().refusal());
+    context.wake();
+  }
+
+  /** The last applied entry. While a result is being returned to its caller, the entry of that result. */
+  public long appliedTo() {
+    return appliedTo;
+  }
+
+  public long appliedEntries() {
+    return appliedEntries;
+  }
+
+  /** Sets whether the last write to the log was still in progress right after it had been requested. */
+  public void writesTakeTime(boolean waiting) {
+    writesTakeTime = waiting;
+  }
+
+  /** Applies the next entries, if there are any to apply. */
+  private void advance() {
+    if (ahead > 0 && ahead <= core.applicable()) {
+      resumeAfter(ahead);
+    } else if (!busy && appliedTo < core.applicable()) {
+      busy = true;
+      load();
+    }
+  }
+
+  /** Between two batches, the state stands still for snapshots and digests. */
+  private void endBatch() {
+    if (context.machine().isAheadOf(core.lastApplied())
+      || !pausesFor(snapshots.consider(appliedBytes), this::applyBatch)) {
+      pausesFor(digests.takeIfIdle(appliedTo), this::applyBatch);
+    }
+  }
+
+  /** Returns true if the next command must wait for {@code work}; {@code then} follows it. */
+  private boolean pausesFor(Future<?> work, Runnable then) {
+    if (work.isComplete()) {
+      return false;
+    }
+    busy = true;
+    context.back(work, done -> then.run(), failed -> then.run());
+    return true;
+  }
+
+  /** A leader's snapshot has replaced the log: restores the state from it, as soon as no command is being applied. */
+  public void restore(SnapshotMeta meta) {
+    snapshots.replacedLog(meta);
+    failedMachine.refuseSnapshot();
+    batch = List.of();
+    Runnable quietly = () -> {
+      reads.applying();
+      snapshots.restore(this::resumeAfter);
+    };
+    if (busy && ahead == 0) {
+      interruption = Optional.of(quietly);
+    } else {
+      busy = true;
+      ahead = 0;
+      quietly.run();
+    }
+  }
+
+  /**
+   * The state machine has been restored to the state after entry {@code index}; the results of the commands up to there
+   * are not known on this server. If the log does not reach {@code index} yet, nothing is applied until it does.
+   */
+  private void resumeAfter(long index) {
+    ahead = index > core.applicable() ? index : 0;
+    if (ahead == 0 && index > appliedTo) {
+      appliedTo = index;
+      proposals.skippedTo(index);
+      core.appliedState().appliedTo(index);
+    }
+    reads.applied(appliedTo);
+    if (ahead == 0) {
+      busy = false;
+      advance();
+    }
+  }
+
+  private void load() {
+    Optional<List<LogEntry>> entries = core.appliedState().inMemory(appliedTo + 1);
+    if (entries.isPresent()) {
+      loaded(entries.get());
+    } else {
+      RaftOptions options = context.options();
+      context.demand(() -> context.log().read(appliedTo + 1, options.getMaxEntriesPerAppend(),
+        options.getMaxBytesPerAppend()), this::loaded, "the log cannot be read");
+    }
+  }
+
+  private void loaded(List<LogEntry> entries) {
+    if (interruption.isPresent()) {
+      applyBatch();
+      return;
+    }
+    if (entries.isEmpty() && appliedTo < core.snapshots().baseIndex()) {
+      // a leader's snapshot has replaced these entries, and will be restored
+      busy = false;
+      return;
+    }
+    if (entries.isEmpty()) {
+      throw new IllegalStateException("the log has no entry " + (appliedTo + 1) + ", which is committed");
+    }
+    long most = Math.min(writesTakeTime ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
+    batch = entries.subList(0, (int) Math.min(entries.size(), most));
+    next = 0;
+    pace.begin();
+    applyBatch();
+  }
+
+  private void applyBatch() {
+    // operators decide only between two calls of this method
+    context.machine().passOver(core.appliedState().passedOver());
+    blocked.runBegins(appliedTo + 1, batch.size() - next);
+    Runnable rest = applyAtOnce();
+    blocked.runEnded(appliedTo);
+    // An operator may decide to skip an entry meanwhile: the protocol must know which ones are applied already.
+    tellApplied();
+    rest.run();
+  }
+
+  /**
+   * Applies entries until one takes time, and returns what must follow. A loop, not a chain of Futures: a million
+   * entries that complete at once would overflow the stack.
+   */
+  private Runnable applyAtOnce() {
+    while (next < batch.size()) {
+      LogEntry entry = batch.get(next);
+      if (digests.dueBefore(entry)) {
+        Future<Void> taken = digests.takeBefore(entry);
+        if (!taken.isComplete()) {
+          return () -> context.back(taken, done -> continueBatch(), never -> continueBatch());
+        }
+      }
+      Optional<Batch> together = !context.machine().batches() ? Optional.empty()
+        : context.machine().collect(batch.subList(next, batch.size()), digests::dueBefore);
+      if (together.isPresent()) {
+        return applyTogether(together.get());
+      }
+      next++;
+      if (entry.type() == EntryType.COMMAND) {
+        reads.applying();
+        applying = entry;
+        blocked.callBegins();
+        Future<Buffer> result = NodeContext.safely(apply);
+        blocked.callEnded(entry.index(), entry.index());
+        if (!result.succeeded()) {
+          return () -> await(entry, result);
+        }
+        context.machine().settle();
+        reached(entry);
+        answer(entry, result.result());
+        resultBytes += result.result().length();
+        if (resultBytes > RESULT_BYTES) {
+          resultBytes = 0;
+          return this::yieldTurn;
+        }
+        if (++inARow >= pace.slice()) {
+          return this::rest;
+        }
+      } else {
+        if (entry.type() == EntryType.NO_OP) {
+          context.machine().commandCheck().opened(entry);
+        }
+        reached(entry);
+        answer(entry, Buffer.buffer());
+      }
+    }
+    return this::finishBatch;
+  }
+
+  private void yieldTurn() {
+    context.later(this::continueBatch);
+  }
+
+  /** A timer, since an event loop may run its tasks for a second before it reads from the network. */
+  private void rest() {
+    inARow = 0;
+    context.after(1, this::continueBatch);
+  }
+
+  /** Passes consecutive commands to a state machine that takes them in one call. */
+  private Runnable applyTogether(Batch together) {
+    List<LogEntry> entries = batch.subList(next, next + together.size());
+    next += entries.size();
+    List<Long> skipped = core.appliedState().passedOver();
+    long last = entries.get(entries.size() - 1).index();
+    reads.applying();
+    pace.batchCalled();
+    blocked.callBegins();
+    Future<Void> applied = NodeContext.safely(together::apply);
+    blocked.callEnded(entries.get(0).index(), last);
+    // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
+    Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
+    return () -> context.back(applied, done -> {
+      core.appliedState().passedOver().stream().filter(index -> index > appliedTo && index <= last
+        && !skipped.contains(index)).forEach(failedMachine::applied);
+      List<Buffer> answers = together.finish();
+      core.appliedState().appliedTo(last);
+      events.publish();
+      for (int i = 0; i < entries.size(); i++) {
+        reached(entries.get(i));
+        answer(entries.get(i), answers.get(i));
+      }
+      then.run();
+    }, cause -> failed(together.failedAt(), cause));
+  }
+
+  private void finishBatch() {
+    pace.end(appliedCommands);
+    batch = List.of();
+    next = 0;
+    if (interruption.isPresent()) {
+      Runnable work = interruption.get();
+      interruption = Optional.empty();
+      work.run();
+      return;
+    }
+    busy = false;
+    endBatch();
+    if (appliedTo < core.applicable()) {
+      context.later(this::advance);
+    } else {
+      inARow = 0;
+    }
+  }
+
+  private void tellApplied() {
+    if (appliedTo > core.lastApplied()) {
+      core.appliedState().appliedTo(appliedTo);
+    }
+  }
+
+  private void await(LogEntry entry, Future<Buffer> result) {
+    inARow = 0;
+    context.back(result, buffer -> {
+      failedMachine.applied(entry.index());
+      context.machine().settle();
+      reached(entry);
+      core.appliedState().appliedTo(appliedTo);
+      events.publish();
+      answer(entry, buffer);
+      continueBatch();
+    }, cause -> failed(entry.index(), cause));
+  }
+
+  private void failed(long index, Throwable cause) {
+    failedMachine.begin(index, cause);
+    if (interruption.isPresent()) {
+      failedMachine.refuseSnapshot();
+    }
+  }
+
+  /** Continues after a pause. An operator may have asked to skip an entry meanwhile: the batch ends before it. */
+  private void continueBatch() {
+    pace.reached(appliedCommands);
+    long left = core.applicable() - appliedTo;
+    if (batch.size() - next > left) {
+      batch = batch.subList(0, next + (int) left);
+    }
+    applyBatch();
+  }
+
+  private void reached(LogEntry entry) {
+    if (entry.index() != appliedTo + 1) {
+      throw new IllegalStateException("entry " + entry.index() + " was about to be applied after " + appliedTo);
+    }
+    appliedTo = entry.index();
+    appliedBytes += entry.size();
+    appliedEntries++;
+    appliedCommands += entry.type() == EntryType.COMMAND ? 1 : 0;
+  }
+
+  private void answer(LogEntry entry, Buffer result) {
+    proposals.applied(entry.index(), entry.term(), result);
+    reads.applied(entry.index());
+  }
+}

@@ -1,0 +1,213 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.divergence.Comparison;
+import io.rafty.vertx.divergence.Fingerprint;
+import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Events;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
+ * for its fingerprint once in an election timeout; an idle cluster sends nothing. If any differ, the next question
+ * contains all fingerprints, so that each server draws its own conclusions about its own, current state.
+ *
+ * <p>The question is an INSPECT request with a body. An earlier release ignores the body, and answers without a
+ * fingerprint: it is left out.
+ */
+final class ReplicaCheck {
+
+  private static final String OTHERS = "compare";
+  private static final String SETTLED = "settled";
+  /** In election timeouts: each attempt to hand over delays requests. */
+  private static final int HAND_OVER_PAUSE = 10;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Optional<RunningChecksum> checksum;
+  private final Digests digests;
+  private final Inspection inspection;
+  private final Events events;
+  private final FailedMachine failedMachine;
+  private final Snapshots snapshots;
+  private final Consumer<String> handOver;
+  /** The latest fingerprints of the other members, as long as any server differs. */
+  private Map<String, Fingerprint> others = new HashMap<>();
+  private List<String> live = List.of();
+  /** The entry at which all live members agreed; 0 if they must be asked again. */
+  private long agreedAt;
+  private long askedInTerm;
+  private long next;
+  private long nextHandOver = Long.MIN_VALUE;
+  private boolean asking;
+  private boolean told;
+
+  ReplicaCheck(NodeContext context, RaftCore core, Digests digests, Inspection inspection, Events events,
+               FailedMachine failedMachine, Snapshots snapshots, Consumer<String> handOver) {
+    this.context = context;
+    this.core = core;
+    this.checksum = context.machine().checksum();
+    this.digests = digests;
+    this.inspection = inspection;
+    this.events = events;
+    this.failedMachine = failedMachine;
+    this.snapshots = snapshots;
+    this.handOver = handOver;
+    inspection.show(this::describe);
+  }
+
+  private void describe(JsonObject report) {
+    own().ifPresent(mine -> report.put(Fingerprint.FIELD, mine.toJson()));
+    if (core.appliedState().failedAt() > 0) {
+      report.put("cure", core.appliedState().cure().name());
+    }
+  }
+
+  /** This server's fingerprint; empty if it compares nothing. */
+  private Optional<Fingerprint> own() {
+    Optional<Fingerprint> own = checksum.filter(sum -> !sum.isEmpty())
+      .map(sum -> sum.fingerprint(core.lastApplied(), digests.recent(core.lastApplied())));
+    if (digests.wanted()) {
+      context.wake();
+    }
+    return own;
+  }
+
+  /** Answers the leader's question. */
+  JsonObject answer(Buffer question) {
+    read(question).ifPresent(all -> others = all);
+    Optional<Fingerprint> mine = own();
+    conclude(mine);
+    JsonObject answer = new JsonObject().put(SETTLED, digests.isSettled(core.lastApplied()));
+    mine.ifPresent(present -> answer.put(Fingerprint.FIELD, present.toJson()));
+    return answer;
+  }
+
+  /** Empty if the leader is new, and has not compared yet. */
+  private static Optional<Map<String, Fingerprint>> read(Buffer question) {
+    Map<String, Fingerprint> all = new HashMap<>();
+    try {
+      if (question.toJsonValue() instanceof JsonObject json && json.getValue(OTHERS) instanceof JsonObject byId) {
+        byId.fieldNames().stream().filter(id -> byId.getValue(id) instanceof JsonObject)
+          .forEach(id -> Fingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
+        return Optional.of(all);
+      }
+      return Optional.empty();
+    } catch (DecodeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Compares, reacts, and returns whether all agree. */
+  private boolean conclude(Optional<Fingerprint> mine) {
+    String self = context.options().getNodeId();
+    others.remove(self);
+    Map<String, Fingerprint> all = new HashMap<>(others);
+    mine.ifPresent(present -> all.put(self, present));
+    Comparison comparison = Comparison.of(all, core.state().configuration());
+    SortedMap<String, Long> diverged = comparison.diverged();
+    events.diverged(diverged);
+    comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
+      () -> comparison.needsBranch(self).ifPresent(this::branch));
+    if (core.isLeader() && diverged.containsKey(self) && comparison.hasMajority()) {
+      yieldTo(diverged);
+    }
+    return diverged.isEmpty();
+  }
+
+  /** A leader that differs would answer most callers, and pass its state on to new servers and into backups. */
+  private void yieldTo(SortedMap<String, Long> diverged) {
+    if (context.env().now() >= nextHandOver) {
+      nextHandOver = context.env().now() + HAND_OVER_PAUSE * context.options().getMaxElectionTimeout();
+      live.stream().filter(id -> others.containsKey(id) && !diverged.containsKey(id))
+        .filter(core.state().configuration()::isVoter).findFirst().ifPresent(handOver);
+    }
+  }
+
+  /** A state in memory may be cured by a restart. One on disk stays as it is, so a snapshot must store its label. */
+  private void branch(long index) {
+    checksum.orElseThrow().branchAt(index, context.options().getNodeId());
+    if (context.machine().outlivesRestarts()) {
+      snapshots.request().onSuccess(SnapshotStore.Reader::close);
+    }
+  }
+
+  /** When {@link #tick} must be called next. */
+  long deadline() {
+    boolean due = agreedAt != core.lastApplied() && !asking && core.isLeader() && checksum.isPresent()
+      && !checksum.get().isEmpty();
+    return due ? next : Long.MAX_VALUE;
+  }
+
+  void tick(long now, List<NodeVitals.Follower> followers) {
+    List<String> alive = followers.stream().filter(NodeVitals.Follower::alive).map(NodeVitals.Follower::id).toList();
+    if (!alive.equals(live)) {
+      live = alive;
+      agreedAt = 0;
+      next = Math.max(next, now + context.options().getMinElectionTimeout());
+    }
+    if (now >= deadline()) {
+      next = now + context.options().getMaxElectionTimeout();
+      askAll();
+    }
+  }
+
+  private void askAll() {
+    JsonObject known = new JsonObject();
+    if (!others.isEmpty()) {
+      others.forEach((id, fingerprint) -> known.put(id, fingerprint.toJson()));
+      own().ifPresent(mine -> known.put(context.options().getNodeId(), mine.toJson()));
+    }
+    boolean first = askedInTerm != core.term();
+    askedInTerm = core.term();
+    // the followers may still have to learn that all agree
+    told = first || !known.isEmpty();
+    Buffer question = (first ? new JsonObject() : new JsonObject().put(OTHERS, known)).toBuffer();
+    Configuration configuration = core.state().configuration();
+    Map<String, Future<JsonObject>> answers = new TreeMap<>();
+    live.stream().flatMap(id -> configuration.member(id).stream()).filter(member -> !member.role().witnesses())
+      .forEach(member -> answers.put(member.id(), inspection.ask(member, core.clusterId(), question)));
+    asking = true;
+    context.back(Future.join(List.copyOf(answers.values())), all -> heard(answers), some -> heard(answers));
+  }
+
+  /** A member that differs and does not answer keeps its last fingerprint: a stop does not cure it. */
+  private void heard(Map<String, Future<JsonObject>> answers) {
+    asking = false;
+    long index = core.lastApplied();
+    boolean complete = !told && digests.isSettled(index);
+    for (Map.Entry<String, Future<JsonObject>> each : answers.entrySet()) {
+      if (each.getValue().failed()) {
+        complete = false;
+        continue;
+      }
+      JsonObject answer = each.getValue().result();
+      Optional<Fingerprint> theirs = Fingerprint.in(answer);
+      others.compute(each.getKey(), (id, before) -> theirs.orElse(null));
+      complete &= !Boolean.FALSE.equals(answer.getValue(SETTLED))
+        && theirs.map(Fingerprint::index).orElse(index) == index;
+    }
+    agreedAt = 0;
+    if (conclude(own())) {
+      others.clear();
+      agreedAt = complete ? index : 0;
+    }
+    context.wake();
+  }
+}

@@ -1,0 +1,64 @@
+package io.rafty.vertx.node.peers;
+
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.spi.PeersProvider;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Asks the provider for the addresses of servers: often while this server has no cluster, rarely afterwards. */
+final class Discovery {
+
+  private static final int SELDOM = 20;
+
+  private final NodeContext context;
+  private final PeersProvider provider;
+  private final Consumer<List<String>> found;
+  private long next;
+  private long patience;
+  private long asked;
+  private long answered;
+  private String trouble = "";
+
+  Discovery(NodeContext context, PeersProvider provider, Consumer<List<String>> found) {
+    this.context = context;
+    this.provider = provider;
+    this.next = context.env().now();
+    this.patience = next;
+    this.found = found;
+  }
+
+  void tick(long now, boolean fresh) {
+    if (now < deadline()) {
+      return;
+    }
+    long timeout = context.options().getMaxElectionTimeout();
+    patience = Beat.of(context.options()).atOrBefore(now + timeout * SELDOM, timeout);
+    next = fresh ? now + timeout : patience;
+    long question = ++asked;
+    context.ask(() -> provider.addresses().map(List::copyOf), addresses -> {
+      if (question > answered) {
+        answered = question;
+        patience = next;
+        trouble = "";
+        found.accept(addresses);
+      }
+    }, failure -> {
+      patience = next;
+      if (question > answered) {
+        trouble = "discovery fails: " + Objects.requireNonNullElse(failure.getMessage(), failure);
+      }
+    });
+  }
+
+  /** Why the last question has failed; empty if it was answered. */
+  String trouble() {
+    return trouble;
+  }
+
+  /** When to ask next: after the answer to the last question, or when none can be expected any more. */
+  long deadline() {
+    return Math.max(next, patience);
+  }
+}

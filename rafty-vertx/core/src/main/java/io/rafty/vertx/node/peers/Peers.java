@@ -1,0 +1,270 @@
+package io.rafty.vertx.node.peers;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.node.Calls;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The other servers: finds them, and calls them. Timeouts use the node's own clock, so a peer that never answers costs
+ * only a little memory. Entries and chunks of snapshots have none, because a link may be slow: their senders limit how
+ * many are in flight, and ask for those that are overdue.
+ */
+public final class Peers implements Feature {
+
+  private static final int MOST_CAUSES = 3;
+  private static final int UNUSED_TIMEOUTS = 100;
+
+  private final NodeContext context;
+  private final Env env;
+  private final RaftOptions options;
+  private final RaftCore core;
+  private final PeerCache peerCache;
+  private final Instrumentation instrumentation;
+  private final String application;
+  private final Calls messages;
+  private final Calls commands;
+  private final LoneStart lone;
+  private final Discovery discovery;
+  private final Set<String> invited = new HashSet<>();
+  private long invitedSince;
+
+  /**
+   * Creates the peers of one node.
+   *
+   * @param idleLeaders see {@link LoneStart}
+   * @param discovered  called when the protocol has got addresses, on which it should act at once
+   */
+  public Peers(NodeContext context, RaftCore core, PeerCache peerCache, Instrumentation instrumentation,
+               Optional<BooleanSupplier> idleLeaders, Runnable discovered) {
+    this.context = context;
+    this.env = context.env();
+    this.options = context.options();
+    this.core = core;
+    this.peerCache = peerCache;
+    this.instrumentation = instrumentation;
+    this.application = context.machine().application();
+    this.messages = new Calls(options.getMaxElectionTimeout());
+    this.commands = new Calls(options.getRequestTimeout());
+    this.invitedSince = env.now();
+    this.lone = new LoneStart(context, core, peerCache, idleLeaders);
+    this.discovery = new Discovery(context, peerCache.provider(), addresses -> {
+      lone.discovered(addresses);
+      peerCache.closeUnusedSince(env.now() - UNUSED_TIMEOUTS * options.getMaxElectionTimeout());
+      discovered.run();
+    });
+  }
+
+  /** The server can be reached from now on. */
+  public void begin() {
+    if (env.greets()) {
+      core.members().greet();
+    }
+    lone.begin();
+  }
+
+  /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
+  public void called(String clusterId, ServerId to) {
+    if (!clusterId.equals(core.clusterId())) {
+      lone.called(clusterId, to);
+    }
+  }
+
+  /** A server introduces itself. */
+  public void introduced(JoinRequest request) {
+    peerCache.heardFrom(request.address());
+    lone.introduced(request);
+  }
+
+  /** Why the last attempts to find or to reach other servers have failed. */
+  public Stream<String> troubles() {
+    return Stream.concat(Stream.of(discovery.trouble()), peerCache.troubles().limit(MOST_CAUSES));
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    ready.sends().forEach(this::send);
+  }
+
+  private void send(Ready.Send message) {
+    if (message instanceof Ready.SendAppend append) {
+      append(append);
+    } else if (message instanceof Ready.SendVote vote) {
+      call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),
+        response -> core.answered(env.now(), vote, response), () -> { });
+    } else if (message instanceof Ready.SendJoin join) {
+      call(() -> peerCache.at(join.address(), env.now()).join(join.message().withApplication(application)),
+        response -> core.answered(env.now(), join, response), () -> core.lost(env.now(), join));
+    } else if (message instanceof Ready.WarmUp way) {
+      // opens a connection early; exceptions and failures are ignored
+      NodeContext.safely(() -> {
+        peerCache.at(way.address(), env.now()).warmUp();
+        return Future.succeededFuture();
+      });
+    }
+  }
+
+  /** A late answer counts like any other. */
+  private void append(Ready.SendAppend append) {
+    int entries = append.message().entries().size();
+    Runnable lost = () -> {
+      core.lost(env.now(), append);
+      context.wake();
+    };
+    Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), lost)) : Optional.empty();
+    Consumer<AppendEntriesResponse> answered = instrumentation.asking(append.to(), entries,
+      response -> core.answered(env.now(), append, response));
+    context.ask(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message()), response -> {
+      timed.ifPresent(messages::end);
+      answered.accept(response);
+      context.wake();
+    }, failure -> {
+      if (failure instanceof RejectedException rejected && rejected.reason() == Reason.FOREIGN_CLUSTER) {
+        invite(append.address());
+      }
+      if (timed.map(messages::end).orElse(true)) {
+        lost.run();
+      }
+    });
+  }
+
+  /**
+   * Tells a member that has lost its disk where the leader is. Entries do not say that, and the member may have no
+   * peers: see {@link LoneStart}.
+   */
+  private void invite(String address) {
+    if (env.now() - invitedSince >= options.getMinElectionTimeout()) {
+      invitedSince = env.now();
+      invited.clear();
+    }
+    if (env.greets() && invited.add(address)) {
+      core.members().introduceTo(address);
+      context.wake();
+    }
+  }
+
+  /** Sends a chunk of a snapshot. */
+  public void install(Ready.Install install, InstallSnapshot piece, Consumer<InstallSnapshotResponse> answered,
+                      Runnable lost) {
+    context.ask(() -> peerCache.at(install.address(), env.now()).installSnapshot(piece), response -> {
+      answered.accept(response);
+      context.wake();
+    }, failure -> lost.run());
+  }
+
+  private <T> void call(Supplier<Future<T>> request, Consumer<T> answered, Runnable lost) {
+    Runnable failed = () -> {
+      lost.run();
+      context.wake();
+    };
+    Calls.Call call = messages.begin(env.now(), failed);
+    context.ask(request, response -> {
+      if (messages.end(call)) {
+        answered.accept(response);
+        context.wake();
+      }
+    }, failure -> {
+      if (messages.end(call)) {
+        failed.run();
+      }
+    });
+  }
+
+  /** Passes a request on to the leader. Throws if that is not possible. */
+  public Future<Buffer> forward(CommandRequest.Kind kind, Buffer body, int hops) {
+    String leader = core.leaderAddress();
+    if (leader.isEmpty()) {
+      throw new RejectedException(Reason.NO_LEADER, "no leader is known at the moment: retry a little later");
+    }
+    if (options.getMaxHops() == 0) {
+      throw new RejectedException(Reason.NOT_LEADER, "server '" + core.leaderId() + "' at " + leader
+        + " is the leader, and forwarding is switched off", core.leaderId());
+    }
+    if (hops >= options.getMaxHops()) {
+      throw new RejectedException(Reason.TOO_MANY_HOPS, "the request was forwarded " + hops
+        + " times without reaching the leader: retry a little later", core.leaderId());
+    }
+    // the turn sets the timer for its deadline
+    context.wake();
+    return forward(leader, new CommandRequest(core.clusterId(), kind, body, hops + 1));
+  }
+
+  private Future<Buffer> forward(String address, CommandRequest request) {
+    Promise<Buffer> promise = env.promise();
+    promise.future().onFailure(failure -> suspect());
+    Calls.Call call = commands.begin(env.now(), () -> promise.fail(new UnknownOutcomeException(
+      "the leader at " + address + " did not answer in time; the request may still take effect")));
+    context.ask(() -> peerCache.at(address, env.now()).command(request), response -> {
+      if (commands.end(call)) {
+        response.toFuture().onComplete(promise::complete, failure -> promise.fail(forCaller(address, failure)));
+      }
+    }, failure -> {
+      if (commands.end(call)) {
+        promise.fail(new UnknownOutcomeException("the connection to the leader at " + address
+          + " failed; the request may still take effect: " + failure.getMessage()));
+      }
+    });
+    return promise.future();
+  }
+
+  /** A new server at the address of a dead leader is not the caller's mistake: an election will follow. */
+  private static Throwable forCaller(String address, Throwable failure) {
+    return failure instanceof RejectedException rejected && rejected.reason() == Reason.FOREIGN_CLUSTER
+      ? new RejectedException(Reason.NO_LEADER, "the leader is no longer at " + address + ": retry a little later")
+      : failure;
+  }
+
+  /** A failed forward is an early sign that the leader is gone: followers of an idle leader notice that late. */
+  public void suspect() {
+    if (core.suspect(env.now())) {
+      context.wake();
+    }
+  }
+
+  /** The number of forwarded requests that are not answered yet. */
+  public int forwarded() {
+    return commands.size();
+  }
+
+  @Override
+  public void tick(long now) {
+    discovery.tick(now, core.clusterId().isEmpty());
+    messages.expire(now);
+    commands.expire(now);
+    peerCache.closeStrangers(now, core.state().configuration(), options);
+  }
+
+  @Override
+  public long deadline() {
+    return Math.min(discovery.deadline(), Math.min(messages.deadline(), commands.deadline()));
+  }
+
+  /** The node stops: the outcome of forwarded requests stays unknown. */
+  @Override
+  public void abandon(String why) {
+    commands.expire(Long.MAX_VALUE);
+  }
+}

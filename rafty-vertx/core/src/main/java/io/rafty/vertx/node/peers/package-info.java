@@ -1,0 +1,2 @@
+/** Finding and calling other servers, behind {@link io.rafty.vertx.node.peers.Peers}. */
+package io.rafty.vertx.node.peers;

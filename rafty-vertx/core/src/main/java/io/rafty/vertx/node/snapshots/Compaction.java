@@ -1,0 +1,102 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.spi.SnapshotMeta;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Decides how far the log is compacted after a snapshot. Entries between the last two snapshots are kept, so that a
+ * follower that was away for a while does not need a snapshot. Compaction also waits for a live follower that is
+ * further behind: for a few snapshots, and longer while it receives one or gains ground. Otherwise it would need the
+ * next snapshot at once, and so on without end. A follower that is too slow for that must not fill the disk.
+ */
+final class Compaction {
+
+  private static final int MOST_KEPT = 4;
+
+  /** For any follower, the log spans at most so many snapshots, or so many times the size of the last one sent. */
+  private static final int MOST_HELD = 16;
+
+  private record Taken(long index, long appliedBytes) {
+  }
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Supplier<Optional<SnapshotTransfer>> oldestUnderWay;
+  private final LongSupplier appliedBytes;
+  private final Deque<Taken> snapshots = new ArrayDeque<>();
+  /** How many entries the slowest follower lacked at the last snapshot, if it held the log back. */
+  private long lag = Long.MAX_VALUE;
+  /** For how many more snapshots the log waits for it, if it gains no ground. */
+  private int grace;
+  private long sentBytes;
+
+  Compaction(NodeContext context, RaftCore core, Optional<SnapshotMeta> newest,
+             Supplier<Optional<SnapshotTransfer>> oldestUnderWay, LongSupplier appliedBytes) {
+    this.context = context;
+    this.core = core;
+    this.oldestUnderWay = oldestUnderWay;
+    this.appliedBytes = appliedBytes;
+    newest.ifPresent(this::add);
+  }
+
+  private void add(SnapshotMeta meta) {
+    snapshots.add(new Taken(meta.lastIncludedIndex(), appliedBytes.getAsLong()));
+  }
+
+  /** The last entry that the newest snapshot covers, 0 if there is none. */
+  long newest() {
+    return snapshots.isEmpty() ? 0 : snapshots.getLast().index();
+  }
+
+  /** A leader's snapshot is durable. It will replace the log, unless that has all its entries, as on a witness. */
+  void received(SnapshotMeta meta) {
+    if (meta.lastIncludedIndex() <= core.lastApplied()) {
+      after(meta);
+    } else {
+      add(meta);
+    }
+  }
+
+  /** A snapshot has replaced the log. */
+  void replaced(SnapshotMeta meta) {
+    snapshots.clear();
+    add(meta);
+  }
+
+  /** A snapshot is durable: compacts the log. */
+  void after(SnapshotMeta meta) {
+    long last = newest();
+    add(meta);
+    Optional<SnapshotTransfer> underWay = oldestUnderWay.get();
+    underWay.ifPresent(transfer -> sentBytes = transfer.ofBytes());
+    long needed = Math.min(core.laggard(), underWay.map(SnapshotTransfer::index).orElse(Long.MAX_VALUE));
+    long lacks = needed < last ? meta.lastIncludedIndex() - needed : Long.MAX_VALUE;
+    grace = underWay.isPresent() || lacks < lag ? MOST_KEPT - 1 : Math.max(0, grace - 1);
+    lag = lacks;
+    long upTo = Math.min(last, needed);
+    while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || grace == 0 || tooLong())) {
+      upTo = Math.max(upTo, snapshots.remove().index());
+    }
+    compactTo(upTo);
+  }
+
+  private void compactTo(long index) {
+    if (index > core.snapshots().baseIndex()) {
+      long term = core.snapshots().termAt(index);
+      core.snapshots().compact(index);
+      context.demand(() -> context.log().compact(index, term), done -> { }, "the log failed");
+    }
+  }
+
+  private boolean tooLong() {
+    return snapshots.size() > MOST_HELD
+      && appliedBytes.getAsLong() - snapshots.element().appliedBytes() > MOST_HELD * sentBytes;
+  }
+}

@@ -1,0 +1,180 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Receives a snapshot from the leader, chunk by chunk (Raft paper, figure 13). The answer to an unexpected chunk names
+ * the offset of the next one, so chunks may be lost, duplicated or delayed. Chunks that arrive while an earlier one is
+ * being stored wait for their turn.
+ */
+final class SnapshotReceiver {
+
+  /**
+   * A snapshot that has arrived in part. It can only be completed by the same leader: another leader may have a
+   * snapshot of the same entry, but a state machine need not write the same state as the same bytes.
+   */
+  private record Incoming(SnapshotMeta meta, long term, SnapshotStore.Writer writer) {
+
+    boolean continuedBy(InstallSnapshot piece) {
+      return term == piece.term() && meta.equals(piece.snapshot());
+    }
+  }
+
+  private record Waiting(long call, InstallSnapshot piece) {
+  }
+
+  private final Env env;
+  private final NodeContext context;
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private final RaftCore core;
+  private final SnapshotStore store;
+  private final SnapshotTaker taker;
+  private final Snapshots owner;
+  private Optional<Incoming> incoming = Optional.empty();
+  private long position;
+  private long lastPiece;
+  private boolean busy;
+  private boolean unable;
+
+  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotTaker taker, Snapshots owner) {
+    this.context = context;
+    this.env = context.env();
+    this.store = context.store();
+    this.core = core;
+    this.taker = taker;
+    this.owner = owner;
+  }
+
+  /** A chunk has arrived. The protocol judges it when its turn comes, since the term may end while it waits. */
+  void receive(long call, InstallSnapshot piece) {
+    if (busy && waiting.size() < Delivery.MOST_CHUNKS) {
+      waiting.add(new Waiting(call, piece));
+    } else if (core.snapshots().receive(env.now(), call, piece)) {
+      accept(env.now(), call, piece);
+    }
+  }
+
+  private void next() {
+    while (!busy && !waiting.isEmpty()) {
+      Waiting first = waiting.remove();
+      receive(first.call(), first.piece());
+    }
+    context.wake();
+  }
+
+  private void accept(long now, long call, InstallSnapshot piece) {
+    if (unable) {
+      core.snapshots().refuse(call, "this server could not store the snapshot: retry later");
+      return;
+    }
+    lastPiece = now;
+    boolean same = incoming.filter(begun -> begun.continuedBy(piece)).isPresent();
+    if (store == SnapshotStore.none()) {
+      core.snapshots().refuse(call, "this server has no snapshot store");
+    } else if (piece.offset() == 0 && !SessionMachine.canRestore(piece.data(), piece.done())) {
+      core.snapshots().refuse(call, "the data is not a snapshot, or a later version has written it");
+    } else if (busy) {
+      core.snapshots().kept(call, same ? position : 0);
+    } else if (!same) {
+      busy = true;
+      begin(call, piece.snapshot(), piece.term());
+    } else if (piece.offset() != position || (piece.data().length() == 0 && !piece.done())) {
+      core.snapshots().kept(call, position);
+    } else {
+      busy = true;
+      keep(call, piece, incoming.get().writer());
+    }
+  }
+
+  /**
+   * Gives up an incomplete snapshot when its leader has been silent for too long, so that this server can take its own
+   * again. After a failure of the disk, chunks are refused for the same time, so that leaders do not send snapshots in
+   * vain.
+   */
+  void giveUpAfter(long now, long silence) {
+    if (now - lastPiece > silence) {
+      unable = false;
+    }
+    if (incoming.isPresent() && !busy && now - lastPiece > silence) {
+      SnapshotStore.Writer writer = incoming.get().writer();
+      incoming = Optional.empty();
+      busy = true;
+      ask(writer::abort, aborted -> {
+        busy = false;
+        taker.end();
+        next();
+      });
+    }
+  }
+
+  Optional<SnapshotTransfer> transfer() {
+    return incoming.map(begun -> new SnapshotTransfer("", begun.meta().lastIncludedIndex(), position, -1));
+  }
+
+  private void begin(long call, SnapshotMeta meta, long term) {
+    Runnable create = () -> context.ask(() -> store.create(meta), writer -> {
+      incoming = Optional.of(new Incoming(meta, term, writer));
+      position = 0;
+      answer(call);
+    }, cause -> giveUp(call, cause));
+    if (incoming.isPresent()) {
+      ask(incoming.get().writer()::abort, aborted -> create.run());
+    } else {
+      taker.yieldTo(create);
+    }
+  }
+
+  private void keep(long call, InstallSnapshot piece, SnapshotStore.Writer writer) {
+    Consumer<Throwable> refused = cause -> ask(writer::abort, aborted -> giveUp(call, cause));
+    context.ask(() -> writer.write(piece.data()), written -> {
+      position += piece.data().length();
+      if (piece.done()) {
+        context.ask(writer::commit, durable -> install(call, piece.snapshot()), refused);
+      } else {
+        answer(call);
+      }
+    }, refused);
+  }
+
+  private void giveUp(long call, Throwable cause) {
+    busy = false;
+    unable = true;
+    incoming = Optional.empty();
+    core.snapshots().refuse(call, "this server could not store the snapshot: " + cause.getMessage());
+    taker.end();
+    owner.storeFailed("the leader's snapshot could not be stored", cause);
+    next();
+  }
+
+  private void answer(long call) {
+    busy = false;
+    core.snapshots().kept(call, position);
+    next();
+  }
+
+  private void install(long call, SnapshotMeta meta) {
+    busy = false;
+    incoming = Optional.empty();
+    taker.end();
+    owner.received(meta);
+    core.snapshots().installed(call, meta);
+    next();
+  }
+
+  private <T> void ask(Supplier<Future<T>> question, Consumer<T> answer) {
+    context.demand(question, answer, "the leader's snapshot could not be kept");
+  }
+}

@@ -1,0 +1,134 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Sends snapshots to followers that need entries the log no longer has. Each follower has its own {@link Delivery},
+ * so entries and heartbeats for other followers do not wait for it.
+ */
+final class SnapshotSender {
+
+  private final NodeContext context;
+  private final Env env;
+  private final RaftOptions options;
+  private final RaftCore core;
+  private final SnapshotStore store;
+  private final Peers peers;
+  private final SnapshotTaker taker;
+  private final LongPredicate whole;
+  private final List<Delivery> deliveries = new ArrayList<>();
+  private final List<Delivery> copies = new ArrayList<>();
+  private final Map<ServerId, Long> copiedAt = new HashMap<>();
+
+  /**
+   * Creates a sender.
+   *
+   * @param whole tells whether the snapshot up to an entry contains all states
+   */
+  SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, LongPredicate whole) {
+    this.context = context;
+    this.taker = taker;
+    this.whole = whole;
+    this.env = context.env();
+    this.options = context.options();
+    this.store = context.store();
+    this.core = core;
+    this.peers = peers;
+  }
+
+  /**
+   * A snapshot has been taken: sends a copy to the witnesses. It lets them compact their logs as the other servers do,
+   * and preserves the state if the others lose their disks. A witness gets the next copy only after as many bytes have
+   * been applied as the snapshot has, so copies at most double the bytes sent to it.
+   */
+  void copy(List<Ready.Install> witnesses, long appliedBytes) {
+    copiedAt.keySet().retainAll(witnesses.stream().map(Ready.Install::to).toList());
+    for (Ready.Install witness : witnesses) {
+      if (all().noneMatch(delivery -> delivery.to().equals(witness.to()))) {
+        context.demand(store::newest, found -> found.ifPresent(reader -> {
+          Long last = copiedAt.get(witness.to());
+          if (last != null && appliedBytes - last < reader.size()) {
+            reader.close();
+          } else {
+            deliver(copies, witness, reader, () -> copiedAt.put(witness.to(), appliedBytes));
+          }
+        }), Delivery.UNREADABLE);
+      }
+    }
+  }
+
+  /** Begins to send the newest snapshot to a follower. */
+  void install(Ready.Install install) {
+    context.demand(store::newest, found -> {
+      if (found.isEmpty()) {
+        throw new IllegalStateException("the log begins after entry " + core.snapshots().baseIndex()
+          + ", but there is no snapshot");
+      }
+      if (whole.test(found.get().meta().lastIncludedIndex())) {
+        deliver(deliveries, install, found.get(), () -> { });
+      } else {
+        found.get().close();
+        takeWholeFor(install);
+      }
+    }, Delivery.UNREADABLE);
+  }
+
+  /** To copy a database is expensive, so it waits until the follower answers: one that is down may stay down. */
+  private void takeWholeFor(Ready.Install install) {
+    if (!core.snapshots().wanted(install)) {
+      return;
+    }
+    if (core.followers().stream().noneMatch(each -> each.alive() && each.id().equals(install.to().name()))) {
+      context.after(options.getHeartbeatInterval(), () -> takeWholeFor(install));
+      return;
+    }
+    Future<SnapshotStore.Reader> taken = taker.request();
+    context.back(taken, reader -> deliver(deliveries, install, reader, () -> { }), failed ->
+      context.after(Delivery.PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout(), () -> {
+        core.snapshots().undelivered(env.now(), install);
+        context.wake();
+      }));
+  }
+
+  private void deliver(List<Delivery> list, Ready.Install install, SnapshotStore.Reader reader, Runnable installed) {
+    Delivery delivery = new Delivery(context, core.snapshots(), peers, install, reader, installed, ended -> {
+      list.remove(ended);
+      context.wake();
+    });
+    list.add(delivery);
+    delivery.watch();
+  }
+
+  private Stream<Delivery> all() {
+    return Stream.concat(deliveries.stream(), copies.stream());
+  }
+
+  /**
+   * The oldest snapshot that is being sent. The log must keep the entries after it, or the follower would have to start
+   * over. Copies for witnesses do not count: a witness has these entries already.
+   */
+  Optional<SnapshotTransfer> oldest() {
+    return deliveries.stream().map(Delivery::describe).min(Comparator.comparingLong(SnapshotTransfer::index));
+  }
+
+  Stream<SnapshotTransfer> transfers() {
+    return all().map(Delivery::describe);
+  }
+}

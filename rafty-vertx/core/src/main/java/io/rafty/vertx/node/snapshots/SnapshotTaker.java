@@ -1,0 +1,316 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Takes snapshots of the state machine, one at a time and chunk by chunk, while commands go on (Raft paper, section 7;
+ * dissertation, section 5.1). Each server takes its own. A snapshot that fails is given up: nothing is lost,
+ * because the log still has all entries, and the next snapshot begins after as many bytes have been applied again.
+ *
+ * <p>A snapshot is <i>whole</i> if it contains all states. A state on disk is left out, and only made durable where it
+ * is, unless a follower, a witness or a backup needs it.
+ */
+final class SnapshotTaker {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Snapshots owner;
+  private final List<Promise<SnapshotStore.Reader>> waiting = new ArrayList<>();
+  /** The requests for the snapshot that is being taken. */
+  private final List<Promise<SnapshotStore.Reader>> served = new ArrayList<>();
+  private boolean able;
+  private boolean busy;
+  private Optional<Runnable> yielding = Optional.empty();
+  /** The state machine's chunks, until they are closed. */
+  private Future<Optional<ChunkSource>> source = Future.succeededFuture(Optional.empty());
+  private Future<?> reading = Future.succeededFuture();
+  private final Spacing spacing;
+  /** The spacing of whole snapshots for witnesses, where the others leave a state on disk out. */
+  private final Spacing copies;
+  private boolean whole;
+  private boolean replaces;
+  private long size;
+  private boolean warned;
+
+  SnapshotTaker(NodeContext context, RaftCore core, Snapshots owner) {
+    this.context = context;
+    this.core = core;
+    this.owner = owner;
+    this.spacing = new Spacing(context);
+    this.copies = new Spacing(context);
+    this.able = context.store() != SnapshotStore.none();
+  }
+
+  /**
+   * Requests a snapshot that contains everything applied before this call. One that has begun already may lack some of
+   * that, so the request gets the next one. All requests that wait for it share it.
+   */
+  Future<SnapshotStore.Reader> request() {
+    Promise<SnapshotStore.Reader> wish = context.env().promise();
+    waiting.add(wish);
+    context.wake();
+    return wish.future();
+  }
+
+  /** True if a request waits for a snapshot that has not begun yet. */
+  boolean requested() {
+    return !waiting.isEmpty();
+  }
+
+  /** Answers all requests with the newest snapshot, which already contains everything that they need. */
+  void giveNewest() {
+    takeRequests().forEach(this::give);
+  }
+
+  /** No such snapshot can be taken: fails all requests. */
+  void failRequests(Throwable cause) {
+    takeRequests().forEach(wish -> wish.fail(cause));
+  }
+
+  private List<Promise<SnapshotStore.Reader>> takeRequests() {
+    waiting.addAll(take(served));
+    return take(waiting);
+  }
+
+  private static <T> List<T> take(List<T> from) {
+    List<T> all = List.copyOf(from);
+    from.clear();
+    return all;
+  }
+
+  private void give(Promise<SnapshotStore.Reader> wish) {
+    Future<SnapshotStore.Reader> newest = NodeContext.safely(context.store()::newest)
+      .map(found -> found.orElseThrow(() -> new IllegalStateException("the snapshot is gone")));
+    // Not with the context, which drops answers once the node has stopped: the caller must close the file.
+    newest.onComplete(found -> context.env().execute(() -> wish.handle(found)));
+  }
+
+  /**
+   * Called between two commands. Takes a snapshot if enough was applied since the last one, or if requested.
+   *
+   * @param again whether the newest snapshot ends with the same entry, but is not whole
+   */
+  void consider(long appliedBytes, boolean again) {
+    if (!able) {
+      refuse(appliedBytes);
+    } else if (!busy && (spacing.due(appliedBytes) || requested())) {
+      busy = true;
+      whole = requested() || !context.machine().syncs()
+        || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty();
+      replaces = again;
+      size = 0;
+      served.addAll(take(waiting));
+      spacing.begun(appliedBytes);
+      if (whole) {
+        copies.begun(appliedBytes);
+      }
+      SnapshotMeta meta = core.snapshots().next();
+      source = NodeContext.safely(this::capture);
+      context.back(source, chunks -> {
+        if (chunks.isEmpty()) {
+          able = false;
+          failRequests(unable());
+          end();
+        } else {
+          begin(meta, chunks.get());
+        }
+      }, cause -> {
+        close();
+        machineFailed(cause);
+      });
+    }
+  }
+
+  private Future<Optional<ChunkSource>> capture() {
+    return context.machine().snapshot(core.lastApplied(), whole);
+  }
+
+  private void refuse(long appliedBytes) {
+    if (requested()) {
+      failRequests(unable());
+    }
+    if (!warned && spacing.overdue(appliedBytes) && !context.options().isWitness()) {
+      warned = true;
+      owner.warn("no snapshot was taken after " + appliedBytes + " bytes of commands", "the state machine must"
+        + " implement snapshot and restore, and the node needs a snapshot store. To keep the whole log on purpose, set"
+        + " option snapshots.logBytes to 0");
+    }
+  }
+
+  /** Whether the snapshot that began last is whole. */
+  boolean whole() {
+    return whole;
+  }
+
+  /** A snapshot of that size is durable, or was restored. */
+  void stored(long bytes, boolean isWhole) {
+    if (isWhole) {
+      copies.stored(bytes);
+    }
+    if (!isWhole || !context.machine().syncs()) {
+      spacing.stored(bytes);
+    }
+  }
+
+  /** Completes when the state machine has captured its state: a command before that would be in the snapshot. */
+  Future<?> captured() {
+    return source;
+  }
+
+  private UnsupportedOperationException unable() {
+    return new UnsupportedOperationException("server '" + context.options().getNodeId() + "' takes no snapshots: its"
+      + " state machine must implement snapshot and restore, and the node needs a snapshot store");
+  }
+
+  private void begin(SnapshotMeta meta, ChunkSource chunks) {
+    SnapshotStore store = context.store();
+    Future<SnapshotStore.Writer> begun = NodeContext.safely(() -> replaces ? store.replace(meta) : store.create(meta));
+    context.back(begun, writer -> copy(meta, chunks, writer), cause -> {
+      close();
+      giveUp(cause);
+    });
+  }
+
+  private void copy(SnapshotMeta meta, ChunkSource chunks, SnapshotStore.Writer writer) {
+    if (yielding.isPresent()) {
+      close();
+      waiting.addAll(take(served));
+      ask(writer::abort, aborted -> end());
+      return;
+    }
+    Future<Optional<Buffer>> next = NodeContext.safely(chunks::next);
+    reading = next;
+    context.back(next, chunk -> {
+      if (chunk.isPresent()) {
+        size += chunk.get().length();
+        // commands and heartbeats get their turn between two chunks
+        context.ask(() -> writer.write(chunk.get()),
+          written -> context.later(() -> copy(meta, chunks, writer)),
+          cause -> {
+            close();
+            ask(writer::abort, aborted -> giveUp(cause));
+          });
+      } else {
+        close();
+        context.ask(writer::commit, durable -> {
+          stored(size, whole);
+          owner.taken(meta);
+          end();
+          take(served).forEach(this::give);
+        }, cause -> ask(writer::abort, aborted -> giveUp(cause)));
+      }
+    }, cause -> {
+      close();
+      ask(writer::abort, aborted -> machineFailed(cause));
+    });
+  }
+
+  /** Closes the chunks: at the end, after a failure, or because the node stops. */
+  void close() {
+    Future<Optional<ChunkSource>> closing = source;
+    Future<?> last = reading;
+    source = Future.succeededFuture(Optional.empty());
+    if (closing.succeeded() && last.isComplete()) {
+      closing.result().ifPresent(this::close);
+    } else {
+      // the state machine is still at work with them, perhaps on another thread
+      closing.onSuccess(found -> found.ifPresent(chunks -> last.onComplete(over -> close(chunks))));
+    }
+  }
+
+  private void close(ChunkSource chunks) {
+    try {
+      chunks.close();
+    } catch (RuntimeException e) {
+      context.lines().trouble("the chunks of a snapshot could not be closed", e);
+    }
+  }
+
+  private void giveUp(Throwable cause) {
+    failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + cause.getMessage()));
+    owner.storeFailed("a snapshot could not be taken", cause);
+    end();
+  }
+
+  /** A snapshot changes no state, so the state machine is still right. All servers may fail at the same entry. */
+  private void machineFailed(Throwable cause) {
+    String why = "the state machine failed with " + cause;
+    failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + why));
+    owner.warn("a snapshot could not be taken", why);
+    end();
+  }
+
+  private <T> void ask(Supplier<Future<T>> question, Consumer<T> answer) {
+    context.demand(question, answer, "a snapshot could not be taken");
+  }
+
+  /** Runs {@code work}, which writes a leader's snapshot, once no other one is being written. */
+  void yieldTo(Runnable work) {
+    if (busy) {
+      yielding = Optional.of(work);
+    } else {
+      busy = true;
+      work.run();
+    }
+  }
+
+  /** The snapshot store is free again. */
+  void end() {
+    busy = false;
+    Optional<Runnable> waiting = yielding;
+    yielding = Optional.empty();
+    waiting.ifPresent(this::yieldTo);
+  }
+
+  /**
+   * Decides when the next snapshot is due: after {@code logBytes} of commands, but not before as many bytes were
+   * applied as the last one had. So the bytes copied grow with the bytes written, not with the square of the state.
+   */
+  private static final class Spacing {
+
+    /** A smaller snapshot costs too little to wait for. */
+    private static final long SMALL = 1 << 20;
+
+    private final long logBytes;
+    private final boolean stretches;
+    private long bytesAtLast;
+    private long lastSize;
+
+    Spacing(NodeContext context) {
+      this.logBytes = context.options().getSnapshots().getLogBytes();
+      // a log in memory must not grow with the state
+      this.stretches = !context.log().inMemory();
+    }
+
+    boolean due(long appliedBytes) {
+      return logBytes > 0 && appliedBytes - bytesAtLast >= Math.max(logBytes, lastSize);
+    }
+
+    /** Whether the log has grown to twice what a snapshot should have left of it. */
+    boolean overdue(long appliedBytes) {
+      return logBytes > 0 && appliedBytes / 2 >= logBytes;
+    }
+
+    void begun(long appliedBytes) {
+      bytesAtLast = appliedBytes;
+    }
+
+    void stored(long size) {
+      lastSize = stretches && size >= SMALL ? size : 0;
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.events.Events;
+import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/** What a running node does with snapshots: it takes, sends and receives them, and compacts the log afterwards. */
+public final class Snapshots implements Feature {
+
+  private static final int SILENCE_IN_ELECTIONS = 10;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final PendingReplies replies;
+  private final Events events;
+  private final Compaction compaction;
+  private final SnapshotTaker taker;
+  private final SnapshotSender sender;
+  private final SnapshotReceiver receiver;
+  private long appliedBytes;
+  /** The last entry in the newest snapshot that is whole: see {@link SnapshotTaker}. */
+  private long wholeAt;
+
+  public Snapshots(NodeContext context, RaftCore core, PendingReplies replies, Peers peers, Events events,
+                   Optional<SnapshotMeta> newest) {
+    this.context = context;
+    this.core = core;
+    this.replies = replies;
+    this.events = events;
+    this.taker = new SnapshotTaker(context, core, this);
+    this.sender = new SnapshotSender(context, core, peers, taker, this::isWhole);
+    this.receiver = new SnapshotReceiver(context, core, taker, this);
+    this.compaction = new Compaction(context, core, newest, sender::oldest, () -> appliedBytes);
+    if (newest.isPresent()) {
+      wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
+      taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
+      if (wholeAt == 0) {
+        // A whole snapshot needs the log to be applied as far as the databases are. To wait for the next commit could
+        // be for ever, because the follower that needs the snapshot may be needed for that commit.
+        core.appliedState().wasCommitted(context.machine().furthest());
+      }
+    }
+  }
+
+  /** A snapshot of this server's own state is durable. */
+  void taken(SnapshotMeta meta) {
+    if (meta.lastIncludedIndex() != compaction.newest()) {
+      compaction.after(meta);
+    }
+    if (taker.whole()) {
+      wholeAt = meta.lastIncludedIndex();
+      sender.copy(core.snapshots().witnesses(meta), appliedBytes);
+    }
+    events.snapshotStored(meta.lastIncludedIndex(), false);
+  }
+
+  /** A leader's snapshot is durable. */
+  void received(SnapshotMeta meta) {
+    compaction.received(meta);
+    wholeAt = meta.lastIncludedIndex();
+    events.snapshotStored(meta.lastIncludedIndex(), true);
+  }
+
+  /**
+   * A snapshot was given up. A full or failing disk does not stop the node, because the log still has everything that
+   * the snapshot would contain. Any other failure of the store does.
+   */
+  void storeFailed(String what, Throwable cause) {
+    if (!SnapshotStore.mayWorkLater(cause)) {
+      throw new NodeFailedException(what + ": " + cause.getMessage(), cause);
+    }
+    warn(what, cause.getMessage());
+  }
+
+  /** A snapshot was given up, and the next one may work. */
+  void warn(String what, String why) {
+    events.snapshotsFail(what + ", so the log keeps growing: " + why);
+  }
+
+  private boolean isWhole(long index) {
+    return index == wholeAt || !context.machine().syncs() && context.machine().restoredWhole();
+  }
+
+  /**
+   * Called between two commands, with the number of bytes applied so far.
+   *
+   * @return completes when the next command may be applied
+   */
+  public Future<?> consider(long bytes) {
+    appliedBytes = bytes;
+    if (core.snapshots().possible() && core.lastApplied() > compaction.newest()) {
+      taker.consider(appliedBytes, false);
+    } else if (requested() && core.snapshots().possible() && core.lastApplied() == compaction.newest()
+      && !isWhole(compaction.newest())) {
+      taker.consider(appliedBytes, true);
+    } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
+      taker.giveNewest();
+    }
+    return taker.captured();
+  }
+
+  /** Requests a snapshot that contains everything applied before this call. It begins between two commands. */
+  public Future<SnapshotStore.Reader> request() {
+    return taker.request();
+  }
+
+  /** True if such a request waits for its snapshot to begin. */
+  public boolean requested() {
+    return taker.requested();
+  }
+
+  /** The state machine has failed, so no such snapshot can be taken. */
+  public void failRequests(Throwable cause) {
+    taker.failRequests(cause);
+  }
+
+  /** A chunk of a leader's snapshot has arrived. */
+  public Future<InstallSnapshotResponse> receive(InstallSnapshot piece) {
+    return replies.snapshot(call -> receiver.receive(call, piece));
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    ready.installs().forEach(sender::install);
+  }
+
+  @Override
+  public void abandon(String why) {
+    failRequests(new RejectedException(RejectedException.Reason.STOPPED, why));
+    NodeContext.safely(() -> {
+      taker.close();
+      return Future.succeededFuture();
+    });
+  }
+
+  /** Snapshots that this server is sending or receiving. */
+  public List<SnapshotTransfer> transfers() {
+    return Stream.concat(sender.transfers(), receiver.transfer().stream()).toList();
+  }
+
+  @Override
+  public void tick(long now) {
+    receiver.giveUpAfter(now, SILENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout());
+  }
+
+  /** A leader's snapshot has replaced the log, durably. */
+  public void replacedLog(SnapshotMeta meta) {
+    compaction.replaced(meta);
+  }
+
+  /** Restores the state machine from the newest snapshot; {@code done} gets the last entry in that state. */
+  public void restore(LongConsumer done) {
+    Restore.run(context, index -> {
+      taker.stored(context.machine().restoredBytes(), true);
+      done.accept(index);
+      context.wake();
+    }, cause -> {
+      throw cause instanceof NodeFailedException failure ? failure : new NodeFailedException(cause.getMessage(), cause);
+    });
+  }
+}

@@ -1,0 +1,84 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Replica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The leader's part when servers leave. It removes all that have asked in one step, and answers them when that is
+ * committed: until then their votes may be needed, and afterwards there may be no server left that they could ask.
+ *
+ * <p>A leader that leaves removes itself before it hands over. So each change of leader makes the cluster smaller, and
+ * leadership cannot circle among servers that all want to go.
+ */
+final class Departures {
+
+  /** The most requests that wait. The others are told to ask again. */
+  private static final int MOST_WAITING = 4096;
+
+  private record Waiting(long call, ServerId server, long since) {
+  }
+
+  private final Replica replica;
+  private final Seats seats;
+  private final Leaving leaving;
+  private final List<Waiting> waiting = new ArrayList<>();
+
+  Departures(Replica replica, Seats seats, Leaving leaving) {
+    this.replica = replica;
+    this.leaving = leaving;
+    this.seats = seats;
+  }
+
+  /** True if this request is answered later. A copy of a member, at another address, cannot make the member leave. */
+  boolean hold(long call, JoinRequest request) {
+    ServerId server = request.server();
+    return request.leaving() && (request.fresh() || request.clusterId().equals(replica.clusterId()))
+      && !server.equals(replica.self()) && waiting.size() < MOST_WAITING
+      && replica.member(server).map(replica.membership()::addressOf).map(request.address()::equals).orElse(true)
+      && waiting.add(new Waiting(call, server, replica.now()));
+  }
+
+  /** True if a server wants to leave. */
+  boolean any() {
+    return !waiting.isEmpty() || leaving.wanted();
+  }
+
+  /** Answers the requests that are decided, or have waited long enough. */
+  void answer(boolean leads, BiConsumer<Long, Standing> reply) {
+    waiting.removeIf(each -> {
+      boolean removed = replica.wasRemoved(each.server());
+      boolean over = removed || !leads || !replica.recent(each.since());
+      if (over) {
+        reply.accept(each.call(), removed ? Standing.FOREIGN : leads ? Standing.PENDING : Standing.NOT_LEADER);
+      }
+      return over;
+    });
+  }
+
+  /** Servers that leave while they join. The log must name them, or a late copy of their request could admit them. */
+  List<ServerId> neverAdmitted() {
+    return waiting.stream().map(Waiting::server).filter(server -> replica.member(server).isEmpty()).distinct()
+      .limit(Configuration.MOST_REMOVED).toList();
+  }
+
+  /** The members that stay, once they can do without the others. The leader stays until it has a successor. */
+  Optional<List<Member>> remaining(Leadership leader) {
+    List<ServerId> leavers = waiting.stream().map(Waiting::server).distinct().limit(Configuration.MOST_REMOVED - 1)
+      .toList();
+    List<Member> members = replica.configuration().members();
+    List<Member> stay = members.stream().filter(member -> !leavers.contains(member.serverId())).toList();
+    List<Member> heirs = stay.stream().filter(member -> !member.id().equals(replica.selfId())).toList();
+    return Optional.of(heirs).filter(all -> leaving.wanted())
+      .flatMap(all -> seats.amongSurvivors(all, leader)).or(() -> seats.amongSurvivors(stay, leader))
+      .filter(next -> next.size() < members.size() && seats.answerRollCall(next, leader));
+  }
+}

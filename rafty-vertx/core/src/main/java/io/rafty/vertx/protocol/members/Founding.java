@@ -1,0 +1,172 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.protocol.raft.Invariant;
+import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.RecoveredLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * How a cluster is founded. All its servers begin with the same first entry, as if they had agreed on it in term 1.
+ *
+ * <p>Servers found a cluster together only when <em>each</em> configured server has answered that it is fresh, or that
+ * it has founded this cluster with this very server, and all were given the same addresses. So a server that has lost
+ * its disk can never found a running cluster again: another server would answer that it exists. The server is not a
+ * founder any more either, since founders are listed with their incarnations. A leader must add it again.
+ */
+final class Founding {
+
+  /** The term of the first entry. The first leader is elected in the next term. */
+  static final long FIRST_TERM = 1;
+
+  private final Replica replica;
+  private String hold = "";
+
+  Founding(Replica replica) {
+    this.replica = replica;
+  }
+
+  /**
+   * The hard state and the first entry are written together, but a crash can leave one without the other. No other
+   * server has learned of a cluster founded in this way, and a server that was added has acknowledged nothing before
+   * its first entry. So a server without entries is fresh again, but it keeps its identity and its vote.
+   */
+  static RecoveredLog freshWithoutEntries(RecoveredLog recovered) {
+    HardState hard = recovered.hardState();
+    if (hard.fresh() || recovered.lastIndex() > 0) {
+      return recovered;
+    }
+    HardState fresh = new HardState(hard.server(), Configuration.NO_CLUSTER, hard.term(), hard.votedFor());
+    return new RecoveredLog(fresh, 0, recovered.termRuns(), recovered.configurations());
+  }
+
+  /** Founds a cluster with one server, unless it must wait. Returns why it must; empty if it has founded one. */
+  String alone() {
+    if (hold.isEmpty()) {
+      begin(new Configuration(replica.randomId(), List.of(self())));
+    }
+    return hold;
+  }
+
+  /** This server must not found a cluster alone, for this reason; with an empty one, it may. */
+  void hold(String why) {
+    hold = why;
+  }
+
+  /** True if this server has founded its cluster, and has never had another member in it. */
+  boolean stayedAlone() {
+    Configuration own = replica.configuration();
+    // an operator who recovers or restores a cluster has chosen it over the old one
+    return own.everybody().size() == 1 && own.removed().isEmpty() && replica.member(replica.self()).isPresent()
+      && !replica.clusterId().contains(HardState.successorSuffix(""));
+  }
+
+  /** Another cluster has this server's id as a member, and expects it at this address. This holds until a restart. */
+  void claimedBy(String clusterId) {
+    if (replica.fresh()) {
+      hold = "cluster " + clusterId + " calls this server as its member, and has not said where it is: if this lasts,"
+        + " restart this server with the other servers in its peers";
+    } else {
+      replica.retire("this server has founded a second cluster, and has stopped serving: it is a member of cluster "
+        + clusterId + ", which lacks what this server has acknowledged. To join that cluster without those commands,"
+        + " move this data folder aside and restart. To keep this cluster instead, stop the other one, and restart");
+    }
+  }
+
+  /**
+   * Founds a cluster, or joins the one that another server has founded, if all servers agree.
+   *
+   * @param peers   the addresses that this server was given, with its own
+   * @param answers the last answer from each of the other addresses
+   * @param recent  whether the answer from an address is recent: founders are listed with their current incarnations
+   * @return what this server waits for, as a message to the operator; empty once the cluster is founded
+   */
+  String together(List<String> peers, Map<String, JoinResponse> answers, Predicate<String> recent) {
+    List<Configuration> founded = answers.values().stream().filter(answer -> answer.standing() == Standing.FOUNDED)
+      .map(JoinResponse::configuration).distinct().toList();
+    Optional<Configuration> own = founded.stream().filter(this::isMember).findFirst();
+    if (own.isPresent() && founded.size() == 1) {
+      // This server's vote may be the one that is missing: it does not wait for servers that are silent now.
+      begin(own.get());
+      return "";
+    }
+    for (String name : peers) {
+      JoinResponse answer = answers.get(name);
+      if (!name.equals(replica.options().getAddress())) {
+        if (answer == null) {
+          return "waiting for an answer from " + name;
+        }
+        if (answer.standing() != Standing.FRESH && answer.standing() != Standing.FOUNDED) {
+          return "discovered a cluster at " + name + ": waiting for its leader to add this server";
+        }
+        if (!normal(answer.peers()).equals(normal(peers))) {
+          return name + " was given the addresses " + answer.peers() + ", this server " + peers
+            + ": give all servers the same addresses, or start them one after the other";
+        }
+      }
+    }
+    if (!founded.isEmpty()) {
+      return founded.size() > 1
+        ? "two clusters were founded at the same addresses: keep the one that has your data, stop the servers of the"
+          + " other, and move their data folders aside"
+        : "the cluster was founded without this server: waiting for its leader to add it";
+    }
+    if (!peers.get(0).equals(replica.options().getAddress())) {
+      return "waiting for " + peers.get(0) + " to found the cluster";
+    }
+    Optional<String> silent = answers.keySet().stream().filter(recent.negate()).findFirst();
+    return silent.isPresent() ? "waiting for another answer from " + silent.get() : draw(answers);
+  }
+
+  private static List<String> normal(List<String> peers) {
+    return peers.stream().map(Addresses::normal).toList();
+  }
+
+  private boolean isMember(Configuration founded) {
+    return founded.member(replica.selfId()).filter(member -> member.serverId().equals(replica.self())).isPresent();
+  }
+
+  private String draw(Map<String, JoinResponse> answers) {
+    Map<String, Member> members = new TreeMap<>();
+    members.put(replica.selfId(), self());
+    for (Map.Entry<String, JoinResponse> answer : new TreeMap<>(answers).entrySet()) {
+      ServerId server = answer.getValue().server();
+      String id = server.name();
+      // as the server spells its address, or it would seem to have moved
+      String address = answer.getValue().peers().stream().filter(peer -> Addresses.same(peer, answer.getKey()))
+        .findFirst().orElse(answer.getKey());
+      if (members.put(id, founder(server, address)) != null) {
+        return "two servers have the id '" + id + "': give each its own";
+      }
+    }
+    begin(new Configuration(replica.randomId(), new ArrayList<>(members.values())));
+    return "";
+  }
+
+  private Member self() {
+    return founder(replica.self(), replica.options().getAddress());
+  }
+
+  private static Member founder(ServerId server, String address) {
+    return new Member(server.name(), address, MemberRole.VOTER).in(server.incarnation());
+  }
+
+  private void begin(Configuration configuration) {
+    replica.joinCluster(configuration.clusterId(), FIRST_TERM);
+    Invariant.check(replica.log().lastIndex() == 0, "a fresh server has no entries", replica.log().lastIndex(), 0);
+    replica.append(new LogEntry(1, FIRST_TERM, EntryType.CONFIGURATION, configuration.toBuffer()));
+  }
+}

@@ -1,0 +1,361 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.protocol.raft.Progress;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.raft.Replica;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Introduces this server to others: a fresh server until it belongs to a cluster, a member whose address has changed
+ * until the log has the new one, and one that leaves until it is out. It asks the servers that it knows again and
+ * again, so it needs no answer in particular.
+ */
+final class JoinClient {
+
+  private static final String REMOVED = "this server was removed from the cluster, or replaced: stop it";
+
+  /** A member asks the voters, and so many of the other servers in turn: in a large cluster, all may ask at once. */
+  private static final int OTHERS_ASKED = 4;
+
+  private final Replica replica;
+  private final Founding founding;
+  private final CopyCheck copyCheck;
+  private final Leaving leaving;
+  private final Map<String, JoinResponse> answers = new TreeMap<>();
+  private final Map<String, Long> answeredAt = new TreeMap<>();
+  private final TreeSet<String> seeds = new TreeSet<>();
+  private List<String> peers;
+  private boolean seedsKnown;
+  private boolean lonely;
+  private String leaderAddress = "";
+  private long nextRound;
+  private String note = "";
+  private long notedAt;
+  private long advisedAt = Progress.NEVER;
+  private final TreeSet<String> asked = new TreeSet<>();
+  private final TreeSet<String> askedBack = new TreeSet<>();
+  /** The voters that a leader has named. They are needed if that leader goes before this server has the log. */
+  private List<String> namedVoters = List.of();
+  private int othersTurn;
+  private long termAskedToLeave;
+  private String followUpAddress = "";
+  private long followUpAt = Long.MAX_VALUE;
+  private long followUpPause;
+
+  JoinClient(Replica replica, Founding founding, CopyCheck copyCheck, Leaving leaving) {
+    this.replica = replica;
+    this.founding = founding;
+    this.copyCheck = copyCheck;
+    this.leaving = leaving;
+    this.nextRound = replica.now();
+    this.peers = sortedPeers();
+  }
+
+  /** Discovery has returned these addresses of servers. */
+  void seeds(List<String> addresses) {
+    if (!seedsKnown && replica.fresh()) {
+      nextRound = replica.now();
+    }
+    seedsKnown = true;
+    seeds.clear();
+    addresses.stream().filter(address -> !Addresses.same(address, self())).forEach(seeds::add);
+    answers.keySet().retainAll(seeds);
+    peers = sortedPeers();
+  }
+
+  private List<String> sortedPeers() {
+    TreeSet<String> sorted = new TreeSet<>(Comparator.comparing(Addresses::normal));
+    sorted.addAll(seeds);
+    sorted.add(self());
+    return sorted.stream().toList();
+  }
+
+  /** All configured addresses, with this server's own, in an order that does not depend on the case of host names. */
+  List<String> peers() {
+    return peers;
+  }
+
+  /** What this server waits for, in one sentence for the operator; empty if it waits for nothing. */
+  String note() {
+    if (copyCheck.met()) {
+      return copied();
+    }
+    if (!replica.retirement().isEmpty()) {
+      return replica.retirement();
+    }
+    if (!needed()) {
+      return "";
+    }
+    return replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for an answer from " + String.join(", ", asked);
+  }
+
+  private void note(String sentence) {
+    note = sentence;
+    notedAt = replica.now();
+  }
+
+  /** Notes what a leader has answered: usually what the operator should do. */
+  private void advised(String sentence) {
+    note(sentence);
+    advisedAt = replica.now();
+  }
+
+  /** Notes what the server waits for. A recent answer of a leader is kept, because it is more specific. */
+  private void waiting(String sentence) {
+    if (!replica.recent(advisedAt)) {
+      note(sentence);
+    }
+  }
+
+  /** True while this server must introduce itself. Without entries, its admission may still be truncated. */
+  boolean needed() {
+    return replica.fresh() || replica.log().lastIndex() == 0 || lonely || moved() || leaves();
+  }
+
+  private boolean leaves() {
+    return leaving.wanted() && !leaving.removed() && !replica.leaderId().equals(replica.selfId());
+  }
+
+  /** A server that leaves tells each new leader at once. Called once a turn. */
+  void askToLeave() {
+    if (leaves() && termAskedToLeave < replica.term() && !replica.mayBeACopy()) {
+      replica.configuration().member(replica.leaderId()).ifPresent(leader -> {
+        termAskedToLeave = replica.term();
+        nextRound = replica.now() + replica.options().getHeartbeatInterval();
+        introduceTo(replica.membership().addressOf(leader));
+      });
+    }
+  }
+
+  void introduceTo(String address) {
+    replica.send(new Ready.SendJoin(address, copyCheck.introduction(peers())));
+  }
+
+  /**
+   * Asks again soon if the admission of this server is under way, which takes a few round trips. The pauses grow, until
+   * the usual rounds are as quick.
+   */
+  void followUp(String address, JoinResponse response) {
+    boolean underWay = switch (response.standing()) {
+      case NOT_LEADER, PENDING, ACCEPTED, ADDRESS_IN_USE -> replica.log().lastIndex() == 0;
+      default -> false;
+    };
+    if (underWay && followUpAt == Long.MAX_VALUE && followUpPause < replica.options().getHeartbeatInterval()) {
+      followUpAddress = response.leaderAddress().isEmpty() ? address : response.leaderAddress();
+      followUpAt = replica.now() + followUpPause;
+      followUpPause += followUpPause / 2 + 1;
+    }
+  }
+
+  /** The leader is silent, perhaps because this server was removed: the others would know. */
+  void missLeader() {
+    if (!needed() && knowsItself() && !replica.mayBeACopy()) {
+      ask();
+    }
+  }
+
+  long deadline() {
+    long next = needed() ? Math.min(nextRound, followUpAt) : Long.MAX_VALUE;
+    return knowsItself() ? Math.min(next, copyCheck.deadline()) : Long.MAX_VALUE;
+  }
+
+  /** True if this server has nothing to ask or to tell, until its configuration or its leader is lost. */
+  boolean idle() {
+    return knowsItself() && deadline() == Long.MAX_VALUE && !needed() && note().isEmpty();
+  }
+
+  /** True if this server's identity is durable. Before that, others must not learn of it: a crash would change it. */
+  private boolean knowsItself() {
+    return replica.writes().durable().server().equals(replica.self());
+  }
+
+  /**
+   * Time has passed.
+   *
+   * @param nowLonely true if a member has had no leader for long: all others may have moved, or it may have been
+   *                  removed
+   */
+  void tick(boolean nowLonely) {
+    lonely = nowLonely;
+    if (!knowsItself()) {
+      return;
+    }
+    if (replica.now() >= copyCheck.deadline()) {
+      copyCheck.ask();
+    }
+    if (replica.now() >= followUpAt) {
+      followUpAt = Long.MAX_VALUE;
+      if (needed() && !followUpAddress.equals(self())) {
+        introduceTo(followUpAddress);
+      }
+    }
+    if (needed() && replica.now() >= nextRound) {
+      nextRound = replica.now() + interval();
+      askedBack.clear();
+      if (!replica.mayBeACopy()) {
+        introduce();
+      }
+    }
+  }
+
+  /** Learners that only miss their leader ask seldom: they may be many, and no election waits for them. */
+  private long interval() {
+    boolean patient = replica.log().lastIndex() > 0 && !replica.configuration().isVoter(replica.selfId()) && !moved()
+      && !leaves();
+    return patient ? replica.options().getMinElectionTimeout() : replica.options().getHeartbeatInterval();
+  }
+
+  private void introduce() {
+    if (!seedsKnown && replica.fresh()) {
+      note("waiting for discovery to name other servers");
+    } else if (replica.fresh() && seeds.isEmpty()) {
+      note(founding.alone());
+    } else {
+      ask();
+    }
+  }
+
+  /** Introduces this server once to the servers that it knows. */
+  void ask() {
+    asked.clear();
+    asked.add(leaderAddress);
+    TreeSet<String> others = new TreeSet<>(seeds);
+    if (replica.member(replica.self()).isEmpty()) {
+      asked.addAll(namedVoters);
+    }
+    replica.membership().others().forEach(member ->
+      (replica.configuration().isVoter(member.id()) ? asked : others).add(replica.membership().addressOf(member)));
+    others.removeAll(asked);
+    List<String> inTurn = new ArrayList<>(others);
+    if (!replica.fresh() && inTurn.size() > OTHERS_ASKED) {
+      othersTurn += OTHERS_ASKED;
+      Collections.rotate(inTurn, othersTurn);
+      inTurn = inTurn.subList(0, OTHERS_ASKED);
+    }
+    asked.addAll(inTurn);
+    asked.removeAll(List.of(self(), ""));
+    JoinRequest request = copyCheck.introduction(peers());
+    asked.forEach(target -> replica.send(new Ready.SendJoin(target, request)));
+  }
+
+  /**
+   * Does not wait for the next round if an introduction is news for this fresh server: its sender is up now, or has
+   * founded the cluster. Once a round for each, or two servers could keep prompting each other.
+   */
+  void askBack(JoinRequest request) {
+    for (String seed : seeds) {
+      boolean news = Addresses.same(seed, request.address()) && !(request.fresh() && answers.containsKey(seed));
+      if (news && knowsItself() && askedBack.add((request.fresh() ? "up " : "founded ") + seed)) {
+        introduceTo(seed);
+      }
+    }
+  }
+
+  /** A server has answered the introduction. */
+  void answered(String address, JoinResponse response) {
+    if (!needed()) {
+      return;
+    }
+    leaderAddress = response.leaderAddress();
+    if (replica.fresh()) {
+      answeredFresh(address, response);
+    } else if (response.configuration().clusterId().equals(replica.clusterId())) {
+      if (response.standing() == Standing.FOREIGN) {
+        replica.leaveCluster();
+      }
+      switch (response.standing()) {
+        case FOREIGN -> advised(REMOVED);
+        case ID_IN_USE -> elsewhere(response);
+        case ADDRESS_IN_USE -> advised(addressInUse());
+        case UNREACHABLE -> advised(unreachable());
+        default -> waiting(moved() ? "telling the others the new address " + self() : "looking for a leader");
+      }
+    }
+  }
+
+  /** The leader knows a live server with this identity elsewhere: this one at its old address, or a copy. */
+  private void elsewhere(JoinResponse response) {
+    copyCheck.refused(response);
+    if (copyCheck.reachedWhereItWas()) {
+      waiting("the other servers still reach this server at its old address, and keep using it");
+    } else {
+      advised(idInUse());
+    }
+  }
+
+  private void answeredFresh(String address, JoinResponse response) {
+    if (response.standing() == Standing.PENDING || response.standing() == Standing.ACCEPTED) {
+      namedVoters = response.configuration().members().stream().filter(member -> member.role().votes())
+        .map(Member::address).toList();
+    }
+    if (seeds.contains(address)) {
+      answers.put(address, response);
+      answeredAt.put(address, replica.now());
+    }
+    switch (response.standing()) {
+      case FRESH, FOUNDED -> waiting(founding.together(peers(), answers, this::isRecent));
+      case ACCEPTED -> {
+        replica.joinCluster(response.configuration().clusterId(), response.term());
+        followUpAt = Long.MAX_VALUE;
+        followUpPause = 0;
+      }
+      case NOT_LEADER -> waiting(response.leaderAddress().isEmpty()
+        ? "discovered a cluster that has no leader now"
+        : "asking the leader at " + response.leaderAddress() + " to add this server");
+      case PENDING -> advised("the leader at " + address + " is adding this server to the cluster");
+      case FOREIGN -> advised(REMOVED);
+      case ID_IN_USE -> advised(idInUse());
+      case ADDRESS_IN_USE -> advised(addressInUse());
+      case UNREACHABLE -> advised(unreachable());
+      case OTHER_APPLICATION -> advised("the server at " + address + " runs another application: correct the peers");
+    }
+  }
+
+  /** False for an old answer: that server may have lost its disk since, and have a new identity. */
+  private boolean isRecent(String address) {
+    return replica.recent(answeredAt.get(address));
+  }
+
+  private String unreachable() {
+    if (Addresses.meansHere(leaderAddress) && !Addresses.meansHere(self())) {
+      return "the leader's address is " + leaderAddress + ", which only its own machine can reach: set the"
+        + " leader's address to one at which the others reach it";
+    }
+    return Addresses.meansHere(self()) && !Addresses.meansHere(leaderAddress)
+      ? "this server's address is " + self() + ", which other machines cannot reach: set it to an address at"
+        + " which they reach this server"
+      : "the leader does not reach this server at " + self() + ": set its address to one at which the others reach it";
+  }
+
+  private String idInUse() {
+    return "the cluster has another server '" + replica.selfId() + "' that is running: give this one an id"
+      + (replica.fresh() ? " of its own" : " and an empty data folder of its own");
+  }
+
+  private String copied() {
+    return "this server is a copy, and takes no part: the server whose data folder it has is running. Give this one an"
+      + " id and an empty data folder of its own. To move the other one here, stop it first and copy its folder again";
+  }
+
+  private String addressInUse() {
+    return "another member is running at " + self() + ": set this server's address to one at which the others reach it";
+  }
+
+  private boolean moved() {
+    return Admission.moved(replica).isPresent();
+  }
+
+  private String self() {
+    return replica.options().getAddress();
+  }
+}

@@ -1,0 +1,273 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.protocol.raft.ElectionTimer;
+import io.rafty.vertx.protocol.raft.LeaderPreference;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who belongs to the cluster, and who votes. A server asks through {@link JoinClient}, {@link Founding} and {@link
+ * Leaving}. A leader decides through {@link Admission}, {@link Departures}, {@link Promotion}, {@link Seats} and {@link
+ * Reconfiguration}, all under the same {@link ChangeRules}.
+ *
+ * <p>Members seldom change. While none of these parts has work, the manager rests, and turns pass it by.
+ */
+public final class MemberManager {
+
+  private final Replica replica;
+  private final Leaving leaving;
+  private final CopyCheck copyCheck;
+  private final Founding founding;
+  private final JoinClient joinClient;
+  private final Greetings greetings;
+  private final Seats seats;
+  private final ChangeRules rules;
+  private final Admission admission;
+  private final Departures departures;
+  private final Promotion promotion;
+  private final Reconfiguration reconfiguration;
+  private final Skipping skipping;
+  /** Whether anything has happened that a change of members may wait for. */
+  private boolean news;
+  /** The configuration with which the rest began; null after any input. */
+  private @Nullable Configuration restingIn;
+  private int restingPriority;
+
+  /**
+   * Creates the manager of one server.
+   *
+   * @param process a random number that a copy of this server does not have
+   * @param known   true if others may know this server from an earlier process
+   */
+  public MemberManager(Replica replica, ElectionTimer timer, LeaderPreference preference, long process, boolean known) {
+    this.replica = replica;
+    this.leaving = new Leaving(replica, known);
+    this.copyCheck = new CopyCheck(replica, leaving, process);
+    this.founding = new Founding(replica);
+    this.joinClient = new JoinClient(replica, founding, copyCheck, leaving);
+    this.greetings = new Greetings(replica, joinClient, timer);
+    this.seats = new Seats(replica);
+    this.rules = new ChangeRules(replica, seats);
+    this.admission = new Admission(replica, rules, copyCheck);
+    this.departures = new Departures(replica, seats, leaving);
+    this.promotion = new Promotion(replica, rules);
+    this.reconfiguration = new Reconfiguration(replica, rules, seats);
+    this.skipping = new Skipping(replica, rules, preference);
+  }
+
+  /** The log with which a server begins: see {@link Founding#freshWithoutEntries}. */
+  public static RecoveredLog recover(RecoveredLog recovered) {
+    return Founding.freshWithoutEntries(recovered);
+  }
+
+  /** A request to skip an entry. It is sent as a membership change, so that an earlier release rejects it. */
+  public static Buffer skipRequest(long index) {
+    return Buffer.buffer(Skipping.SKIP + index);
+  }
+
+  /** The server can be reached from now on, and tells the others. */
+  public void greet() {
+    restingIn = null;
+    greetings.begin();
+  }
+
+  /** Discovery has returned these addresses. */
+  public void seeds(List<String> addresses) {
+    restingIn = null;
+    joinClient.seeds(addresses);
+  }
+
+  /** Tells the server at that address where this one is. */
+  public void introduceTo(String address) {
+    joinClient.introduceTo(address);
+  }
+
+  /** True if this server knows no other one, and has no cluster or the one that it has founded. */
+  public boolean alone() {
+    return replica.fresh() ? joinClient.peers().size() == 1 : founding.stayedAlone();
+  }
+
+  /** This server must not found a cluster alone, for this reason; with an empty one, it may. */
+  public void holdFounding(String why) {
+    founding.hold(why);
+  }
+
+  /** Another cluster has this server's id as a member, and expects it at this address. */
+  public void claimedBy(String clusterId) {
+    restingIn = null;
+    founding.claimedBy(clusterId);
+  }
+
+  /** From now on, this server asks to be removed. */
+  public void leave(long now) {
+    replica.now(now);
+    restingIn = null;
+    leaving.begin();
+  }
+
+  /** True if this server wants to leave, and no other one needs it any more. */
+  public boolean hasLeft() {
+    return !resting() && leaving.over();
+  }
+
+  /** True if it is certain that this server is no longer a member. */
+  public boolean removed() {
+    return !resting() && leaving.removed();
+  }
+
+  /** True if another process was found to have this server's identity. */
+  public boolean isCopy() {
+    return copyCheck.met();
+  }
+
+  /** What this server waits for, in one sentence for the operator; empty if it waits for nothing. */
+  public String note() {
+    return resting() ? "" : joinClient.note();
+  }
+
+  /** A server introduces itself. */
+  public void receive(long call, JoinRequest request, Optional<Leadership> leadership) {
+    restingIn = null;
+    leaving.introduced();
+    if (leadership.isPresent() && departures.hold(call, request)) {
+      news = true;
+    } else {
+      admission.answer(call, request, joinClient.peers(), leadership);
+    }
+    greetings.received(request, leadership);
+  }
+
+  /** A server has answered an introduction, or a question whether it is at that address. */
+  public void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
+    restingIn = null;
+    news |= admission.hasApplicants();
+    leaving.answered(response, copyCheck.met());
+    copyCheck.answered(address, response);
+    admission.answered(address, response, leadership);
+    joinClient.answered(address, response);
+    greetings.answered(address, response);
+  }
+
+  /** The server at that address has not answered. */
+  public void lost(String address) {
+    restingIn = null;
+    copyCheck.settled(address);
+  }
+
+  /** An operator asks this leader to change the members, or to skip an entry. Throws if that is not possible. */
+  public void change(long call, Buffer request, Leadership leader) {
+    restingIn = null;
+    if (Skipping.isWish(request)) {
+      skipping.begin(call, request);
+    } else {
+      reconfiguration.begin(call, MembershipChange.fromBuffer(request), leader);
+    }
+  }
+
+  /** This server was removed, and has asked a successor to take over. */
+  public void handingOver() {
+    leaving.handingOver();
+  }
+
+  /** A message of this leader was answered, or lost. */
+  public void settled(AppendEntries sent) {
+    if (sent.timeoutNow()) {
+      leaving.handedOver();
+    }
+  }
+
+  /** A write is durable. */
+  public void persisted() {
+    if (!resting()) {
+      greetings.persisted();
+    }
+  }
+
+  /** This server has granted a pre-vote to another one. */
+  public void giveWay() {
+    greetings.giveWay();
+  }
+
+  /** The election timeout is over. */
+  public void missLeader() {
+    greetings.missLeader();
+  }
+
+  /** When {@link #tick} must be called next. */
+  public long deadline() {
+    return resting() ? Long.MAX_VALUE : joinClient.deadline();
+  }
+
+  /** Time has passed; {@code lonely} is true if this server has had no leader for long. */
+  public void tick(boolean lonely) {
+    assert !resting() || idle() : "a part has got work while the manager was resting";
+    restingIn = null;
+    joinClient.tick(lonely);
+  }
+
+  /** At each tick of a leader: records its new address, and promotes learners that have caught up. */
+  public void tend(Leadership leader) {
+    restingIn = null;
+    news = true;
+    if (!rules.busy(leader) && !departures.any()) {
+      admission.withLeaderMoved(leader).or(() -> seats.managed() ? Optional.empty() : promotion.next(leader))
+        .ifPresent(next -> rules.change(leader, next));
+    }
+  }
+
+  /** Continues the changes in progress, and begins those that do not wait for a tick. Called once a turn. */
+  public void advance(Optional<Leadership> leadership) {
+    if (resting() && !(leadership.isPresent() && leadership.get().hasNews())) {
+      return;
+    }
+    joinClient.askToLeave();
+    reconfiguration.advance(leadership);
+    skipping.advance(leadership);
+    if (leadership.isEmpty()) {
+      admission.forgetApplicants();
+    }
+    if (leadership.isEmpty() || leadership.get().takeNews() || news || leaving.wanted() || seats.calling()) {
+      news = false;
+      departures.answer(leadership.isPresent(),
+        (call, standing) -> replica.reply(admission.reply(call, standing, List.of())));
+      leadership.filter(leader -> !leader.changePending() && leader.hasQuorum()).ifPresent(this::beginChange);
+    }
+    restingIn = idle() ? replica.configuration() : null;
+    restingPriority = replica.priority();
+  }
+
+  /** Servers that leave come first, then better voters, then new servers. */
+  private void beginChange(Leadership leader) {
+    List<ServerId> strangers = departures.neverAdmitted();
+    if (!strangers.isEmpty()) {
+      rules.change(leader, replica.configuration().barring(strangers));
+      return;
+    }
+    Optional<List<Member>> next = departures.any() ? departures.remaining(leader)
+      : seats.managed() && !rules.reserved() ? seats.improved(leader) : Optional.empty();
+    next.ifPresentOrElse(members -> rules.changeTo(members, leader), () -> admission.admit(leader));
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private boolean resting() {
+    return restingIn == replica.configuration() && restingPriority == replica.priority();
+  }
+
+  private boolean idle() {
+    return replica.membership().index() <= replica.commitIndex() && !replica.configuration().joint() && !news
+      && !leaving.removed() && !departures.any() && !admission.hasApplicants() && !rules.reserved() && !seats.calling()
+      && skipping.idle() && joinClient.idle() && greetings.idle();
+  }
+}

@@ -1,0 +1,238 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Progress;
+import io.rafty.vertx.protocol.raft.Quorum;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.raft.Replica;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Changes any number of members in one step, by joint consensus (Raft paper, section 6; dissertation, section 4.3). New
+ * servers join as learners, as they would without the change: until they have caught up, an operator's mistake changes
+ * nothing. Then the leader appends C<sub>old,new</sub>, and once that is committed, the current leader appends
+ * C<sub>new</sub>.
+ */
+final class Reconfiguration {
+
+  private static final class Plan {
+
+    private final long call;
+    private final MembershipChange change;
+    private final long term;
+    private final long deadline;
+    private final Set<ServerId> caughtUp = new HashSet<>();
+    private Optional<RejectedException> refusal = Optional.empty();
+    private long readySince = Progress.NEVER;
+    /** The index of the entry with which the change takes effect; 0 if there is none yet. */
+    private long entry;
+
+    private Plan(long call, MembershipChange change, long term, long deadline) {
+      this.call = call;
+      this.change = change;
+      this.term = term;
+      this.deadline = deadline;
+    }
+  }
+
+  private final Replica replica;
+  private final ChangeRules rules;
+  private final Seats seats;
+  private Optional<Plan> plan = Optional.empty();
+
+  Reconfiguration(Replica replica, ChangeRules rules, Seats seats) {
+    this.replica = replica;
+    this.rules = rules;
+    this.seats = seats;
+  }
+
+  /** Begins a change, which waits for a smaller one in progress. Throws if it is not possible. */
+  void begin(long call, MembershipChange change, Leadership leader) {
+    if (plan.isPresent() || leader.transferring() || !leader.established()) {
+      throw replica.changeInProgress();
+    }
+    checkMembers(change, leader);
+    checkAddresses(change, leader);
+    rules.check(target(change, leader), change.force(), change.add().keySet(), leader);
+    plan = Optional.of(new Plan(call, change, replica.term(), replica.operationDeadline()));
+    rules.reserve(true);
+    leader.storing().forgetProof();
+  }
+
+  /** Rejects the removal of unknown members only; to be retried if an unfinished change has removed them. */
+  private void checkMembers(MembershipChange change, Leadership leader) {
+    if (change.add().isEmpty() && !change.remove().isEmpty()
+      && change.remove().stream().allMatch(id -> replica.configuration().member(id).isEmpty())) {
+      if (rules.busy(leader)) {
+        throw replica.changeInProgress();
+      }
+      throw replica.invalid("'" + String.join("', '", change.remove())
+        + (change.remove().size() == 1 ? "' is not a member of the cluster" : "' are not members of the cluster"));
+    }
+  }
+
+  /** Rejects a new server at the address of another one, even if that one leaves in the same step. */
+  private void checkAddresses(MembershipChange change, Leadership leader) {
+    Map<String, String> ids = new TreeMap<>();
+    replica.configuration().members().stream()
+      .filter(member -> !change.remove().contains(member.id()) || leader.mayBeAlive(member.id()))
+      .forEach(member -> ids.put(Addresses.normal(replica.membership().addressOf(member)), member.id()));
+    change.add().forEach((id, address) -> {
+      if (Addresses.meansHere(address) && !Addresses.meansHere(replica.options().getAddress())) {
+        throw replica.invalid("server '" + id + "' cannot be at " + address + ": each server takes that for its own"
+          + " machine. Name an address at which the others reach '" + id + "'");
+      }
+      String other = ids.put(Addresses.normal(address), id);
+      if (other != null && !other.equals(id)) {
+        throw replica.invalid("server '" + id + "' cannot be at " + address + ": server '" + other + "' is there."
+          + " Name an address at which the others reach '" + id + "', or stop '" + other + "' first if it is to be"
+          + " replaced");
+      }
+    });
+  }
+
+  /** Continues the change in progress, if possible. Called once a turn, on leaders and others. */
+  void advance(Optional<Leadership> leadership) {
+    leadership.filter(Leadership::mayLeaveJoint)
+      .ifPresent(leader -> rules.change(leader, replica.configuration().afterJoint()));
+    plan.ifPresent(pending -> {
+      boolean leads = leadership.isPresent() && replica.term() == pending.term;
+      if (pending.refusal.isEmpty() && achieved(pending.change)) {
+        over(new Ready.OperationReply(pending.call, replica.configuration().toBuffer()));
+      } else if (replaced(pending) || pending.entry == 0 && !leads) {
+        over(new Ready.Refusal(pending.call, new RejectedException(Reason.NOT_LEADER,
+          "the change was not made, because leadership was lost: try again", replica.leaderId())));
+      } else if (pending.refusal.isPresent() || replica.now() >= pending.deadline) {
+        giveUp(pending);
+      } else if (pending.entry == 0 && !leadership.get().changePending()) {
+        prepare(pending, leadership.get());
+      }
+    });
+  }
+
+  private boolean replaced(Plan pending) {
+    return pending.entry > replica.log().baseIndex() && pending.entry <= replica.commitIndex()
+      && replica.log().termAt(pending.entry) != pending.term;
+  }
+
+  private boolean achieved(MembershipChange change) {
+    Configuration now = replica.configuration();
+    return !now.joint() && replica.membership().index() <= replica.commitIndex()
+      && change.add().keySet().stream().allMatch(id -> now.isVoter(id) && now.member(id).orElseThrow().since() == 0)
+      && change.remove().stream().allMatch(id -> now.member(id).isEmpty());
+  }
+
+  /** Ends a change that takes too long. If it has an entry, that may still take effect, under another leader, too. */
+  private void giveUp(Plan pending) {
+    over(pending.entry == 0
+      ? new Ready.Refusal(pending.call, pending.refusal.orElseGet(() -> behind(pending)))
+      : new Ready.UnknownReply(pending.call,
+        "the membership change has begun, but was not committed in time; it may still take effect"));
+  }
+
+  private RejectedException behind(Plan pending) {
+    List<String> behind = pending.change.add().keySet().stream().filter(id -> !replica.configuration().isVoter(id))
+      .filter(id -> replica.configuration().member(id).filter(member -> pending.caughtUp.contains(member.serverId()))
+        .isEmpty()).toList();
+    List<String> absent = behind.stream().filter(id -> replica.configuration().member(id).isEmpty()).toList();
+    if (behind.isEmpty()) {
+      return new RejectedException(Reason.CHANGE_NOT_MADE, "the change was not made, and no member was removed: too few"
+        + " of the voters that would remain showed in time that they are alive. Check them, then try again",
+        replica.leaderId());
+    }
+    return new RejectedException(Reason.CHANGE_NOT_MADE, "the change was not made, and no member was removed."
+      + " Servers that did not catch up in time: " + behind + (absent.isEmpty() ? "" : "; not found at all: " + absent)
+      + ". Make sure that each runs, has the address of a member among its peers, and has its old data folder moved"
+      + " aside if it was removed before. Then try again",
+      replica.leaderId());
+  }
+
+  private void over(Ready.Reply reply) {
+    plan = Optional.empty();
+    rules.reserve(false);
+    replica.reply(reply);
+  }
+
+  private void prepare(Plan pending, Leadership leader) {
+    // an idle leader would notice too late that a server has caught up, or that the time is over
+    leader.wake();
+    boolean ready = true;
+    for (String id : pending.change.add().keySet()) {
+      ready &= replica.configuration().member(id).filter(member -> isReady(member, pending, leader)).isPresent();
+    }
+    if (ready) {
+      decide(pending, leader);
+    }
+  }
+
+  /** True if a server to be added is a voter, or has caught up once and has not been silent since. */
+  private boolean isReady(Member member, Plan pending, Leadership leader) {
+    if (!member.role().votes() && !leader.heardRecently(member.id())) {
+      pending.caughtUp.remove(member.serverId());
+    } else if (member.role().votes() || leader.progress(member.id()).filter(rules::caughtUp).isPresent()) {
+      pending.caughtUp.add(member.serverId());
+    }
+    return pending.caughtUp.contains(member.serverId());
+  }
+
+  private void decide(Plan pending, Leadership leader) {
+    List<Member> target = target(pending.change, leader);
+    try {
+      rules.check(target, pending.change.force(), List.of(), leader);
+    } catch (RejectedException e) {
+      pending.refusal = Optional.of(e);
+      return;
+    }
+    Configuration next = replica.configuration().jointWith(target).afterJoint();
+    if (pending.change.force() || isAlive(next, pending, leader)) {
+      pending.entry = rules.changeTo(target, leader);
+    }
+  }
+
+  /** True if the votes of removed members pass to learners. An operator who adds or forces has chosen the voters. */
+  private boolean passesVotesOn(MembershipChange change) {
+    return seats.managed() && change.add().isEmpty() && !change.force();
+  }
+
+  /**
+   * Asks the remaining voters once more whether they are alive, and can store. One that was heard from a moment ago
+   * may have failed since, and the majority may depend on the very server that is to be removed.
+   */
+  private boolean isAlive(Configuration next, Plan pending, Leadership leader) {
+    if (passesVotesOn(pending.change)) {
+      return seats.answerRollCall(next.members(), leader);
+    }
+    if (pending.readySince == Progress.NEVER) {
+      pending.readySince = replica.now();
+    }
+    long proof = leader.storing().proofFor(next.voters());
+    return Quorum.of(next, id -> id.equals(replica.selfId()) || (leader.matchIndex(id) >= proof
+      && leader.progress(id).filter(each -> each.confirmed().sentAt() >= pending.readySince).isPresent()));
+  }
+
+  /** The members after the change, with those that have not joined yet. */
+  private List<Member> target(MembershipChange change, Leadership leader) {
+    Configuration members = replica.configuration();
+    for (Map.Entry<String, String> added : change.add().entrySet()) {
+      if (members.member(added.getKey()).isEmpty()) {
+        members = members.with(new Member(added.getKey(), added.getValue(), MemberRole.LEARNER));
+      }
+    }
+    List<Member> target = members.members().stream().filter(member -> !change.remove().contains(member.id()))
+      .map(member -> change.add().containsKey(member.id()) ? member.as(member.role().caughtUp()).since(0) : member)
+      .toList();
+    return passesVotesOn(change) ? seats.among(target, leader).orElse(target) : target;
+  }
+}

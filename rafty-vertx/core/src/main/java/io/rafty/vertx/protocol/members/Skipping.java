@@ -1,0 +1,98 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.protocol.raft.AppliedState;
+import io.rafty.vertx.protocol.raft.LeaderPreference;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.raft.Replica;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets an operator skip a command that the state machine cannot apply. All servers must skip it or none, so the
+ * decision is made like a membership change, except that it takes effect only once it is committed.
+ */
+final class Skipping {
+
+  /** Precedes the index in an operator's request. */
+  static final String SKIP = "skip ";
+
+  private record Wish(long call, long index, long term, long deadline, boolean begun) {
+  }
+
+  private final Replica replica;
+  private final AppliedState applied;
+  private final ChangeRules rules;
+  private final LeaderPreference preference;
+  private Optional<Wish> wish = Optional.empty();
+
+  Skipping(Replica replica, ChangeRules rules, LeaderPreference preference) {
+    this.replica = replica;
+    this.applied = replica.applied();
+    this.rules = rules;
+    this.preference = preference;
+  }
+
+  static boolean isWish(Buffer body) {
+    return body.toString().startsWith(SKIP);
+  }
+
+  boolean idle() {
+    return wish.isEmpty();
+  }
+
+  void begin(long call, Buffer body) {
+    long index = Long.parseLong(body.toString().substring(SKIP.length()));
+    if (applied.passedOver().contains(index)) {
+      replica.reply(new Ready.OperationReply(call, replica.configuration().toBuffer()));
+      return;
+    }
+    if (replica.options().isWitness() || wish.isPresent()) {
+      throw replica.changeInProgress();
+    }
+    if (index <= applied.lastApplied()) {
+      throw replica.invalid("server '" + replica.selfId() + "', the leader, has applied entry " + index + ", so the"
+        + " command can be applied, and the fault is in the server that fails at it. Correct that server, and restart"
+        + " it");
+    }
+    if (index != applied.failedAt()) {
+      throw replica.invalid("the state machine of server '" + replica.selfId() + "', the leader, "
+        + (applied.failedAt() > 0 ? "has failed at entry " + applied.failedAt() : "has failed at no entry")
+        + ", and only an entry at which the leader has failed can be skipped, not entry " + index);
+    }
+    if (applied.cure() == AppliedState.Cure.UPGRADE) {
+      throw replica.invalid("entry " + index + " comes from a newer version, which may have acknowledged it, so it must"
+        + " not be skipped: upgrade the servers, or start one that has that version");
+    }
+    wish = Optional.of(new Wish(call, index, replica.term(), replica.operationDeadline(), false));
+  }
+
+  /** Continues the operator's request, if possible. Called once a turn, on leaders and others. */
+  void advance(Optional<Leadership> leadership) {
+    wish.ifPresent(pending -> {
+      boolean leads = leadership.isPresent() && replica.term() == pending.term();
+      if (applied.passedOver().contains(pending.index())) {
+        over(new Ready.OperationReply(pending.call(), replica.configuration().toBuffer()));
+      } else if (!leads || replica.now() >= pending.deadline()) {
+        over(pending.begun() ? new Ready.UnknownReply(pending.call(), "the decision to skip entry " + pending.index()
+          + " was not committed in time; it may still take effect")
+          : new Ready.Refusal(pending.call(), new RejectedException(Reason.CHANGE_NOT_MADE, "entry "
+            + pending.index() + " was not skipped: another server may be able to apply it, or another change is in"
+            + " progress. Try again", replica.leaderId())));
+      } else if (!pending.begun() && !rules.busy(leadership.get()) && !preference.mayBeRelieved(leadership.get())) {
+        Configuration next = replica.configuration().skipping(List.of(pending.index()));
+        wish = Optional.of(new Wish(pending.call(), pending.index(), pending.term(), pending.deadline(), true));
+        rules.change(leadership.get(), next);
+      }
+    });
+  }
+
+  private void over(Ready.Reply reply) {
+    wish = Optional.empty();
+    replica.reply(reply);
+  }
+}

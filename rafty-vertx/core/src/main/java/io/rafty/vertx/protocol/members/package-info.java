@@ -1,0 +1,2 @@
+/** Founding, joining, leaving and choosing voters, behind {@link io.rafty.vertx.protocol.members.MemberManager}. */
+package io.rafty.vertx.protocol.members;

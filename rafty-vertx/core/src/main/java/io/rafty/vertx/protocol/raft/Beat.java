@@ -1,0 +1,25 @@
+package io.rafty.vertx.protocol.raft;
+
+import io.rafty.vertx.RaftOptions;
+
+/**
+ * Lets the timers of a server's groups fall due together, so that they share one wake-up of their event loop, and their
+ * messages one write. The groups need not know each other for this, since they read the same clock.
+ *
+ * @param shared false for a node that is not one of several groups
+ */
+public record Beat(boolean shared) {
+
+  /** Precedes the name of a group in the address of its node. */
+  public static final String GROUPS = "/groups/";
+
+  /** The beat of the node that has these options. */
+  public static Beat of(RaftOptions options) {
+    return new Beat(options.getAddress().contains(GROUPS));
+  }
+
+  /** For a group, the last multiple of {@code step} up to {@code time}; otherwise that time itself. */
+  public long atOrBefore(long time, long step) {
+    return shared && step > 1 ? time - Math.floorMod(time, step) : time;
+  }
+}

@@ -1,0 +1,198 @@
+package io.rafty.vertx.protocol.raft;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import java.util.Comparator;
+import java.util.List;
+
+/** The election timeout, and whether this server has heard from a leader recently (Raft paper, section 5.2). */
+public final class ElectionTimer {
+
+  private static final int LONELY_TIMEOUTS = 4;
+
+  /** After how many election timeouts a follower prepares its connections to the other voters again. */
+  private static final int READY_TIMEOUTS = 4;
+
+  /** How often a server that doubts its leader asks the others before it waits a full timeout again. */
+  private static final int QUESTIONS = 4;
+
+  /** Voters take turns to ask, so that votes do not split. A turn is this fraction of a heartbeat interval. */
+  private static final int TURNS_PER_HEARTBEAT = 5;
+
+  /** After this fraction of a turn, the others have probably noticed the loss; after half a turn, almost surely. */
+  private static final int EARLY = 10;
+
+  private final Replica replica;
+  private final Beat beat;
+  private long heardFromLeader;
+  private long electionDeadline;
+  private int times = 1;
+  private boolean doubtful;
+  private int questions;
+  private long readyUntil;
+
+  public ElectionTimer(Replica replica) {
+    this.replica = replica;
+    beat = Beat.of(replica.options());
+    heardFromLeader = replica.now();
+    readyUntil = replica.now();
+    renew();
+    if (!replica.options().isLeaseReads()) {
+      hurryIfAlone();
+    }
+  }
+
+  /** When to check the timeout. A group first does so on the beat before it, and nearly always finds it renewed. */
+  public long deadline() {
+    long early = beat.atOrBefore(electionDeadline, times * replica.options().getHeartbeatInterval());
+    return early > replica.now() ? early : electionDeadline;
+  }
+
+  /** Opens connections to the other voters early, so that an election need not wait for them. */
+  private void getReady() {
+    readyUntil = replica.now() + READY_TIMEOUTS * replica.options().getMinElectionTimeout();
+    if (replica.mayCampaign()) {
+      Election.prepare(replica);
+    }
+  }
+
+  public boolean lost() {
+    return replica.now() >= electionDeadline;
+  }
+
+  /** The leader was heard from. */
+  public void heard() {
+    heardFromLeader = replica.now();
+    doubtful = false;
+    renew();
+    if (replica.now() >= readyUntil) {
+      getReady();
+    }
+  }
+
+  /**
+   * There is a sign that the leader is gone. This server asks the others much earlier than it otherwise would, and no
+   * longer refuses candidates. A false alarm does no harm, because a majority must have lost the leader. With leases,
+   * the server still waits as long as it has promised.
+   */
+  public void doubt() {
+    if (doubtful) {
+      return;
+    }
+    doubtful = true;
+    questions = QUESTIONS;
+    long earliest = replica.options().isLeaseReads()
+      ? heardFromLeader + times * replica.options().getMinElectionTimeout() : replica.now();
+    if (replica.applied().farBehind()) {
+      // after all questions of the others
+      earliest += QUESTIONS * turn() * successors().size();
+    }
+    electionDeadline = Math.min(electionDeadline, earliest + turn() / EARLY + turn() * place(replica.selfId()));
+    getReady();
+  }
+
+  /** Called when the timeout is over. True if the server has doubts, and the leader was not silent too long. */
+  public boolean asksInDoubt() {
+    int left = questions;
+    renew();
+    if (left == 0) {
+      return false;
+    }
+    questions = left - 1;
+    if (questions == QUESTIONS - 1) {
+      electionDeadline = replica.now() + turn() / 2 - turn() / EARLY;
+    } else if (questions > 0) {
+      electionDeadline = replica.now() + turn() * successors().size();
+    }
+    return true;
+  }
+
+  /**
+   * This server has granted another one's pre-vote, so that one is about to campaign. If this server has doubts, too,
+   * it postpones its own campaign. Both may have asked at the same time: unless one of them gives way, each votes for
+   * itself and none wins.
+   *
+   * @return true if this server gives way
+   */
+  public boolean letPass(String candidateId) {
+    if (doubtful && questions > 0) {
+      electionDeadline = Math.max(electionDeadline, replica.now() + turn() * successors().size());
+    }
+    return place(candidateId) < place(replica.selfId());
+  }
+
+  /** Shortens the wait after this server gave way, since the other candidate may have failed meanwhile. */
+  public void askAgainSoon() {
+    electionDeadline = Math.min(electionDeadline, replica.now() + turn() * successors().size());
+  }
+
+  /** The number of voters that campaign before this one: higher priorities are first, witnesses last. */
+  private int place(String id) {
+    List<String> successors = successors();
+    int place = successors.indexOf(id);
+    return place < 0 ? successors.size() : place;
+  }
+
+  private List<String> successors() {
+    return replica.configuration().members().stream()
+      .filter(member -> member.role().votes() && !member.id().equals(replica.leaderId()))
+      .sorted(Comparator.comparing((Member member) -> member.role() == MemberRole.WITNESS)
+        .thenComparing(Member::priority, Comparator.reverseOrder()))
+      .map(Member::id).toList();
+  }
+
+  private long turn() {
+    return Math.max(1, replica.options().getHeartbeatInterval() / TURNS_PER_HEARTBEAT);
+  }
+
+  public void renew() {
+    times = 1;
+    questions = 0;
+    electionDeadline = replica.now() + replica.electionTimeout();
+  }
+
+  /** The leader is idle, and sends heartbeats {@code factor} times less often. Called right after it was heard from. */
+  public void stretch(int factor) {
+    if (factor > 1) {
+      times = factor;
+      electionDeadline = replica.now() + (electionDeadline - replica.now()) * factor;
+    }
+  }
+
+  /** The leader may be gone: ends a longer wait for an idle leader, and wakes it. False if there was none. */
+  public boolean wake() {
+    boolean stretched = times > 1;
+    if (stretched) {
+      renew();
+      Election.rouse(replica);
+    }
+    return stretched;
+  }
+
+  /** No leader exists: waits only for the turns of so many other voters. */
+  public void hurry(long turns) {
+    electionDeadline = Math.min(electionDeadline, replica.now() + turn() * turns);
+  }
+
+  /** Ends the wait if this server is the only voter. */
+  public void hurryIfAlone() {
+    if (Quorum.of(replica.configuration(), replica.selfId()::equals)) {
+      electionDeadline = replica.now();
+    }
+  }
+
+  /** True if there has been no leader for so long that something must be wrong. */
+  public boolean lonely() {
+    return replica.now() - heardFromLeader > LONELY_TIMEOUTS * replica.options().getMaxElectionTimeout() * times;
+  }
+
+  /**
+   * Leader stickiness (dissertation, section 4.2.3): a server that hears from a leader ignores candidates, so a removed
+   * or disconnected server cannot disturb the cluster. With leases this is a promise that only time can end, even
+   * across a restart (section 6.4.1): a restarted server behaves as if it had just heard from a leader.
+   */
+  public boolean hasLeader() {
+    return (replica.options().isLeaseReads() || !replica.leaderId().isEmpty() && !doubtful)
+      && replica.now() - heardFromLeader < replica.options().getMinElectionTimeout() * times;
+  }
+}

@@ -1,0 +1,430 @@
+package io.rafty.vertx.protocol.raft;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+
+/** The leader's part of the protocol, for one term (Raft paper, sections 5.3 and 5.4; figure 2, "Leaders"). */
+public final class Leadership {
+
+  private final Replica replica;
+  private final long began;
+  private final long firstIndexOfTerm;
+  private final Followers followers;
+  private final ReadIndex reads;
+  private Optional<Transfer> transfer = Optional.empty();
+  private long lastTick;
+  private boolean news;
+  private final Quiescence quiescence;
+  private final CommitNotice notice;
+  private final Storing storing;
+
+  /** Begins to lead the current term, by appending an entry of that term (section 8). */
+  public Leadership(Replica replica) {
+    this.replica = replica;
+    this.notice = new CommitNotice(replica.options().getCommitNoticeDelay());
+    this.began = replica.now();
+    this.lastTick = began;
+    this.firstIndexOfTerm = replica.log().lastIndex() + 1;
+    this.reads = new ReadIndex(replica, this::progress);
+    this.followers = new Followers(replica);
+    this.storing = new Storing(replica, this);
+    this.quiescence = new Quiescence(replica, followers);
+    followConfiguration();
+    append(EntryType.NO_OP, replica.applied().opening());
+  }
+
+  boolean hasLedFor(long millis) {
+    return replica.now() - began >= millis;
+  }
+
+  /** Appends a client's command and returns its index, if at most so many bytes wait to be committed. */
+  public long propose(Buffer command, long most) {
+    if (replica.applied().failedAt() > 0) {
+      throw replica.applied().refusal();
+    }
+    if (yielding()) {
+      String target = transfer.map(Transfer::target).orElse(replica.selfId());
+      throw new RejectedException(RejectedException.Reason.TRANSFERRING, "leadership is being handed over by server '"
+        + replica.selfId() + "' to '" + target + "': retry a little later", target);
+    }
+    if (uncommittedBytes() > most) {
+      throw new RejectedException(RejectedException.Reason.OVERLOADED, uncommittedBytes()
+        + " bytes wait to be committed; option maxPendingBytes allows " + replica.options().getMaxPendingBytes()
+        + ". Retry a little later", replica.selfId());
+    }
+    return append(EntryType.COMMAND, command);
+  }
+
+  /** The bytes of uncommitted entries of this term. Earlier entries were not accepted by this leader. */
+  public long uncommittedBytes() {
+    return replica.log().bytesAfter(Math.max(replica.commitIndex(), firstIndexOfTerm - 1));
+  }
+
+  /**
+   * Answers a read with the index that must be applied before it. The first entry of this term comes after everything
+   * that was committed under earlier leaders (dissertation, section 6.4, step 1). The answer waits for its commit.
+   */
+  public void readIndex(long call) {
+    confirm(new Ready.ReadReply(call, Math.max(replica.commitIndex(), firstIndexOfTerm)));
+  }
+
+  /** Sends a reply once this server has proved that it is still the leader. */
+  public void confirm(Ready.Reply reply) {
+    quiescence.end();
+    reads.confirm(reply);
+  }
+
+  /** The leadership has ended. */
+  public void end() {
+    reads.abandon();
+  }
+
+  /** Appends an entry of this term and returns its index. A configuration takes effect at once. */
+  public long append(EntryType type, Buffer data) {
+    LogEntry entry = new LogEntry(replica.log().lastIndex() + 1, replica.term(), type, data);
+    replica.append(entry);
+    quiescence.end();
+    followers.touchAll();
+    notice.appended(replica.now());
+    if (type == EntryType.CONFIGURATION) {
+      followConfiguration();
+    }
+    return entry.index();
+  }
+
+  /**
+   * Begins to hand leadership over: no more requests are accepted. The lease ends now, even if the transfer is given up
+   * later, since the target may still campaign.
+   */
+  void transfer(Transfer begun) {
+    transfer = Optional.of(begun);
+    reads.surrenderLease();
+  }
+
+  /** Another server misses this leader. True if the leader was idle. */
+  public boolean wake() {
+    return quiescence.end();
+  }
+
+  /** True while leadership is being handed over. */
+  public boolean transferring() {
+    return transfer.isPresent();
+  }
+
+  /** True while nothing may be appended, except to change the leader. A witness or non-voter only hands over. */
+  public boolean yielding() {
+    return transferring() || replica.options().isWitness() || !replica.configuration().isVoter(replica.selfId());
+  }
+
+  /** Time has passed. A transfer that took too long is given up, and requests are accepted again (section 3.10). */
+  public void tick() {
+    lastTick = replica.now();
+    storing.tick();
+    transfer = transfer.filter(under -> replica.now() < under.deadline());
+  }
+
+  /** True if the leader must step down, because its removal is committed (dissertation, section 4.2.2). */
+  public boolean removed() {
+    return !replica.configuration().isVoter(replica.selfId())
+      && replica.membership().index() <= replica.commitIndex();
+  }
+
+  /** True once an entry of this term is committed. Until then the commit index may be too low (section 8). */
+  public boolean established() {
+    return replica.commitIndex() >= firstIndexOfTerm;
+  }
+
+  /** True if no other membership change may begin now. */
+  public boolean changePending() {
+    return transferring() || replica.configuration().joint() || unsettled()
+      || removed();
+  }
+
+  /** True if a joint configuration is committed, so that the cluster can leave it (Raft paper, section 6). */
+  public boolean mayLeaveJoint() {
+    return replica.configuration().joint() && !transferring() && !unsettled();
+  }
+
+  private boolean unsettled() {
+    return !established() || replica.membership().index() > replica.commitIndex();
+  }
+
+  public Optional<Progress> progress(String id) {
+    return followers.progress(id);
+  }
+
+  public Storing storing() {
+    return storing;
+  }
+
+  /** True if a member answers, and stores what it is sent. */
+  public boolean keepsUp(String id) {
+    return heardRecently(id) && !storing.lags(id);
+  }
+
+  public Followers followers() {
+    return followers;
+  }
+
+  /** True once after each commit or answer that a change of members may wait for. */
+  public boolean takeNews() {
+    boolean any = news;
+    news = false;
+    return any;
+  }
+
+  public boolean hasNews() {
+    return news;
+  }
+
+  /** True if a member is alive, or the leader is too new to tell. */
+  public boolean mayBeAlive(String id) {
+    return id.equals(replica.selfId()) || (progress(id).isPresent() && replica.recent(began)) || heardRecently(id);
+  }
+
+  /** Milliseconds since a time, without those in which an idle leader expects no answers. */
+  public long since(long time) {
+    return replica.now() - time - quiescence.allowance();
+  }
+
+  /** What this leader knows about the other members. */
+  public List<NodeVitals.Follower> describe() {
+    return followers.all().stream().map(follower ->
+      follower.describe(follower.server().name(), replica.recent(began) || heardRecently(follower))).toList();
+  }
+
+  public boolean heardRecently(String id) {
+    return progress(id).filter(this::heardRecently).isPresent();
+  }
+
+  private boolean heardRecently(Progress follower) {
+    return replica.recent(follower.lastHeard() + quiescence.allowance());
+  }
+
+  /** Check-quorum (dissertation, section 6.2): a leader that has lost contact with a quorum steps down. */
+  public boolean hasQuorum() {
+    return replica.recent(began) || Quorum.of(replica.membership().electorate(),
+      id -> id.equals(replica.selfId()) || heardRecently(id));
+  }
+
+  /** A follower has answered. Answers from other terms, or from its earlier incarnations, are ignored. */
+  public void answered(Ready.SendAppend sent, AppendEntriesResponse response) {
+    AppendEntries request = sent.message();
+    Progress follower = followers.touch(request.to()).orElse(null);
+    if (follower == null || request.term() != replica.term() || response.term() != replica.term()) {
+      return;
+    }
+    news |= follower.owesAnswer() || follower.levelAt() == Progress.NEVER;
+    follower.heard(replica.now());
+    follower.confirmed(sent.round());
+    follower.timeoutFactor(request.timeoutFactor());
+    if (!response.success()) {
+      storing.refused(follower, sent);
+    }
+    if (response.success()) {
+      follower.applyDelay(response.applyDelay());
+      if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
+        && !awaitsSnapshot(follower, response.matchIndex())) {
+        follower.matched(response.matchIndex());
+        follower.levelAt(follower.matchIndex() >= request.leaderCommit() ? sent.round().sentAt() : Progress.NEVER);
+        advanceCommitIndex();
+      }
+    } else if (refusalMatters(follower, request) && !follower.outdated(sent.round())) {
+      follower.goBackTo(Math.min(request.prevLogIndex(), whereLogsMayPart(response)));
+    }
+  }
+
+  /**
+   * True if the follower has received the whole snapshot, but has not yet replaced its log with it. Its answers to
+   * heartbeats still name what was durable before. If they counted as its progress, the leader would send the snapshot
+   * again.
+   */
+  private boolean awaitsSnapshot(Progress follower, long matchIndex) {
+    return follower.installing() && matchIndex < replica.log().baseIndex();
+  }
+
+  /** A refusal matters only if it adds to what is already known of the follower's log. */
+  private boolean refusalMatters(Progress follower, AppendEntries request) {
+    return request.prevLogIndex() > follower.matchIndex()
+      && (!follower.probing() || request.prevLogIndex() == follower.nextIndex() - 1);
+  }
+
+  private long whereLogsMayPart(AppendEntriesResponse response) {
+    long last = response.conflictTerm() == 0
+      ? 0 : replica.log().terms().lastIndexOf(response.conflictTerm(), replica.log().lastIndex());
+    return last > 0 ? last + 1 : response.conflictIndex();
+  }
+
+  /** The progress of a follower that is to receive a snapshot from this leader; empty if it no longer is. */
+  public Optional<Progress> installing(Ready.Install install) {
+    return followers.touch(install.to()).filter(follower -> install.term() == replica.term() && follower.installing());
+  }
+
+  /** The witnesses that have all entries up to {@code index}. */
+  public List<Ready.Install> witnesses(long index) {
+    return replica.membership().others().stream().filter(member -> member.role().witnesses())
+      .filter(member -> progress(member.id()).filter(follower -> !follower.installing()
+        && follower.matchIndex() >= index).isPresent())
+      .map(this::installAt).toList();
+  }
+
+  /** The lowest match index of all live followers that get entries. What they lack should not be compacted soon. */
+  public long laggard() {
+    long least = Math.min(replica.log().lastIndex(), followers.slowestLearner());
+    for (Member voter : followers.voters()) {
+      least = Math.min(least, needsAfter(followers.of(voter)));
+    }
+    return least;
+  }
+
+  private long needsAfter(Progress follower) {
+    return heardRecently(follower) && follower.matchIndex() >= replica.log().baseIndex() ? follower.matchIndex()
+      : Long.MAX_VALUE;
+  }
+
+  /** A message was not answered. */
+  public void lost(Ready.SendAppend sent) {
+    AppendEntries request = sent.message();
+    if (request.term() == replica.term()) {
+      followers.touch(request.to()).ifPresent(follower -> follower.lost(sent));
+    }
+  }
+
+  /**
+   * Commits what a quorum has stored, if the last such entry is of this term; all entries before it are committed with
+   * it (figure 2; section 5.4.2). The leader counts its own log only as far as it is durable.
+   */
+  public void advanceCommitIndex() {
+    long reached = Quorum.reached(replica.membership().electorate(), this::matchIndex);
+    if (reached > replica.commitIndex() && replica.log().termAt(reached) == replica.term()) {
+      news |= !established() || replica.membership().index() > replica.commitIndex();
+      followers.touchAll();
+      replica.commitTo(reached);
+      notice.committed(replica.now());
+    }
+  }
+
+  public long matchIndex(String id) {
+    return id.equals(replica.selfId())
+      ? replica.log().durableIndex()
+      : progress(id).map(Progress::matchIndex).orElse(0L);
+  }
+
+  private void followConfiguration() {
+    followers.follow(established());
+    advanceCommitIndex();
+  }
+
+  /** Sends all entries and messages that are due. Called once a turn, so that one message carries everything. */
+  public void replicate() {
+    long confirmation = reads.begin();
+    quiescence.consider(replica.commitIndex() == replica.log().lastIndex() && transfer.isEmpty() && confirmation == 0);
+    for (Member voter : followers.voters()) {
+      serve(voter, followers.of(voter), confirmation, replica.now());
+    }
+    // heartbeats that are due soon go along, or each learner would cause a sweep of its own
+    long soon = replica.now() + (followers.timeIsUp() ? replica.options().getHeartbeatInterval() / 2 : 0);
+    for (Member learner : followers.dueLearners()) {
+      Progress follower = followers.of(learner);
+      serve(learner, follower, 0, soon);
+      followers.served(deadline(follower), needsAfter(follower));
+    }
+  }
+
+  private void serve(Member member, Progress follower, long confirmation, long dueBy) {
+    if (follower.nextIndex() <= replica.log().baseIndex() && !follower.installing()) {
+      // the log no longer has the next entry for the follower, so it gets a snapshot (section 7)
+      follower.beginInstall();
+      replica.install(installAt(member));
+    }
+    while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
+      stream(member, follower);
+    }
+    boolean due = quiescence.dueAfter(follower.lastSent()) <= dueBy || follower.mustBeCalled()
+      || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
+    boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
+    if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
+      send(member, follower, follower.heartbeatAfter(replica.now()), List.of());
+      if (follower.bytes().asks(replica.now())) {
+        send(member, follower, follower.nextIndex() - 1, List.of());
+      }
+      follower.sentEmpty(reads.round());
+    }
+  }
+
+  private Ready.Install installAt(Member member) {
+    return new Ready.Install(member.serverId(), replica.membership().addressOf(member), replica.term());
+  }
+
+  private void stream(Member member, Progress follower) {
+    if (replica.log().inMemory(follower.nextIndex())) {
+      sendEntries(member, follower, replica.log().slice(follower.nextIndex(), messageBytes(follower)));
+    } else {
+      follower.fetching(true);
+      replica.fetch(new Ready.Fetch(member.id(), replica.term(), follower.nextIndex()));
+    }
+  }
+
+  /** Entries were read from the disk. They are sent if the follower still needs exactly these. */
+  public void fetched(String id, long fromIndex, List<LogEntry> entries) {
+    Progress follower = progress(id).map(Progress::server).flatMap(followers::touch).orElse(null);
+    if (follower == null || !follower.fetching()) {
+      return;
+    }
+    follower.fetching(false);
+    Optional<Member> member = replica.configuration().member(id);
+    if (member.isPresent() && !entries.isEmpty() && follower.mayStream() && follower.nextIndex() == fromIndex) {
+      sendEntries(member.get(), follower, firstOf(entries, messageBytes(follower)));
+    }
+  }
+
+  private int messageBytes(Progress follower) {
+    return follower.bytes().messageBytes(replica.options().getMaxBytesPerAppend());
+  }
+
+  private static List<LogEntry> firstOf(List<LogEntry> entries, long maxBytes) {
+    int count = 1;
+    long room = maxBytes - entries.get(0).size();
+    while (count < entries.size() && entries.get(count).size() <= room) {
+      room -= entries.get(count++).size();
+    }
+    return entries.subList(0, count);
+  }
+
+  private void sendEntries(Member member, Progress follower, List<LogEntry> entries) {
+    send(member, follower, follower.nextIndex() - 1, entries);
+    follower.sentEntries(replica.now(), entries);
+  }
+
+  private void send(Member member, Progress follower, long after, List<LogEntry> entries) {
+    long prevLogIndex = Math.max(after, replica.log().baseIndex());
+    boolean timeoutNow = entries.isEmpty() && transfer.filter(under -> under.tell(member.id(), follower)).isPresent();
+    follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));
+    long commit = replica.membership().commitFor(prevLogIndex + entries.size(), replica.commitIndex());
+    replica.send(new Ready.SendAppend(reads.round(), replica.membership().addressOf(member),
+      new AppendEntries(replica.clusterId(), member.serverId(), replica.term(), replica.self(), prevLogIndex,
+        replica.log().termAt(prevLogIndex), entries, commit, timeoutNow, quiescence.timeoutFactor())));
+  }
+
+  /** When the next heartbeat or notice of a commit is due. */
+  public long deadline() {
+    long deadline = Math.min(quiescence.nextAfter(lastTick), followers.nextSweep());
+    for (Member voter : followers.voters()) {
+      deadline = Math.min(deadline, deadline(followers.of(voter)));
+    }
+    return deadline;
+  }
+
+  private long deadline(Progress follower) {
+    return Math.min(quiescence.nextAfter(follower.lastSent()),
+      follower.awaitsNotice(replica.commitIndex()) ? notice.due() : Long.MAX_VALUE);
+  }
+}

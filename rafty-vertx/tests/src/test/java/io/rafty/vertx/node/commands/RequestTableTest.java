@@ -1,0 +1,162 @@
+package io.rafty.vertx.node.commands;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeBench;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.SessionMachine;
+import io.vertx.core.Completable;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/** A server numbers its commands, and a simulated log applies them. */
+class RequestTableTest implements Env {
+
+  private final List<String> applied = new ArrayList<>();
+  private final SessionMachine machine = SessionMachine.of(StateMachines.of((index, command) -> {
+    applied.add(command.toString());
+    return Future.succeededFuture(command.copy());
+  }));
+  private final RaftOptions options = new RaftOptions().setNodeId("a");
+  private final Deque<Runnable> timers = new ArrayDeque<>();
+  private final RandomGenerator random = new SplittableRandom(1);
+  private final NodeContext context = NodeBench.context(this, options);
+  private final RequestTable table = new RequestTable("", context,
+    new RequestLimits(context, CoreBench.of(List.of("a"), 1, 1).core(), () -> 0), new Leader());
+  private long now;
+  private long index;
+  private boolean losing;
+  private boolean leading;
+  private Completable<Buffer> handler = (result, failure) -> { };
+
+  private final class Leader implements RequestTable.Performer {
+
+    /** Applies a command, and may lose the answer. */
+    @Override
+    public void perform(long time, Kind kind, Buffer envelope, Completable<Buffer> outcome) {
+      handler = outcome;
+      assertTrue(Envelope.valid(envelope), () -> "no envelope: " + envelope.getBuffer(0, Envelope.MAX_OVERHEAD));
+      Buffer answer = machine.apply(++index, envelope).result();
+      if (!losing) {
+        outcome.succeed(answer);
+      }
+    }
+
+    @Override
+    public boolean isLeader() {
+      return leading;
+    }
+
+    @Override
+    public long lastApplied() {
+      return index;
+    }
+  }
+
+  private Future<Buffer> lost(String command) {
+    losing = true;
+    Future<Buffer> request = table.request(Buffer.buffer(command));
+    losing = false;
+    return request;
+  }
+
+  /** More commands than fit into one session are applied before the hanging ones are answered. */
+  @Test
+  void hangingCommandsAreRecognizedHoweverManyOthersThereWere() {
+    List<Future<Buffer>> hanging = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
+      hanging.add(lost("hangs " + round));
+      for (int i = 0; i < Envelope.WINDOW; i++) {
+        assertTrue(table.request(Buffer.buffer("x")).succeeded());
+      }
+    }
+    assertEquals(3 + 3 * Envelope.WINDOW, applied.size());
+    hanging.forEach(each -> assertFalse(each.isComplete()));
+    table.leaderFound();
+    for (int round = 0; round < 3; round++) {
+      assertEquals("hangs " + round, hanging.get(round).result().toString());
+    }
+    assertEquals(3 + 3 * Envelope.WINDOW, applied.size(), "each is applied once");
+  }
+
+  /** A busy machine has once answered hundreds of large results while repeated attempts were still in the log. */
+  @Test
+  void anAnsweredRequestIsReleasedWhileAnotherAttemptIsUnderWay() {
+    Future<Buffer> request = lost("large");
+    Completable<Buffer> first = handler;
+    table.leaderFound();
+    WeakReference<Buffer> result = new WeakReference<>(request.result());
+    request = Future.succeededFuture();
+    System.gc();
+    assertNull(result.get(), "the first attempt keeps the result in memory");
+    first.fail(new UnknownOutcomeException("the late end of the first attempt"));
+  }
+
+  @Test
+  void aFollowerRepeatsACommandThatStaysUnansweredButALeaderHasItInItsLog() {
+    lost("forwarded");
+    pass(options.getRequestTimeout() / 2);
+    assertTrue(index > 1, "the answer may be lost");
+    leading = true;
+    long before = index;
+    lost("proposed");
+    pass(options.getRequestTimeout() / 2);
+    assertEquals(before + 1, index, "the answer comes when the entry is applied");
+  }
+
+  /** Lets time pass in steps of a heartbeat, and loses all answers. */
+  private void pass(long millis) {
+    losing = true;
+    for (long end = now + millis; now < end; now += options.getHeartbeatInterval()) {
+      List<Runnable> due = List.copyOf(timers);
+      timers.clear();
+      due.forEach(Runnable::run);
+    }
+    losing = false;
+  }
+
+  @Override
+  public long now() {
+    return now;
+  }
+
+  @Override
+  public boolean inContext() {
+    return true;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    timers.add(task);
+  }
+
+  @Override
+  public Timer schedule(long delayMillis, Runnable task) {
+    timers.add(task);
+    return () -> timers.remove(task);
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+}

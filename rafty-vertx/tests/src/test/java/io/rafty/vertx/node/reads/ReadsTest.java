@@ -1,0 +1,122 @@
+package io.rafty.vertx.node.reads;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeBench;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.RaftCore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Ten callers read something large at the same time. */
+class ReadsTest {
+
+  private static final int LARGE = 600 << 10;
+
+  private final NodeLoop turns = new NodeLoop();
+  private final RaftOptions options = new RaftOptions().setNodeId("a");
+  private final RaftCore core = CoreBench.of(List.of("a"), 1, 1).core();
+  private RequestLimits limits;
+
+  private static class Large implements StateMachine {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      return Future.failedFuture("only read here");
+    }
+
+    @Override
+    public Future<Buffer> query(Buffer query) {
+      return Future.succeededFuture(Buffer.buffer(new byte[LARGE]));
+    }
+  }
+
+  private Reads reads(StateMachine machine) {
+    NodeContext context = NodeBench.context(turns, options, machine, cause -> {
+      throw new AssertionError(cause);
+    });
+    limits = new RequestLimits(context, core, () -> 0);
+    return new Reads(context, core, limits, new PendingReplies(context, core), null);
+  }
+
+  /** Answers are sent only between two turns of the event loop: until then all of them are in memory. */
+  @Test
+  void fewLargeAnswersAreGivenInOneTurn() {
+    Reads reads = reads(new Large());
+    List<Future<Buffer>> asked = IntStream.range(0, 10).mapToObj(i -> reads.local("", Buffer.buffer()))
+      .toList();
+    reads.settle();
+    for (int answered = 2; answered <= asked.size(); answered += 2) {
+      assertEquals(answered, asked.stream().filter(Future::succeeded).count());
+      reads.settle();
+      assertEquals(answered, asked.stream().filter(Future::succeeded).count(), "it is the same turn");
+      turns.next();
+    }
+    assertEquals(0, reads.size());
+    assertEquals(0, limits.open());
+  }
+
+  /** A bug of the state machine, which concerns only the caller. */
+  @Test
+  void aMissingAnswerDoesNotStopTheNode() {
+    Reads reads = reads(new Large() {
+      @Override
+      public Future<Buffer> query(Buffer query) {
+        return Future.succeededFuture();
+      }
+    });
+    Future<Buffer> asked = reads.local("", Buffer.buffer());
+    reads.settle();
+    assertTrue(asked.isComplete());
+  }
+
+  private static final class NodeLoop implements Env {
+
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    private void next() {
+      List<Runnable> turn = List.copyOf(tasks);
+      tasks.clear();
+      turn.forEach(Runnable::run);
+    }
+
+    @Override
+    public long now() {
+      return 0;
+    }
+
+    @Override
+    public boolean inContext() {
+      return true;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public Timer schedule(long delayMillis, Runnable task) {
+      return () -> { };
+    }
+
+    @Override
+    public RandomGenerator random() {
+      return new SplittableRandom(1);
+    }
+  }
+}

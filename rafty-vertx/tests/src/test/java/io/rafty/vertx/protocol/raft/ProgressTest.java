@@ -1,0 +1,159 @@
+package io.rafty.vertx.protocol.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.buffer.Buffer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ProgressTest {
+
+  private final Progress follower = new Progress(CoreBench.server("b"),
+    new RaftOptions().setMaxAppendsInFlight(2), 10, false);
+
+  /** Sends all entries up to an index, of ten bytes each, that were not sent yet. */
+  private void send(long now, long upTo) {
+    follower.sentEntries(now, LongStream.rangeClosed(follower.nextIndex(), upTo)
+      .mapToObj(index -> new LogEntry(index, 1, EntryType.COMMAND, Buffer.buffer(new byte[10]))).toList());
+  }
+
+  private String inFlight() {
+    NodeVitals.Follower state = follower.describe("a", true);
+    return state.entries() + " entries of " + state.bytes() + " bytes";
+  }
+
+  @Test
+  void entriesInFlightAreCountedUntilTheyAreAnsweredOrLost() {
+    long each = new LogEntry(1, 1, EntryType.COMMAND, Buffer.buffer(new byte[10])).size();
+    assertEquals("0 entries of 0 bytes", inFlight());
+    send(1, 12);
+    send(1, 15);
+    assertEquals("6 entries of " + 6 * each + " bytes", inFlight());
+    follower.matched(12);
+    assertEquals("3 entries of " + 3 * each + " bytes", inFlight());
+    follower.lost(13);
+    assertEquals("0 entries of 0 bytes", inFlight());
+    send(1, 15);
+    follower.beginInstall();
+    assertEquals("0 entries of 0 bytes", inFlight(), "a snapshot replaces them");
+  }
+
+  @Test
+  void entriesAreSentAheadUpToTheWindow() {
+    send(1, 12);
+    assertTrue(follower.mayStream());
+    send(1, 15);
+    assertFalse(follower.mayStream(), "two messages are in flight");
+    assertEquals(16, follower.nextIndex());
+    follower.matched(12);
+    assertTrue(follower.mayStream(), "one has arrived");
+  }
+
+  @Test
+  void anAnswerCoversAllEarlierMessages() {
+    send(1, 12);
+    send(1, 15);
+    follower.matched(15);
+    send(2, 16);
+    assertTrue(follower.mayStream());
+    assertEquals(15, follower.matchIndex());
+  }
+
+  @Test
+  void anOldAnswerDoesNotReduceTheMatchIndex() {
+    follower.matched(15);
+    follower.matched(11);
+    assertEquals(15, follower.matchIndex());
+    assertEquals(16, follower.nextIndex());
+  }
+
+  @Test
+  void aRefusalBeginsAProbe() {
+    send(1, 12);
+    follower.goBackTo(4);
+    assertEquals(4, follower.nextIndex());
+    assertTrue(follower.probing());
+    assertFalse(follower.mayStream());
+    assertTrue(follower.mayProbe());
+    follower.sentEmpty(new Ready.Round(0, 2));
+    assertFalse(follower.mayProbe(), "one probe at a time");
+    follower.matched(3);
+    assertTrue(follower.mayStream());
+    assertFalse(follower.probing());
+  }
+
+  @Test
+  void aFollowerNeverGoesBackBeforeTheMatchIndex() {
+    follower.matched(8);
+    follower.goBackTo(3);
+    assertEquals(9, follower.nextIndex());
+  }
+
+  @Test
+  void afterALostMessageNothingIsSentUntilTheHeartbeat() {
+    follower.matched(9);
+    send(1, 12);
+    follower.lost(10);
+    assertEquals(10, follower.nextIndex());
+    assertFalse(follower.mayStream());
+    assertFalse(follower.mayProbe());
+  }
+
+  @Test
+  void aLostMessageIsNoReasonToGoBackFurther() {
+    send(1, 12);
+    send(1, 15);
+    follower.lost(13);
+    assertEquals(13, follower.nextIndex());
+    follower.lost(10);
+    assertEquals(10, follower.nextIndex(), "an earlier one was lost too");
+    follower.lost(13);
+    assertEquals(10, follower.nextIndex());
+  }
+
+  @Test
+  void nothingIsSentWhileEntriesAreRead() {
+    follower.fetching(true);
+    assertFalse(follower.mayStream());
+    follower.fetching(false);
+    assertTrue(follower.mayStream());
+  }
+
+  @Test
+  void aFollowerWithoutEntriesHasNotCaughtUp() {
+    assertFalse(follower.caughtUp(0, 0, 500));
+  }
+
+  @Test
+  void aFollowerWithAllEntriesHasCaughtUpAtOnce() {
+    follower.matched(30);
+    assertTrue(follower.caughtUp(0, 30, 500));
+  }
+
+  @Test
+  void aLearnerHasCaughtUpAfterAShortRoundEvenIfTheLogGrows() {
+    follower.matched(5);
+    assertFalse(follower.caughtUp(0, 30, 500), "the first round begins");
+    follower.matched(29);
+    assertFalse(follower.caughtUp(300, 40, 500), "the first round is not over");
+    follower.matched(30);
+    assertTrue(follower.caughtUp(500, 50, 500));
+  }
+
+  @Test
+  void aLongRoundIsFollowedByAnother() {
+    follower.matched(5);
+    assertFalse(follower.caughtUp(0, 30, 500));
+    follower.matched(30);
+    assertFalse(follower.caughtUp(501, 50, 500), "too slow: the second round begins");
+    follower.matched(50);
+    assertTrue(follower.caughtUp(600, 60, 500));
+  }
+}
