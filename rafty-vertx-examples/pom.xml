@@ -123,7 +123,7 @@
         <configuration>
           <!-- the limit of a test, and what a failure tells, are those of the library's tests -->
           <additionalClasspathElements>
-            <additionalClasspathElement>${project.basedir}/../rafty-vertx/tests/target/test-classes</additionalClasspathElement>
+            <additionalClasspathElement>${project.basedir}/../rafty-vertx/core/target/test-classes</additionalClasspathElement>
           </additionalClasspathElements>
         </configuration>
       </plugin>

@@ -26,7 +26,7 @@
   </modules>
 
   <properties>
-    <!-- all tests are in the module of that name -->
+    <!-- -Dtest=NAME visits every module -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
@@ -51,6 +51,20 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <!-- The fixtures and JUnit's settings, of the core. A test jar would be published with the core, and Maven could
+           not resolve it for the README's "compile exec:java". -->
+      <testResource>
+        <directory>../core/target/test-classes</directory>
+        <excludes>
+          <exclude>**/*Test.class</exclude>
+          <exclude>**/*Test$*.class</exclude>
+        </excludes>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -153,6 +167,20 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- PIT runs the tests itself, in the module 'tests' -->
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>release</id>
       <build>

@@ -99,6 +99,12 @@
   </dependencies>
 
   <build>
+    <!-- without the fixtures of the core -->
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

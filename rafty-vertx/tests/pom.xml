@@ -10,10 +10,9 @@
 
   <artifactId>rafty-vertx-tests</artifactId>
   <name>rafty-vertx: tests</name>
-  <description>The tests of all modules; its jar has those that a Log or a SnapshotStore of your own must pass</description>
+  <description>The tests of whole clusters; its jar has those that a Log or a SnapshotStore of your own must pass</description>
 
   <properties>
-    <surefire.failIfNoSpecifiedTests>true</surefire.failIfNoSpecifiedTests>
     <module.name>io.rafty.vertx.tests</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -83,16 +82,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-config</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-config-yaml</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <version>1.27.1</version>
@@ -117,21 +106,37 @@
           <include>io/rafty/vertx/sim/**</include>
         </includes>
       </testResource>
+      <!-- the fixtures of these modules -->
+      <testResource>
+        <directory>../core/target/test-classes</directory>
+        <excludes>
+          <exclude>**/*Test.class</exclude>
+          <exclude>**/*Test$*.class</exclude>
+        </excludes>
+      </testResource>
+      <testResource>
+        <directory>../shared/target/test-classes</directory>
+        <excludes>
+          <exclude>**/*Test.class</exclude>
+          <exclude>**/*Test$*.class</exclude>
+        </excludes>
+      </testResource>
+      <testResource>
+        <directory>../cluster/target/test-classes</directory>
+        <excludes>
+          <exclude>**/*Test.class</exclude>
+          <exclude>**/*Test$*.class</exclude>
+        </excludes>
+      </testResource>
+      <testResource>
+        <directory>../ops/target/test-classes</directory>
+        <excludes>
+          <exclude>**/*Test.class</exclude>
+          <exclude>**/*Test$*.class</exclude>
+        </excludes>
+      </testResource>
     </testResources>
     <plugins>
-      <plugin>
-        <artifactId>maven-resources-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- again, since the compiler may delete class files that are not its own -->
-            <id>simulator-base</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>testResources</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -206,12 +211,6 @@
       <id>mutations</id>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>true</skipTests>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>org.pitest</groupId>
             <artifactId>pitest-maven</artifactId>

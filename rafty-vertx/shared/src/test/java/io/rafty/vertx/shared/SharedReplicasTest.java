@@ -3,9 +3,11 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Golden;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -145,7 +147,7 @@ class SharedReplicasTest {
   }
 
   private static Buffer golden(String name) throws IOException {
-    try (InputStream in = SharedReplicasTest.class.getResourceAsStream("/formats/shared/" + name)) {
+    try (InputStream in = Files.newInputStream(Golden.path("formats/shared/" + name))) {
       return Buffer.buffer(HexFormat.of().parseHex(new String(in.readAllBytes()).replaceAll("\\s", "")));
     }
   }

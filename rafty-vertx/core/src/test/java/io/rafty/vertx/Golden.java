@@ -39,8 +39,12 @@ public final class Golden implements AutoCloseable {
 
   /** Opens the file with that name. */
   public static Golden open(String name) throws IOException {
-    return open(SourceFile.root().resolve("rafty-vertx/tests/src/test/resources/formats").resolve(name),
-      Boolean.getBoolean(RECORD));
+    return open(path("formats/" + name), Boolean.getBoolean(RECORD));
+  }
+
+  /** The pinned files of all modules are in one folder, with their checksums. */
+  public static Path path(String name) {
+    return SourceFile.root().resolve("rafty-vertx/tests/src/test/resources").resolve(name);
   }
 
   static Golden open(Path file, boolean mayRecord) throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Golden;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.session.Answer;
@@ -20,6 +21,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -118,7 +120,7 @@ class MigratedSessionsTest {
 
   @Test
   void whicheverSnapshotAServerIsMigratedFromItReachesTheSameBytes() throws IOException {
-    History history = read(getClass().getResourceAsStream("/migration/sessions-af37554.gz"));
+    History history = read(Files.newInputStream(Golden.path("migration/sessions-af37554.gz")));
     assertTrue(history.snapshots.size() > 20);
     compare(history);
   }
