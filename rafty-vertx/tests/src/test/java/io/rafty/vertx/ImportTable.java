@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  */
 final class ImportTable {
 
-  private static final String API = "io\\.rafty\\.vertx\\.(spi\\.|message\\.|status\\.|input\\.)?[A-Z][\\w.]*";
+  private static final String API = "io\\.rafty\\.vertx\\.(spi\\.|message\\.|status\\.|input\\.|quorum\\.)?"
+    + "[A-Z][\\w.]*";
   private static final String PARTS_OF_API = "io\\.rafty\\.vertx\\.(spi\\.)?(Log|Peer|PeersProvider|StateMachine"
     + "|RaftNode|SnapshotStore|ChunkSource|RaftVerticle|RaftRequests|InProcessPeers|TypedNode|TypedStateMachine)";
   private static final String JDK = "javax?\\..*";
@@ -63,6 +64,7 @@ final class ImportTable {
       + "|session\\.(MigratedCommand|SessionId))|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.input", new Row(API + "|" + JDK + "|" + CORE + "|com\\.fasterxml\\.jackson\\.core\\..*",
       NOT_PUBLIC),
+    "io.rafty.vertx.quorum", new Row("io\\.rafty\\.vertx\\.Configuration|java\\.util\\..*", NOT_PUBLIC),
     "io.rafty.vertx.spi", new Row(API + "|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.status", new Row(API + "|io\\.rafty\\.vertx\\.divergence\\..*|java\\.util\\..*|" + CORE,
       NOT_PUBLIC),

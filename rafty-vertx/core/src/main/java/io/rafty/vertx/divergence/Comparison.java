@@ -1,6 +1,7 @@
 package io.rafty.vertx.divergence;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.quorum.Quorum;
 import java.util.Collections;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -15,14 +16,14 @@ import java.util.TreeMap;
 public final class Comparison {
 
   private final SortedMap<String, Fingerprint> fingerprints;
-  private final long replicas;
+  private final int replicas;
   /** For each server that differs from any: those others, each with the first entry known to differ. */
   private final SortedMap<String, Map<String, Long>> differences = new TreeMap<>();
 
   private Comparison(Map<String, Fingerprint> fingerprints, Configuration configuration) {
     this.fingerprints = new TreeMap<>(fingerprints);
     this.fingerprints.keySet().removeIf(id -> configuration.member(id).isEmpty());
-    this.replicas = configuration.everybody().stream().filter(member -> !member.role().witnesses()).count();
+    this.replicas = (int) configuration.everybody().stream().filter(member -> !member.role().witnesses()).count();
     this.fingerprints.forEach((id, mine) -> this.fingerprints.headMap(id).forEach((other, theirs) ->
       mine.differsAt(theirs).ifPresent(index -> {
         differences.computeIfAbsent(id, first -> new TreeMap<>()).put(other, index);
@@ -49,11 +50,12 @@ public final class Comparison {
 
   /** True if the servers that are not named are a majority, so that their state is the one to keep. */
   public boolean hasMajority() {
-    return differences.keySet().stream().anyMatch(this::outvoted) && 2L * diverged().size() < replicas;
+    return differences.keySet().stream().anyMatch(this::outvoted)
+      && replicas - diverged().size() >= Quorum.majority(replicas);
   }
 
   private boolean outvoted(String id) {
-    return 2L * differences.getOrDefault(id, Map.of()).size() >= replicas;
+    return replicas - differences.getOrDefault(id, Map.of()).size() < Quorum.majority(replicas);
   }
 
   /** The entry for a new {@link Branch}, if the server differs and its label does not tell so yet. */

@@ -19,7 +19,8 @@ import java.util.TreeMap;
  * @param health   the verdict for programs
  * @param headline the verdict for people, such as "Works; can lose 1 more"
  * @param next     what to do first; empty if nothing
- * @param margin   the {@link QuorumMargin} by the servers that are known to work; empty if the health is unknown
+ * @param margin   how many more of the servers that are known to work it can lose, whichever they are, and still work.
+ *                 Negative if it has lost too many; empty if the health is unknown
  * @param servers  all members and the server that has asked, sorted by id
  */
 public record ClusterStatus(String server, Health health, String headline, String next, OptionalInt margin,

@@ -6,6 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.divergence.Comparison;
 import io.rafty.vertx.divergence.Fingerprint;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.json.JsonObject;
@@ -255,6 +256,6 @@ final class Survey {
   }
 
   private boolean canChangeMembers() {
-    return leader.isPresent() && QuorumMargin.ofVotes(configuration, id -> stores(id) && heard(id)) >= 0;
+    return leader.isPresent() && Quorum.of(configuration, id -> stores(id) && heard(id));
   }
 }

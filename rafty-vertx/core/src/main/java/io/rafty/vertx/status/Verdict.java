@@ -2,6 +2,8 @@ package io.rafty.vertx.status;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.Comparator;
 import java.util.List;
@@ -96,10 +98,10 @@ final class Verdict {
 
   /** The servers that answer do not work. */
   private ClusterStatus halted() {
-    if (QuorumMargin.ofVotes(configuration, survey::silent) >= 0) {
+    if (Quorum.of(configuration, survey::silent)) {
       return unconfirmed();
     }
-    if (QuorumMargin.ofVotes(configuration, counts) < 0) {
+    if (!Quorum.of(configuration, counts)) {
       return withoutMajority();
     }
     if (margin >= 0) {
@@ -156,8 +158,11 @@ final class Verdict {
     return configuration.member(id).filter(member -> member.role().witnesses()).isPresent();
   }
 
+  /** A majority is not enough: a voter with a working state machine must be left, too. */
   private int margin(Predicate<String> votes) {
-    return QuorumMargin.of(configuration, votes, id -> !survey.machineFailed(id));
+    long machines = configuration.members().stream().filter(member -> member.role() == MemberRole.VOTER)
+      .map(Member::id).filter(id -> votes.test(id) && !survey.machineFailed(id)).count();
+    return Math.min(Quorum.margin(configuration, votes), (int) machines - 1);
   }
 
   private String answering() {

@@ -5,6 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.quorum.Quorum;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -144,7 +145,7 @@ final class RecoverCommand implements Callable<Integer> {
     MemberProbe.Present present = new MemberProbe(configuration, credentials).others(self.id());
     List<String> ids = new ArrayList<>(present.running().stream().map(Member::id).toList());
     String running = names(present.running());
-    if (RecoveryPlan.suffices(configuration, ids)) {
+    if (Quorum.of(configuration, ids::contains)) {
       throw RecoveryPlan.refused(ids.size() + " of " + configuration.everybody().size() + " servers answer: there is"
         + " nothing to recover. These can go on without this one: " + running + ". " + (interrupted
         ? "The recovery of this one has begun: move its folder aside, and start it to let it join them"
@@ -153,9 +154,9 @@ final class RecoverCommand implements Callable<Integer> {
     if (!interrupted) {
       ids.add(self.id());
     }
-    boolean runningSuffice = RecoveryPlan.suffices(configuration, ids);
+    boolean runningSuffice = Quorum.of(configuration, ids::contains);
     present.stopped().forEach(member -> ids.add(member.id()));
-    boolean allSuffice = RecoveryPlan.suffices(configuration, ids);
+    boolean allSuffice = Quorum.of(configuration, ids::contains);
     if (!present.stopped().isEmpty()) {
       object(allSuffice && !runningSuffice, "these members answer, but their node has stopped: "
         + names(present.stopped()) + ". Restart each one: its data may be complete. If its disk is broken, stop its"

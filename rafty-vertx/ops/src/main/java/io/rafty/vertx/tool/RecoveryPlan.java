@@ -6,6 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.Finding.Severity;
 import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
@@ -93,21 +94,11 @@ record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuration befor
 
   private static void checkMajority(Configuration configuration, List<Survivor> survivors) {
     List<String> ids = survivors.stream().map(Survivor::id).toList();
-    if (suffices(configuration, ids)) {
+    if (Quorum.of(configuration, ids::contains)) {
       throw refused("the survivors " + ids + " are a majority of the voters " + configuration.voters()
         + ": nothing needs to be recovered. Start them, and remove those that are lost. A server that says that it was"
         + " replaced is not a survivor: leave it out");
     }
-  }
-
-  /** True if these servers can continue without any other. A joint configuration needs both majorities. */
-  static boolean suffices(Configuration configuration, List<String> ids) {
-    return majority(configuration.voters(), ids)
-      && (!configuration.joint() || majority(configuration.outgoingVoters(), ids));
-  }
-
-  private static boolean majority(List<String> voters, List<String> ids) {
-    return 2 * voters.stream().filter(ids::contains).count() > voters.size();
   }
 
   static ToolException refused(String why) {

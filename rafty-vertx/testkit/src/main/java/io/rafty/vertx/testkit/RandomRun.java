@@ -1,5 +1,6 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.spi.SnapshotStore;
 import java.util.List;
@@ -78,14 +79,14 @@ final class RandomRun {
 
   /** Crashes or isolates a server, often the leader. A majority remains, so that commands leave that server behind. */
   private void disable(boolean crash) {
-    int all = simulation.servers().size();
-    if (available().size() - 1 <= all / 2) {
+    int majority = Quorum.majority(simulation.servers().size());
+    if (available().size() <= majority) {
       repair();
     }
     SimulatedServer victim = simulation.leader().filter(leader -> random.nextInt(3) == 0)
       .orElseGet(() -> any(available()));
     simulation.act(crash ? victim::crash : () -> simulation.isolate(victim));
-    if (available().size() <= all / 2) {
+    if (available().size() < majority) {
       repair();
     }
     awaitLeader();

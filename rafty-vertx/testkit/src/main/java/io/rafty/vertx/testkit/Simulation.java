@@ -1,6 +1,7 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.World;
 import io.rafty.vertx.sim.story.StoryEvent;
@@ -110,7 +111,7 @@ final class Simulation implements AutoCloseable {
       .toList();
     return reached.stream().filter(leader -> leader.state().isLeader() && reached.stream().filter(server ->
       server.state().leaderId().equals(Optional.of(leader.id())) && server.state().term() == leader.state().term())
-      .count() > servers.size() / 2).findFirst();
+      .count() >= Quorum.majority(servers.size())).findFirst();
   }
 
   /** Waits until every server has applied the whole log, and no state machine is in use. */

@@ -5,6 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.quorum.Quorum;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +67,7 @@ final class LostMajority {
   private boolean hasLostMajorityTo(ClusterId other, Replica<?> own, RollCall roll) {
     List<String> moved = roll.seats(group).filter(seat -> seat.cluster().equals(other))
       .map(seat -> Replica.nodeId(seat.memberId())).toList();
-    return !canElect(own.configuration(), id -> !moved.contains(Replica.nodeId(id)));
+    return !Quorum.of(own.configuration(), id -> !moved.contains(Replica.nodeId(id)));
   }
 
   /** Why this replica, and no other, should found the group anew, if so. */
@@ -75,7 +76,7 @@ final class LostMajority {
     Configuration members = own.configuration();
     Predicate<String> answers = id -> id.equals(own.id())
       || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
-    if (!own.counts() || canElect(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)) {
+    if (!own.counts() || Quorum.of(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)) {
       return Optional.empty();
     }
     List<Member> missing = members.everybody().stream().filter(member -> !answers.test(member.id())).toList();
@@ -130,13 +131,5 @@ final class LostMajority {
 
   private boolean lasts() {
     return since.filter(first -> self.host().env().now() - first >= nodeTimeout).isPresent();
-  }
-
-  private static boolean canElect(Configuration members, Predicate<String> votes) {
-    return isMajority(members.voters(), votes) && (!members.joint() || isMajority(members.outgoingVoters(), votes));
-  }
-
-  private static boolean isMajority(List<String> voters, Predicate<String> answers) {
-    return 2 * voters.stream().filter(answers).count() > voters.size();
   }
 }

@@ -21,6 +21,7 @@ import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.vertx.core.Future;
@@ -430,7 +431,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (founderAway || plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
       return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
     }
-    int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes() : options.getPeers().size() / 2 + 1;
+    int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes()
+      : Quorum.majority(options.getPeers().size());
     return !durable || addresses().size() >= needed ? "" : "the data folders of the running nodes are empty, but those"
       + " of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
   }

@@ -1,0 +1,62 @@
+package io.rafty.vertx.quorum;
+
+import io.rafty.vertx.Configuration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * Majorities of the voters in force; in a joint configuration, of both sets of voters (Raft paper, section 6). The
+ * protocol, the status, the cluster manager and the tools all count here. Non-voters do not count, not even the leader.
+ */
+public final class Quorum {
+
+  private Quorum() {
+  }
+
+  /** The fewest that are more than half of {@code all}. */
+  public static int majority(int all) {
+    return all / 2 + 1;
+  }
+
+  /** True if a quorum of the voters satisfies {@code condition}. */
+  public static boolean of(Configuration configuration, Predicate<String> condition) {
+    return margin(configuration, condition) >= 0;
+  }
+
+  /** How many of the voters that satisfy {@code condition} a quorum can do without. Negative if it lacks so many. */
+  public static int margin(Configuration configuration, Predicate<String> condition) {
+    int margin = spare(configuration.voters(), condition);
+    return configuration.joint() ? Math.min(margin, spare(configuration.outgoingVoters(), condition)) : margin;
+  }
+
+  /** The highest index that a quorum of the voters has reached. */
+  public static long reached(Configuration configuration, ToLongFunction<String> index) {
+    long reached = majorityReached(configuration.voters(), index);
+    return configuration.joint()
+      ? Math.min(reached, majorityReached(configuration.outgoingVoters(), index)) : reached;
+  }
+
+  private static int spare(List<String> voters, Predicate<String> condition) {
+    int agreeing = 0;
+    for (String voter : voters) {
+      if (condition.test(voter)) {
+        agreeing++;
+      }
+    }
+    return agreeing - majority(voters.size());
+  }
+
+  private static long majorityReached(List<String> voters, ToLongFunction<String> index) {
+    if (voters.isEmpty()) {
+      return 0;
+    }
+    long[] reached = new long[voters.size()];
+    for (int i = 0; i < reached.length; i++) {
+      reached[i] = index.applyAsLong(voters.get(i));
+    }
+    Arrays.sort(reached);
+    return reached[reached.length - majority(reached.length)];
+  }
+}
