@@ -30,26 +30,6 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
-  <dependencies>
-    <!-- Annotations of options, from which the compiler makes converters; nothing of it is needed to run -->
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-codegen-api</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-codegen-json</artifactId>
-      <optional>true</optional>
-      <exclusions>
-        <exclusion>
-          <groupId>io.vertx</groupId>
-          <artifactId>vertx-codegen-processor</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-  </dependencies>
-
   <build>
     <testResources>
       <testResource>
@@ -69,41 +49,6 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <execution>
-            <!-- apart from compiling, which bears no warnings: the processor is of an older Java, and javac would say so -->
-            <id>converters</id>
-            <phase>generate-sources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <proc>only</proc>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
-              <includes>
-                <include>${module.folder}/package-info.java</include>
-                <include>io/rafty/vertx/**/*Options.java</include>
-              </includes>
-              <generatedSourcesDirectory>${project.build.directory}/generated-sources/converters</generatedSourcesDirectory>
-              <compilerArgs combine.self="override">
-                <arg>-implicit:none</arg>
-                <arg>-nowarn</arg>
-              </compilerArgs>
-              <annotationProcessorPathsUseDepMgmt>true</annotationProcessorPathsUseDepMgmt>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-codegen-processor</artifactId>
-                </path>
-                <path>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-codegen-json</artifactId>
-                </path>
-              </annotationProcessorPaths>
-              <annotationProcessors>
-                <annotationProcessor>io.vertx.codegen.processor.Processor</annotationProcessor>
-              </annotationProcessors>
-            </configuration>
-          </execution>
           <execution>
             <id>default-compile</id>
             <configuration>

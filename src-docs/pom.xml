@@ -90,7 +90,7 @@
               <header><![CDATA[<a href="{@docRoot}/../index.html">Manual</a>]]></header>
               <bottom>rafty-vertx ${project.version}</bottom>
               <use>false</use>
-              <excludePackageNames>io.rafty.vertx.cluster.internal:io.rafty.vertx.cluster.internal.*:io.rafty.vertx.node:io.rafty.vertx.options:io.rafty.vertx.protocol:io.rafty.vertx.server:io.rafty.vertx.session:io.rafty.vertx.sim:io.rafty.vertx.sim.*:io.rafty.vertx.tool:io.rafty.vertx.warmup</excludePackageNames>
+              <excludePackageNames>io.rafty.vertx.cluster.internal:io.rafty.vertx.cluster.internal.*:io.rafty.vertx.node:io.rafty.vertx.options:io.rafty.vertx.protocol:io.rafty.vertx.quorum:io.rafty.vertx.server:io.rafty.vertx.session:io.rafty.vertx.sim:io.rafty.vertx.sim.*:io.rafty.vertx.tool:io.rafty.vertx.warmup</excludePackageNames>
               <groups>
                 <group>
                   <title>Core</title>

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.rafty.vertx.client</module.name>
-    <module.folder>io/rafty/vertx/client</module.folder>
   </properties>
 
   <dependencies>

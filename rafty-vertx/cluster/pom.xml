@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.rafty.vertx.cluster</module.name>
-    <module.folder>io/rafty/vertx/cluster</module.folder>
   </properties>
 
   <dependencies>

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.rafty.vertx</module.name>
-    <module.folder>io/rafty/vertx</module.folder>
   </properties>
 
   <dependencies>

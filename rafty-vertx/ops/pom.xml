@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.rafty.vertx.ops</module.name>
-    <module.folder>io/rafty/vertx/tool</module.folder>
   </properties>
 
   <dependencies>
@@ -84,7 +83,6 @@
                   <exclude>org.hdrhistogram:*</exclude>
                   <exclude>org.latencyutils:*</exclude>
                   <exclude>io.vertx:vertx-health-check</exclude>
-                  <exclude>io.vertx:vertx-codegen-*</exclude>
                 </excludes>
               </artifactSet>
               <transformers>

@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.rafty.vertx.shared</module.name>
-    <module.folder>io/rafty/vertx/shared</module.folder>
   </properties>
 
   <dependencies>

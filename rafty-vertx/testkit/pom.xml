@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>io.rafty.vertx.testkit</module.name>
-    <module.folder>io/rafty/vertx/testkit</module.folder>
   </properties>
 
   <dependencies>

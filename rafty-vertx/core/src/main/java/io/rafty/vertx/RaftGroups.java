@@ -133,7 +133,7 @@ public final class RaftGroups extends VerticleBase {
   @Override
   public Future<?> start() {
     if (authentication.isPresent() && !options.getSecurity().guardsPeers()) {
-      return Future.failedFuture(SecurityJson.unguarded(options));
+      return Future.failedFuture(SecurityRules.unguarded(options));
     }
     return ports.open(vertx).map(bound -> {
       GroupRouter router = GroupRouter.create(vertx, bound, ports.security());

@@ -1,14 +1,14 @@
 package io.rafty.vertx;
 
-import io.vertx.codegen.annotations.DataObject;
-import io.vertx.codegen.annotations.GenIgnore;
-import io.vertx.codegen.json.annotations.JsonGen;
+import static io.rafty.vertx.options.OptionBounds.require;
+
+import io.rafty.vertx.options.OptionKind;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 
 /** The options of a node, also from and to JSON. Set them in any order: only {@link #validate()} checks them. */
-@DataObject @JsonGen(publicConverter = false)
 public final class RaftOptions {
   /** Of {@link #getHost()}. */ public static final String DEFAULT_HOST = "localhost";
   /** Of {@link #getPort()}. */ public static final int DEFAULT_PORT = 8080;
@@ -78,24 +78,84 @@ public final class RaftOptions {
 
   /** A copy. */
   public RaftOptions(RaftOptions other) {
-    OptionsJson.read(OptionsJson.writeOpenly(other), this);
-    security = new SecurityOptions(other.security);
+    fill(other, new JsonObject());
   }
 
   /** Reads options from JSON; "500ms" and "64MB" are allowed. Throws if a name is unknown or a type is wrong. */
   public RaftOptions(JsonObject json) {
-    OptionsJson.read(json, this);
+    fill(this, json);
   }
 
   /** All options, defaults included. */
   public JsonObject toJson() {
-    return OptionsJson.write(this);
+    return table().toJson();
   }
 
   /** Checks all options, and the ratios that Raft needs. An {@link IllegalArgumentException} names the wrong option. */
   public RaftOptions validate() {
-    OptionsRules.check(this);
+    require(!nodeId.isBlank() && nodeId.length() <= 255, "nodeId", "'" + nodeId + "'", "1 to 255 characters");
+    require(getAddress().length() <= 1024, "address", "'" + getAddress() + "'", "at most 1024 characters");
+    table().check();
+    require(heartbeatInterval * 2 <= minElectionTimeout, "heartbeatInterval", heartbeatInterval,
+      "at most half of minElectionTimeout, which is " + minElectionTimeout);
+    require(maxElectionTimeout * 2 >= minElectionTimeout * 3, "maxElectionTimeout", maxElectionTimeout,
+      "at least one and a half times minElectionTimeout, which is " + minElectionTimeout);
+    require(maxVoters == 0 || maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, or 0");
+    snapshots.table().check();
+    SecurityRules.check(security, port);
     return this;
+  }
+
+  OptionTable table() {
+    return new RaftOptions().fill(this, new JsonObject());
+  }
+
+  /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
+  private OptionTable fill(RaftOptions from, JsonObject json) {
+    OptionTable table = OptionTable.of("", json);
+    table.renamed("commandTimeout", "requestTimeout", OptionKind.MILLIS);
+    // the budget comes first, so that the limits that are given one by one win
+    if (table.given("memoryBudget", OptionKind.BYTES).orElse(null) instanceof Long budget) {
+      from.setMemoryBudget(budget);
+    }
+    // host and port may still change, and an address that only repeats them follows
+    address = table.text("address", from.address.equals(from.hostAndPort()) ? "" : from.address);
+    peers = table.texts("peers", from.peers);
+    nodeId = table.text("nodeId", from.nodeId);
+    host = table.text("host", from.host);
+    port = table.integer("port", from.port, 0, 65_535);
+    dataFolder = table.text("dataFolder", from.dataFolder);
+    minElectionTimeout = table.millis("minElectionTimeout", from.minElectionTimeout, 10, 600_000);
+    maxElectionTimeout = table.millis("maxElectionTimeout", from.maxElectionTimeout, 10, 3_600_000);
+    heartbeatInterval = table.millis("heartbeatInterval", from.heartbeatInterval, 1, 300_000);
+    idleSlowdown = table.integer("idleSlowdown", from.idleSlowdown, 0, 50);
+    requestTimeout = table.millis("requestTimeout", from.requestTimeout, 1, 3_600_000);
+    maxHops = table.integer("maxHops", from.maxHops, 0, 16);
+    maxCommandBytes = table.intBytes("maxCommandBytes", from.maxCommandBytes, 1, 1 << 28);
+    maxEntriesPerAppend = table.integer("maxEntriesPerAppend", from.maxEntriesPerAppend, 1, 1 << 20);
+    maxBytesPerAppend = table.intBytes("maxBytesPerAppend", from.maxBytesPerAppend, 1, 1 << 28);
+    maxAppendsInFlight = table.integer("maxAppendsInFlight", from.maxAppendsInFlight, 1, 1024);
+    commitNoticeDelay = table.millis("commitNoticeDelay", from.commitNoticeDelay, 0, 1000);
+    maxPendingRequests = table.integer("maxPendingRequests", from.maxPendingRequests, 1, 1 << 24);
+    maxPendingBytes = table.bytes("maxPendingBytes", from.maxPendingBytes, 1024, 1L << 40);
+    tailBytes = table.bytes("tailBytes", from.tailBytes, 0, 1L << 40);
+    priority = table.integer("priority", from.priority, 0, 1000);
+    maxVoters = table.integer("maxVoters", from.maxVoters, 0, 99);
+    witness = table.flag("witness", from.witness);
+    segmentBytes = table.intBytes("segmentBytes", from.segmentBytes, 4096, 1 << 30);
+    compareReplicas = table.flag("compareReplicas", from.compareReplicas);
+    leaseReads = table.flag("leaseReads", from.leaseReads);
+    maxClockDrift = table.share("maxClockDrift", from.maxClockDrift, 0.5);
+    snapshots = table.nested("snapshots", from.snapshots, SnapshotOptions::new, SnapshotOptions::new,
+      SnapshotOptions::toJson);
+    sessionTimeout = table.millis("sessionTimeout", from.sessionTimeout, 0, (1L << 32) - 1);
+    security = table.nested("security", from.security, SecurityOptions::new, SecurityOptions::new,
+      SecurityOptions::toJson);
+    return table.end();
+  }
+
+  private String hostAndPort() {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
   }
 
   /** The server's id, which is unique in its cluster and never changes. Required. */
@@ -129,21 +189,21 @@ public final class RaftOptions {
   }
 
   /** The address at which other servers reach this one. By default {@link #getHost()} and {@link #getPort()}. */
-  @GenIgnore public String getAddress() {
-    return address.isEmpty() ? (host.contains(":") ? "[" + host + "]" : host) + ":" + port : address;
+  public String getAddress() {
+    return address.isEmpty() ? hostAndPort() : address;
   }
   /** Sets {@link #getAddress()}. */
-  @GenIgnore public RaftOptions setAddress(String address) {
+  public RaftOptions setAddress(String address) {
     this.address = Objects.requireNonNull(address);
     return this;
   }
 
   /** Addresses of servers to contact first, {@code host:port} each. If empty, a new server founds a cluster of one. */
-  @GenIgnore public List<String> getPeers() {
+  public List<String> getPeers() {
     return peers;
   }
   /** Sets {@link #getPeers()}. */
-  @GenIgnore public RaftOptions setPeers(List<String> peers) {
+  public RaftOptions setPeers(List<String> peers) {
     this.peers = List.copyOf(peers);
     return this;
   }
@@ -217,7 +277,7 @@ public final class RaftOptions {
    * @deprecated use {@link #getRequestTimeout()}
    */
   @Deprecated
-  @GenIgnore public long getCommandTimeout() {
+  public long getCommandTimeout() {
     return getRequestTimeout();
   }
 
@@ -227,7 +287,7 @@ public final class RaftOptions {
    * @deprecated use {@link #setRequestTimeout}, and {@code requestTimeout} in JSON
    */
   @Deprecated
-  @GenIgnore public RaftOptions setCommandTimeout(long commandTimeout) {
+  public RaftOptions setCommandTimeout(long commandTimeout) {
     return setRequestTimeout(commandTimeout);
   }
 

@@ -193,7 +193,7 @@ public final class RaftVerticle extends VerticleBase {
   private Future<Void> startNode(NodeHost.NodeResources resources) {
     RaftOptions bound = resources.options();
     if (authentication.isPresent() && !bound.getSecurity().guardsPeers()) {
-      return Future.failedFuture(SecurityJson.unguarded(bound));
+      return Future.failedFuture(SecurityRules.unguarded(bound));
     }
     Future<Void> warm = WarmUp.once();
     // first, so that an invalid address leaves no log to close

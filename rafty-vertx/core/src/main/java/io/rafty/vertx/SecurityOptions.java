@@ -1,8 +1,6 @@
 package io.rafty.vertx;
 
-import io.vertx.codegen.annotations.DataObject;
-import io.vertx.codegen.annotations.GenIgnore;
-import io.vertx.codegen.json.annotations.JsonGen;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.SSLOptions;
@@ -19,8 +17,6 @@ import java.util.Optional;
  * <p>A file whose name ends with {@code .p12} or {@code .pfx} is a PKCS #12 store, {@code .jks} a Java key store, and
  * any other file is PEM.
  */
-@DataObject
-@JsonGen(publicConverter = false)
 public final class SecurityOptions {
 
   /** Value of {@link #getClientPort()}: servers and clients use the same port. */
@@ -77,8 +73,7 @@ public final class SecurityOptions {
 
   /** A copy, including the options that JSON does not have. */
   public SecurityOptions(SecurityOptions other) {
-    SecurityJson.read(SecurityJson.write(other), this);
-    ssl = other.ssl.copy();
+    fill(other, new JsonObject());
     keyCertOptions = other.keyCertOptions.map(KeyCertOptions::copy);
     trustOptions = other.trustOptions.map(TrustOptions::copy);
   }
@@ -90,7 +85,8 @@ public final class SecurityOptions {
    *     option
    */
   public SecurityOptions(JsonObject json) {
-    SecurityJson.read(json, this);
+    SecurityRules.refuseKeysInJson(json);
+    fill(this, json);
   }
 
   /**
@@ -98,20 +94,46 @@ public final class SecurityOptions {
    * that they were set. It cannot be read back then: the copy would be less protected.
    */
   public JsonObject toJson() {
-    JsonObject json = SecurityJson.write(this);
-    keyCertOptions.ifPresent(set -> json.put(SecurityJson.KEY_CERT, SecurityJson.BY_PROGRAM));
-    trustOptions.ifPresent(set -> json.put(SecurityJson.TRUST, SecurityJson.BY_PROGRAM));
+    JsonObject json = table().toJson();
+    keyCertOptions.ifPresent(set -> json.put(SecurityRules.KEY_CERT, SecurityRules.BY_PROGRAM));
+    trustOptions.ifPresent(set -> json.put(SecurityRules.TRUST, SecurityRules.BY_PROGRAM));
     return json;
   }
 
+  OptionTable table() {
+    return new SecurityOptions().fill(this, new JsonObject());
+  }
+
+  /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
+  private OptionTable fill(SecurityOptions from, JsonObject json) {
+    OptionTable table = OptionTable.secret("security.", json);
+    ssl = table.nested("ssl", from.ssl, SslJson::read, SSLOptions::copy, SslJson::write);
+    hostNames = table.texts("hostNames", from.hostNames);
+    keyPath = table.text("keyPath", from.keyPath);
+    certPath = table.text("certPath", from.certPath);
+    trustPath = table.text("trustPath", from.trustPath);
+    storePasswordPath = table.text("storePasswordPath", from.storePasswordPath);
+    requireCertificates = table.flag("requireCertificates", from.requireCertificates);
+    requireClientCertificates = table.flag("requireClientCertificates", from.requireClientCertificates);
+    verifyHosts = table.flag("verifyHosts", from.verifyHosts);
+    secretPath = table.text("secretPath", from.secretPath);
+    clientSecretPath = table.text("clientSecretPath", from.clientSecretPath);
+    operatorSecretPath = table.text("operatorSecretPath", from.operatorSecretPath);
+    reloadInterval = table.millis("reloadInterval", from.reloadInterval, 0, 1L << 31);
+    clientHost = table.text("clientHost", from.clientHost);
+    clientPort = table.integer("clientPort", from.clientPort, SAME_PORT, 65_535);
+    maxHeaderBytes = table.intBytes("maxHeaderBytes", from.maxHeaderBytes, 256, 1 << 20);
+    maxConnections = table.integer("maxConnections", from.maxConnections, 1, 1 << 24);
+    idleTimeout = table.millis("idleTimeout", from.idleTimeout, 0, 1L << 31);
+    return table.end();
+  }
+
   /** True if the server uses TLS. */
-  @GenIgnore
   public boolean isTls() {
     return !keyPath.isEmpty() || keyCertOptions.isPresent();
   }
 
   /** True if clients have a separate port. */
-  @GenIgnore
   public boolean isClientPortOwn() {
     return clientPort != SAME_PORT;
   }
@@ -257,13 +279,11 @@ public final class SecurityOptions {
    * refuses requests from its own machine whose host name could belong to somebody else: a web page in a browser there
    * could otherwise pose as a page of this server.
    */
-  @GenIgnore
   public List<String> getHostNames() {
     return hostNames;
   }
 
   /** Sets {@link #getHostNames()}. */
-  @GenIgnore
   public SecurityOptions setHostNames(List<String> hostNames) {
     this.hostNames = List.copyOf(hostNames);
     return this;
@@ -353,39 +373,33 @@ public final class SecurityOptions {
    * enabledSecureTransportProtocols}, {@code enabledCipherSuites}, {@code crlPaths}, {@code crlValues}, and {@code
    * sslHandshakeTimeout} as a duration. Keys and trust have their own options here, and ALPN is always on.
    */
-  @GenIgnore
   public SSLOptions getSsl() {
     return ssl;
   }
 
   /** Sets {@link #getSsl()}. */
-  @GenIgnore
   public SecurityOptions setSsl(SSLOptions ssl) {
     this.ssl = Objects.requireNonNull(ssl);
     return this;
   }
 
   /** Key and certificate as Vert.x options, for what files do not cover; instead of {@link #getKeyPath()}. */
-  @GenIgnore
   public Optional<KeyCertOptions> getKeyCertOptions() {
     return keyCertOptions;
   }
 
   /** Sets {@link #getKeyCertOptions()}. */
-  @GenIgnore
   public SecurityOptions setKeyCertOptions(KeyCertOptions keyCertOptions) {
     this.keyCertOptions = Optional.of(keyCertOptions);
     return this;
   }
 
   /** Trusted certificates as Vert.x options, for what files do not cover; instead of {@link #getTrustPath()}. */
-  @GenIgnore
   public Optional<TrustOptions> getTrustOptions() {
     return trustOptions;
   }
 
   /** Sets {@link #getTrustOptions()}. */
-  @GenIgnore
   public SecurityOptions setTrustOptions(TrustOptions trustOptions) {
     this.trustOptions = Optional.of(trustOptions);
     return this;

@@ -1,15 +1,9 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.KnownOptions;
-import io.rafty.vertx.options.OptionKind;
-import io.vertx.codegen.annotations.DataObject;
-import io.vertx.codegen.json.annotations.JsonGen;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
-import java.util.Map;
 
 /** When snapshots are taken, and how they are sent. Part of {@link RaftOptions}. */
-@DataObject
-@JsonGen(publicConverter = false)
 public final class SnapshotOptions {
 
   /** Default of {@link #getLogBytes()}. */
@@ -21,9 +15,6 @@ public final class SnapshotOptions {
   /** Default of {@link #getMaxBytesPerSecond()}. */
   public static final long DEFAULT_MAX_BYTES_PER_SECOND = 128L << 20;
 
-  static final KnownOptions KNOWN = KnownOptions.of("snapshots.", Map.of("logBytes", OptionKind.BYTES,
-    "chunkBytes", OptionKind.INT_BYTES, "maxBytesPerSecond", OptionKind.BYTES));
-
   private long logBytes = DEFAULT_LOG_BYTES;
   private int chunkBytes = DEFAULT_CHUNK_BYTES;
   private long maxBytesPerSecond = DEFAULT_MAX_BYTES_PER_SECOND;
@@ -32,20 +23,35 @@ public final class SnapshotOptions {
   public SnapshotOptions() {
   }
 
+  SnapshotOptions(SnapshotOptions other) {
+    fill(other, new JsonObject());
+  }
+
   /**
    * Options from JSON, with the names of the setters; sizes such as {@code "64MB"}, or bytes.
    *
    * @throws IllegalArgumentException for an unknown name or a value of the wrong type
    */
   public SnapshotOptions(JsonObject json) {
-    SnapshotOptionsConverter.fromJson(KNOWN.checked(json), this);
+    fill(this, json);
   }
 
   /** All options, defaults included. */
   public JsonObject toJson() {
-    JsonObject json = new JsonObject();
-    SnapshotOptionsConverter.toJson(this, json);
-    return json;
+    return table().toJson();
+  }
+
+  OptionTable table() {
+    return new SnapshotOptions().fill(this, new JsonObject());
+  }
+
+  /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
+  private OptionTable fill(SnapshotOptions from, JsonObject json) {
+    OptionTable table = OptionTable.of("snapshots.", json);
+    logBytes = table.bytes("logBytes", from.logBytes, 0, 1L << 50);
+    chunkBytes = table.intBytes("chunkBytes", from.chunkBytes, 1, 1 << 26);
+    maxBytesPerSecond = table.bytes("maxBytesPerSecond", from.maxBytesPerSecond, 1, 1L << 50);
+    return table.end();
   }
 
   /**

@@ -1,19 +1,18 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.input.VertxVersion;
-import io.rafty.vertx.options.KnownOptions;
 import io.rafty.vertx.options.OptionBounds;
 import io.rafty.vertx.options.OptionKind;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SSLOptions;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Reads {@link SecurityOptions#getSsl()} from JSON, writes it, and checks it. */
 final class SslJson {
-
-  static final String NAME = "ssl";
 
   private static final String PREFIX = "security.ssl.";
   private static final String PROTOCOLS = "enabledSecureTransportProtocols";
@@ -23,15 +22,18 @@ final class SslJson {
   /** Vert.x ignores unknown names silently, and older protocols are broken. */
   private static final Set<String> GOOD_PROTOCOLS = Set.of("TLSv1.2", "TLSv1.3");
 
-  private static final KnownOptions KNOWN = KnownOptions.of(PREFIX, Map.of(PROTOCOLS, OptionKind.TEXTS,
+  private static final Map<String, OptionKind> KINDS = Map.of(PROTOCOLS, OptionKind.TEXTS,
     "enabledCipherSuites", OptionKind.TEXTS, "crlPaths", OptionKind.TEXTS, "crlValues", OptionKind.TEXTS,
-    HANDSHAKE, OptionKind.MILLIS));
+    HANDSHAKE, OptionKind.MILLIS);
 
   private SslJson() {
   }
 
   static SSLOptions read(JsonObject json) {
-    JsonObject read = KNOWN.checked(json);
+    OptionTable table = OptionTable.of(PREFIX, json);
+    JsonObject read = new JsonObject();
+    new TreeMap<>(KINDS).forEach((name, kind) -> table.given(name, kind).ifPresent(value -> read.put(name, value)));
+    table.end();
     if (read.containsKey(HANDSHAKE)) {
       read.put(UNIT, TimeUnit.MILLISECONDS.name());
     }
@@ -44,7 +46,7 @@ final class SslJson {
 
   static JsonObject write(SSLOptions options) {
     JsonObject json = options.toJson().put(HANDSHAKE, handshakeMillis(options));
-    json.fieldNames().retainAll(KNOWN.kinds().keySet());
+    json.fieldNames().retainAll(KINDS.keySet());
     return json;
   }
 
@@ -58,8 +60,8 @@ final class SslJson {
     OptionBounds.require(!protocols.isEmpty() && GOOD_PROTOCOLS.containsAll(protocols), PREFIX + PROTOCOLS, protocols,
       "TLSv1.2, TLSv1.3 or both");
     OptionBounds.range(PREFIX + HANDSHAKE, handshakeMillis(ssl), 100, 3_600_000);
-    refuse(ssl.getKeyCertOptions() != null, SecurityJson.KEY_CERT);
-    refuse(ssl.getTrustOptions() != null, SecurityJson.TRUST);
+    refuse(ssl.getKeyCertOptions() != null, SecurityRules.KEY_CERT);
+    refuse(ssl.getTrustOptions() != null, SecurityRules.TRUST);
     // Vert.x ignores groups silently where Java has none
     OptionBounds.require(VertxVersion.naming(() -> ssl.getKeyExchangeGroups() == null
       && ssl.getPqcEnforcementPolicy() == SSLOptions.DEFAULT_PQC_ENFORCEMENT_POLICY), "security.ssl",

@@ -1,16 +1,21 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.options.KnownOptions;
 import io.rafty.vertx.options.OptionKind;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Generates the tables of options, from their Javadoc and their validation. */
 public final class OptionsTable {
@@ -28,15 +33,21 @@ public final class OptionsTable {
   private OptionsTable() {
   }
 
+  /** The names of the fields of a class of options. One without a row would be lost in every copy. */
+  public static Set<String> fields(Class<?> options) {
+    return Stream.of(options.getDeclaredFields()).filter(field -> !Modifier.isStatic(field.getModifiers()))
+      .map(Field::getName).collect(Collectors.toCollection(TreeSet::new));
+  }
+
   /** The table for a node, with its nested options. */
   static String ofNode() throws IOException {
     JsonObject named = new JsonObject().put("nodeId", "1");
     StringBuilder text = new StringBuilder(HEAD);
-    rows(text, "RaftOptions", OptionsJson.KNOWN, new RaftOptions().toJson().put("nodeId", ""),
+    rows(text, "RaftOptions", "", new RaftOptions().table(),
       tried -> new RaftOptions(named.copy().mergeIn(tried)).validate());
-    rows(text, "SnapshotOptions", SnapshotOptions.KNOWN, new SnapshotOptions().toJson(),
+    rows(text, "SnapshotOptions", "snapshots.", new SnapshotOptions().table(),
       tried -> new RaftOptions(named.copy().put("snapshots", tried)).validate());
-    rows(text, "SecurityOptions", SecurityJson.KNOWN, new SecurityOptions().toJson(),
+    rows(text, "SecurityOptions", "security.", new SecurityOptions().table(),
       tried -> new RaftOptions(named.copy().put("security", tried)).validate());
     return text.append("|===\n").toString();
   }
@@ -47,19 +58,19 @@ public final class OptionsTable {
    * @param type     the class, with its package below the root package
    * @param validate creates and validates such options
    */
-  public static String of(String type, KnownOptions known, JsonObject defaults, Consumer<JsonObject> validate)
-    throws IOException {
+  public static String of(String type, OptionTable defaults, Consumer<JsonObject> validate) throws IOException {
     StringBuilder text = new StringBuilder(HEAD);
-    rows(text, type, known, defaults, validate);
+    rows(text, type, "", defaults, validate);
     return text.append("|===\n").toString();
   }
 
-  private static void rows(StringBuilder text, String type, KnownOptions known, JsonObject defaults,
+  private static void rows(StringBuilder text, String type, String prefix, OptionTable table,
                            Consumer<JsonObject> validate) throws IOException {
     String source = Files.readString(SourceFile.ofLibrary(type).orElseThrow());
-    known.kinds().forEach((name, kind) -> {
+    JsonObject defaults = table.toJson();
+    table.kinds().forEach((name, kind) -> {
       if (!LISTED_BELOW.contains(name)) {
-        text.append("| `").append(known.prefix()).append(name).append("` | ")
+        text.append("| `").append(prefix).append(name).append("` | ")
           .append(standard(kind, defaults.getValue(name, ""))).append(" | ").append(allowed(name, kind, validate))
           .append(" | ").append(javadoc(source, name)).append('\n');
       }
@@ -116,7 +127,7 @@ public final class OptionsTable {
   private static String javadoc(String source, String name) {
     String method = name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1);
     for (String prefix : new String[] {"(?:get|is)", "set"}) {
-      Matcher found = Pattern.compile("/\\*\\*((?:(?!\\*/).)*)\\*/\\s+(?:@\\w+\\s+)*public \\S+ " + prefix + method
+      Matcher found = Pattern.compile("/\\*\\*((?:(?!\\*/).)*)\\*/\\s+public \\S+ " + prefix + method
         + "\\(", Pattern.DOTALL).matcher(source);
       if (found.find()) {
         String plain = found.group(1).replaceAll("\\s*\\n\\s*\\* ?", " ").strip();

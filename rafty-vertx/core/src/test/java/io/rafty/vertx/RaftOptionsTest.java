@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,11 +38,13 @@ class RaftOptionsTest {
 
   @Test
   void everyOptionHasAKind() {
-    TreeSet<String> all = new TreeSet<>(new RaftOptions().toJson().fieldNames());
-    all.add("memoryBudget");
-    assertEquals(all, OptionsJson.KNOWN.kinds().keySet());
-    assertEquals(new SnapshotOptions().toJson().fieldNames(), SnapshotOptions.KNOWN.kinds().keySet());
-    assertEquals(new SecurityOptions().toJson().fieldNames(), SecurityJson.KNOWN.kinds().keySet());
+    Set<String> ofNode = OptionsTable.fields(RaftOptions.class);
+    ofNode.add("memoryBudget");
+    assertEquals(ofNode, new RaftOptions().table().kinds().keySet());
+    assertEquals(OptionsTable.fields(SnapshotOptions.class), new SnapshotOptions().table().kinds().keySet());
+    Set<String> ofSecurity = OptionsTable.fields(SecurityOptions.class);
+    ofSecurity.removeAll(List.of("keyCertOptions", "trustOptions"));
+    assertEquals(ofSecurity, new SecurityOptions().table().kinds().keySet());
   }
 
   @Test

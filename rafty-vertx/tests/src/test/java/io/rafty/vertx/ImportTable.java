@@ -20,7 +20,7 @@ final class ImportTable {
     + "|RaftNode|SnapshotStore|ChunkSource|RaftVerticle|RaftRequests|InProcessPeers|TypedNode|TypedStateMachine)";
   private static final String JDK = "javax?\\..*";
   private static final String CORE = "io\\.vertx\\.core\\..*";
-  private static final String OPTIONS = "io\\.rafty\\.vertx\\.options\\..*|io\\.vertx\\.codegen\\..*";
+  private static final String OPTIONS = "io\\.rafty\\.vertx\\.options\\..*";
   private static final String HEADERS = "io\\.netty\\.handler\\.codec\\.http\\.HttpHeader(Names|Values)";
   private static final String PARTS = "io\\.rafty\\.vertx\\.(node|log|http|server|warmup)\\..*"
     + "|io\\.vertx\\.ext\\.web\\..*";
@@ -48,8 +48,8 @@ final class ImportTable {
       NOT_PUBLIC),
     "io.rafty.vertx.log", new Row(API + "|io\\.rafty\\.vertx\\.log\\..*|" + JDK + "|" + CORE, NOT_PUBLIC),
     "io.rafty.vertx.http", new Row(API + "|io\\.rafty\\.vertx\\.http\\..*|" + JDK + "|" + CORE
-      + "|io\\.vertx\\.ext\\.web\\..*|io\\.netty\\.handler\\.codec\\.http\\..*", NOT_PUBLIC),
-    "io.rafty.vertx.tool", new Row(API + "|io\\.rafty\\.vertx\\.(tool|log|http)\\..*|" + JDK + "|" + CORE
+      + "|io\\.vertx\\.ext\\.web\\..*|io\\.netty\\.handler\\.codec\\.http\\..*|" + OPTIONS, NOT_PUBLIC),
+    "io.rafty.vertx.tool", new Row(API + "|io\\.rafty\\.vertx\\.(tool|log|http|options)\\..*|" + JDK + "|" + CORE
       + "|picocli\\..*|io\\.vertx\\.ext\\.web\\.client\\..*", NOT_PUBLIC),
     "io.rafty.vertx.client", new Row("io\\.rafty\\.vertx\\.(Codec|CommandFailedException|MemberRole|RaftNode"
       + "|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException"

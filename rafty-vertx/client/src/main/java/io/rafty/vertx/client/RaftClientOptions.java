@@ -1,28 +1,19 @@
 package io.rafty.vertx.client;
 
-import static io.rafty.vertx.options.OptionBounds.range;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.KnownOptions;
-import io.rafty.vertx.options.OptionKind;
-import io.vertx.codegen.annotations.DataObject;
-import io.vertx.codegen.annotations.GenIgnore;
-import io.vertx.codegen.json.annotations.JsonGen;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /**
  * The options of a {@link RaftClient}. Times are in milliseconds. Nothing is checked until {@link #validate()}, which
  * {@link RaftClient#create} calls: so the order of the setters does not matter.
  */
-@DataObject
-@JsonGen(publicConverter = false)
 public final class RaftClientOptions {
 
   /** Default of {@link #getRequestTimeout()}. */
@@ -54,15 +45,6 @@ public final class RaftClientOptions {
 
   private static final long HOUR = 3_600_000;
 
-  static final KnownOptions KNOWN = KnownOptions.secret("", Map.ofEntries(Map.entry("servers", OptionKind.TEXTS),
-    Map.entry("group", OptionKind.TEXT), Map.entry("clusterId", OptionKind.TEXT),
-    Map.entry("requestTimeout", OptionKind.MILLIS),
-    Map.entry("attemptTimeout", OptionKind.MILLIS), Map.entry("initialBackoff", OptionKind.MILLIS),
-    Map.entry("maxBackoff", OptionKind.MILLIS), Map.entry("maxConcurrentRequests", OptionKind.INTEGER),
-    Map.entry("maxAnswerBytes", OptionKind.INT_BYTES), Map.entry("connectionsPerServer", OptionKind.INTEGER),
-    Map.entry("discovery", OptionKind.FLAG), Map.entry("refreshInterval", OptionKind.MILLIS),
-    Map.entry("bearerToken", OptionKind.TEXT), Map.entry("http", OptionKind.OPTIONS)));
-
   private List<String> servers = List.of();
   private String group = "";
   private String clusterId = "";
@@ -84,8 +66,7 @@ public final class RaftClientOptions {
 
   /** A copy. */
   public RaftClientOptions(RaftClientOptions other) {
-    this(other.plain());
-    http = new HttpClientOptions(other.http);
+    fill(other, new JsonObject());
   }
 
   /**
@@ -95,16 +76,7 @@ public final class RaftClientOptions {
    * @throws IllegalArgumentException if an option is unknown or has the wrong type; the message names it
    */
   public RaftClientOptions(JsonObject json) {
-    JsonObject read = KNOWN.checked(json);
-    try {
-      RaftClientOptionsConverter.fromJson(read, this);
-    } catch (ClassCastException e) {
-      throw new IllegalArgumentException("option 'http' is not what Vert.x reads: " + e.getMessage(), e);
-    }
-    VertxOptionsCheck.check("http.", read.getJsonObject("http", new JsonObject()), http.toJson());
-    if (read.containsKey("servers")) {
-      setServers(read.getJsonArray("servers").stream().map(String.class::cast).toList());
-    }
+    fill(this, json);
   }
 
   /**
@@ -112,15 +84,7 @@ public final class RaftClientOptions {
    * not log them.
    */
   public JsonObject toJson() {
-    return plain().put("http", http.toJson());
-  }
-
-  /** All options except {@code http}, which can hold more than JSON can express. */
-  private JsonObject plain() {
-    JsonObject json = new JsonObject().put("servers", new JsonArray(servers));
-    RaftClientOptionsConverter.toJson(this, json);
-    json.remove("http");
-    return json;
+    return table().toJson();
   }
 
   /**
@@ -136,16 +100,34 @@ public final class RaftClientOptions {
     }
     require(clusterId.isEmpty() || KnownCluster.isClusterId(clusterId), "clusterId", clusterId,
       "the clusterId that a server reports at /status");
-    range("requestTimeout", requestTimeout, 1, HOUR);
-    range("attemptTimeout", attemptTimeout, 1, HOUR);
-    range("initialBackoff", initialBackoff, 1, HOUR);
-    range("maxBackoff", maxBackoff, initialBackoff, HOUR);
-    range("maxConcurrentRequests", maxConcurrentRequests, 1, 1 << 20);
-    range("maxAnswerBytes", maxAnswerBytes, 1, 1 << 30);
-    range("connectionsPerServer", connectionsPerServer, 1, 1 << 16);
-    range("refreshInterval", refreshInterval, 1, HOUR);
+    table().check();
     checkToken(bearerToken);
     return this;
+  }
+
+  OptionTable table() {
+    return new RaftClientOptions().fill(this, new JsonObject());
+  }
+
+  /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
+  private OptionTable fill(RaftClientOptions from, JsonObject json) {
+    OptionTable table = OptionTable.secret("", json);
+    servers = table.texts("servers", from.servers);
+    group = table.text("group", from.group);
+    clusterId = table.text("clusterId", from.clusterId);
+    requestTimeout = table.millis("requestTimeout", from.requestTimeout, 1, HOUR);
+    attemptTimeout = table.millis("attemptTimeout", from.attemptTimeout, 1, HOUR);
+    initialBackoff = table.millis("initialBackoff", from.initialBackoff, 1, HOUR);
+    maxBackoff = table.millis("maxBackoff", from.maxBackoff, initialBackoff, HOUR);
+    maxConcurrentRequests = table.integer("maxConcurrentRequests", from.maxConcurrentRequests, 1, 1 << 20);
+    maxAnswerBytes = table.intBytes("maxAnswerBytes", from.maxAnswerBytes, 1, 1 << 30);
+    connectionsPerServer = table.integer("connectionsPerServer", from.connectionsPerServer, 1, 1 << 16);
+    discovery = table.flag("discovery", from.discovery);
+    refreshInterval = table.millis("refreshInterval", from.refreshInterval, 1, HOUR);
+    bearerToken = table.text("bearerToken", from.bearerToken);
+    http = table.nested("http", from.http, VertxOptionsCheck::readHttp, HttpClientOptions::new,
+      HttpClientOptions::toJson);
+    return table.end();
   }
 
   static void checkToken(String token) {
@@ -157,12 +139,12 @@ public final class RaftClientOptions {
    * Addresses of some servers of the cluster: {@code host:port}, followed by the path if the routes are mounted under
    * one. Required. While {@link #isDiscovery()} is on, one reachable server is enough.
    */
-  @GenIgnore public List<String> getServers() {
+  public List<String> getServers() {
     return servers;
   }
 
   /** Sets {@link #getServers()}. */
-  @GenIgnore public RaftClientOptions setServers(List<String> servers) {
+  public RaftClientOptions setServers(List<String> servers) {
     this.servers = List.copyOf(servers);
     return this;
   }

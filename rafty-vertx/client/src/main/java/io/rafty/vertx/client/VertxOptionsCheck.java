@@ -1,5 +1,6 @@
 package io.rafty.vertx.client;
 
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
@@ -16,13 +17,23 @@ final class VertxOptionsCheck {
   private VertxOptionsCheck() {
   }
 
+  static HttpClientOptions readHttp(JsonObject written) {
+    try {
+      HttpClientOptions http = new HttpClientOptions(written);
+      check("http.", written, http.toJson());
+      return http;
+    } catch (ClassCastException e) {
+      throw new IllegalArgumentException("option 'http' is not what Vert.x reads: " + e.getMessage(), e);
+    }
+  }
+
   /**
    * Compares what the user has written with what Vert.x has read. Messages show no values, since these may be secret.
    *
    * @param prefix the text before each name in messages
    * @throws IllegalArgumentException if an option is unknown or has the wrong type; the message names it
    */
-  static void check(String prefix, JsonObject written, JsonObject read) {
+  private static void check(String prefix, JsonObject written, JsonObject read) {
     for (Map.Entry<String, Object> option : written) {
       String name = prefix + option.getKey();
       Object known = read.getValue(option.getKey());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.OptionsTable;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -87,9 +88,9 @@ class RaftClientOptionsTest {
 
   @Test
   void everyOptionHasATypeAndIsInTheManual() throws IOException {
-    JsonObject defaults = new RaftClientOptions().toJson();
-    assertEquals(defaults.fieldNames(), RaftClientOptions.KNOWN.kinds().keySet());
-    Manual.says("_client-options.adoc", OptionsTable.of("client/RaftClientOptions", RaftClientOptions.KNOWN, defaults,
+    OptionTable table = new RaftClientOptions().table();
+    assertEquals(OptionsTable.fields(RaftClientOptions.class), table.kinds().keySet());
+    Manual.says("_client-options.adoc", OptionsTable.of("client/RaftClientOptions", table,
       tried -> new RaftClientOptions(new JsonObject().put("servers", new JsonArray().add("a:1")).mergeIn(tried))
         .validate()));
   }

@@ -1,28 +1,18 @@
 package io.rafty.vertx.cluster;
 
-import static io.rafty.vertx.options.OptionBounds.range;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.cluster.internal.group.Binding;
-import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.options.KnownOptions;
-import io.rafty.vertx.options.OptionKind;
+import io.rafty.vertx.options.OptionTable;
 import io.rafty.vertx.shared.SharedDataOptions;
-import io.vertx.codegen.annotations.DataObject;
-import io.vertx.codegen.annotations.GenIgnore;
-import io.vertx.codegen.json.annotations.JsonGen;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /** The options of a {@link RaftClusterManager}. With the defaults, the nodes on this machine form a cluster. */
-@DataObject
-@JsonGen(publicConverter = false)
 public final class RaftClusterOptions {
 
   /** Default of {@link #getClusterName()}. */
@@ -52,15 +42,6 @@ public final class RaftClusterOptions {
   /** Default of {@link #getOnLostMajority()}. */
   public static final OnLostMajority DEFAULT_ON_LOST_MAJORITY = OnLostMajority.WAIT;
 
-  static final KnownOptions KNOWN = KnownOptions.of("", Map.ofEntries(
-    Map.entry("clusterName", OptionKind.TEXT), Map.entry("dns", OptionKind.TEXT), Map.entry("peers", OptionKind.TEXTS),
-    Map.entry("host", OptionKind.TEXT), Map.entry("publicHost", OptionKind.TEXT), Map.entry("port", OptionKind.INTEGER),
-    Map.entry("loopbackPorts", OptionKind.INTEGER), Map.entry("expectedNodes", OptionKind.INTEGER),
-    Map.entry("maxVoters", OptionKind.INTEGER), Map.entry("nodeTimeout", OptionKind.MILLIS),
-    Map.entry("joinTimeout", OptionKind.MILLIS), Map.entry("leaveTimeout", OptionKind.MILLIS),
-    Map.entry("onLostMajority", OptionKind.TEXT), Map.entry("dataFolder", OptionKind.TEXT),
-    Map.entry("sharedData", OptionKind.OPTIONS), Map.entry("security", OptionKind.OPTIONS)));
-
   private static final String NAME = "[\\w.-]*";
   private static final String IPV6 = "(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*";
 
@@ -87,12 +68,7 @@ public final class RaftClusterOptions {
 
   /** A copy. */
   public RaftClusterOptions(RaftClusterOptions other) {
-    JsonObject json = new JsonObject();
-    RaftClusterOptionsConverter.toJson(other, json);
-    RaftClusterOptionsConverter.fromJson(json, this);
-    peers = other.peers;
-    sharedData = new SharedDataOptions(other.sharedData);
-    security = new SecurityOptions(other.security);
+    fill(other, new JsonObject());
   }
 
   /**
@@ -101,21 +77,12 @@ public final class RaftClusterOptions {
    * @throws IllegalArgumentException if an option is unknown or has the wrong type; the message names it
    */
   public RaftClusterOptions(JsonObject json) {
-    JsonObject checked = KNOWN.checked(json);
-    String choice = checked.getString("onLostMajority", "WAIT");
-    require(choice.matches("WAIT|CONTINUE"), "onLostMajority", "'" + choice + "'", "WAIT or CONTINUE");
-    RaftClusterOptionsConverter.fromJson(checked, this);
-    peers = checked.containsKey("peers") ? new Fields(checked).texts("peers") : List.of();
-    sharedData = new SharedDataOptions(checked.getJsonObject("sharedData", new JsonObject()));
-    security = new SecurityOptions(checked.getJsonObject("security", new JsonObject()));
+    fill(this, json);
   }
 
   /** All options, including defaults. */
   public JsonObject toJson() {
-    JsonObject json = new JsonObject();
-    RaftClusterOptionsConverter.toJson(this, json);
-    return json.put("peers", new JsonArray(new ArrayList<>(peers))).put("sharedData", sharedData.toJson())
-      .put("security", security.toJson());
+    return table().toJson();
   }
 
   /** Checks all options. An {@link IllegalArgumentException} names the wrong one, and what is allowed. */
@@ -128,17 +95,41 @@ public final class RaftClusterOptions {
     requireHost("host", host);
     requireHost("publicHost", publicHost);
     require(!Binding.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'", "a host that others can reach");
-    Binding binding = new Binding(this);
-    range("port", port, peers.isEmpty() ? 1 : 0, 65_535);
-    range("loopbackPorts", loopbackPorts, 1, binding.onLoopback() ? Math.min(1000, 65_536 - port) : 1000);
-    range("expectedNodes", expectedNodes, 0, peers.isEmpty() ? 1000 : peers.size());
+    table().check();
     require(maxVoters > 0 && maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, such as 3, 5 or 7");
-    range("nodeTimeout", nodeTimeout, 500, 3_600_000);
-    range("joinTimeout", joinTimeout, 1, Integer.MAX_VALUE);
-    range("leaveTimeout", leaveTimeout, 10, 3_600_000);
     sharedData.validate();
-    binding.serverOptions("any").setMaxVoters(maxVoters).validate();
+    new Binding(this).serverOptions("any").setMaxVoters(maxVoters).validate();
     return this;
+  }
+
+  OptionTable table() {
+    return new RaftClusterOptions().fill(this, new JsonObject());
+  }
+
+  /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
+  private OptionTable fill(RaftClusterOptions from, JsonObject json) {
+    OptionTable table = OptionTable.of("", json);
+    clusterName = table.text("clusterName", from.clusterName);
+    dns = table.text("dns", from.dns);
+    host = table.text("host", from.host);
+    publicHost = table.text("publicHost", from.publicHost);
+    port = table.integer("port", from.port, from.peers.isEmpty() ? 1 : 0, 65_535);
+    int mostPorts = new Binding(from).onLoopback() ? Math.min(1000, 65_536 - port) : 1000;
+    loopbackPorts = table.integer("loopbackPorts", from.loopbackPorts, 1, mostPorts);
+    int mostNodes = from.peers.isEmpty() ? 1000 : from.peers.size();
+    expectedNodes = table.integer("expectedNodes", from.expectedNodes, 0, mostNodes);
+    maxVoters = table.integer("maxVoters", from.maxVoters);
+    nodeTimeout = table.millis("nodeTimeout", from.nodeTimeout, 500, 3_600_000);
+    joinTimeout = table.millis("joinTimeout", from.joinTimeout, 1, Integer.MAX_VALUE);
+    leaveTimeout = table.millis("leaveTimeout", from.leaveTimeout, 10, 3_600_000);
+    onLostMajority = table.choice("onLostMajority", from.onLostMajority, List.of(OnLostMajority.values()));
+    dataFolder = table.text("dataFolder", from.dataFolder);
+    peers = table.texts("peers", from.peers);
+    sharedData = table.nested("sharedData", from.sharedData, SharedDataOptions::new, SharedDataOptions::new,
+      SharedDataOptions::toJson);
+    security = table.nested("security", from.security, SecurityOptions::new, SecurityOptions::new,
+      SecurityOptions::toJson);
+    return table.end();
   }
 
   private static void requireHost(String option, String value) {
@@ -173,13 +164,11 @@ public final class RaftClusterOptions {
   /**
    * Addresses of nodes, {@code host:port} each, instead of a DNS name. Other nodes can join while one of these runs.
    */
-  @GenIgnore
   public List<String> getPeers() {
     return peers;
   }
 
   /** Sets {@link #getPeers()}. */
-  @GenIgnore
   public RaftClusterOptions setPeers(List<String> peers) {
     this.peers = List.copyOf(peers);
     return this;
@@ -326,26 +315,22 @@ public final class RaftClusterOptions {
   }
 
   /** The leases of locks, and the limits of maps. */
-  @GenIgnore
   public SharedDataOptions getSharedData() {
     return sharedData;
   }
 
   /** Sets {@link #getSharedData()}. */
-  @GenIgnore
   public RaftClusterOptions setSharedData(SharedDataOptions sharedData) {
     this.sharedData = Objects.requireNonNull(sharedData, "sharedData");
     return this;
   }
 
   /** TLS and secrets for the port. The event bus has options of its own. */
-  @GenIgnore
   public SecurityOptions getSecurity() {
     return security;
   }
 
   /** Sets {@link #getSecurity()}. */
-  @GenIgnore
   public RaftClusterOptions setSecurity(SecurityOptions security) {
     this.security = Objects.requireNonNull(security, "security");
     return this;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.OptionsTable;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -17,10 +18,10 @@ class RaftClusterOptionsTest {
 
   @Test
   void everyOptionHasATypeAndIsInTheManual() throws IOException {
-    JsonObject defaults = new RaftClusterOptions().toJson();
-    assertEquals(defaults.fieldNames(), RaftClusterOptions.KNOWN.kinds().keySet());
-    Manual.says("_cluster-options.adoc", OptionsTable.of("cluster/RaftClusterOptions", RaftClusterOptions.KNOWN,
-      defaults, tried -> new RaftClusterOptions(tried).validate()));
+    OptionTable table = new RaftClusterOptions().table();
+    assertEquals(OptionsTable.fields(RaftClusterOptions.class), table.kinds().keySet());
+    Manual.says("_cluster-options.adoc", OptionsTable.of("cluster/RaftClusterOptions", table,
+      tried -> new RaftClusterOptions(tried).validate()));
   }
 
   @Test

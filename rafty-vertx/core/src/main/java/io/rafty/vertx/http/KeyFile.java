@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.options.KeyStores;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.JksOptions;
@@ -17,7 +18,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -39,7 +39,7 @@ public record KeyFile(String name, Buffer content) {
 
   /** True if the file is a key store, and false for PEM. */
   public boolean isStore() {
-    return name.toLowerCase(Locale.ROOT).matches("(?s).*\\.(p12|pfx|jks)");
+    return KeyStores.isStore(name);
   }
 
   /** The key in this file. One in PEM needs its {@code certificate}; a store may need a {@code password}. */
@@ -84,7 +84,7 @@ public record KeyFile(String name, Buffer content) {
   }
 
   private KeyStoreOptionsBase store(KeyFile password, boolean forKey) {
-    boolean jks = name.toLowerCase(Locale.ROOT).endsWith(".jks");
+    boolean jks = KeyStores.isJks(name);
     String why = "";
     for (String candidate : password.passwords()) {
       try {

@@ -11,11 +11,6 @@ public final class OptionBounds {
     require(value >= min && value <= max, name, value, min + " to " + max);
   }
 
-  /** The same for a fraction from 0 to {@code max}. */
-  public static void share(String name, double value, String max) {
-    require(value >= 0 && value <= Double.parseDouble(max), name, value, "0 to " + max);
-  }
-
   /** Throws {@link IllegalArgumentException} if the condition is false. */
   public static void require(boolean holds, String name, Object value, String allowed) {
     if (!holds) {

@@ -6,35 +6,30 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The type of an option in JSON. */
 public enum OptionKind {
 
-  TEXT("a string", asWritten(String.class::isInstance)),
+  TEXT("a string"),
 
-  TEXTS("a list of strings",
-    asWritten(value -> value instanceof JsonArray all && all.stream().allMatch(String.class::isInstance))),
+  TEXTS("a list of strings"),
 
-  FLAG("true or false", asWritten(Boolean.class::isInstance)),
+  FLAG("true or false"),
 
-  SHARE("a number", asWritten(Number.class::isInstance)),
+  SHARE("a number"),
 
-  INTEGER("a whole number, up to " + Integer.MAX_VALUE,
-    value -> value instanceof Number ? whole(value, Map.of("", 1L), Integer.MAX_VALUE) : Optional.empty()),
+  INTEGER("a whole number, up to " + Integer.MAX_VALUE),
 
-  MILLIS("milliseconds, or a duration such as '500ms', '5s', '10m', '2h', '1d'", OptionKind::duration),
+  MILLIS("milliseconds, or a duration such as '500ms', '5s', '10m', '2h', '1d'"),
 
-  BYTES("bytes, or a size such as '64KB', '16MB', '1GB', where 1KB is 1024 bytes",
-    value -> size(value, Long.MAX_VALUE)),
+  BYTES("bytes, or a size such as '64KB', '16MB', '1GB', where 1KB is 1024 bytes"),
 
-  INT_BYTES("bytes, or a size such as '64KB', '16MB', where 1KB is 1024 bytes, below '2GB'",
-    value -> size(value, Integer.MAX_VALUE)),
+  INT_BYTES("bytes, or a size such as '64KB', '16MB', where 1KB is 1024 bytes, below '2GB'"),
 
-  OPTIONS("an object with options", asWritten(JsonObject.class::isInstance));
+  OPTIONS("an object with options");
 
   private static final Map<String, Long> DURATIONS = Map.of("", 1L, "ms", 1L, "s", 1000L, "m", 60_000L,
     "h", 3_600_000L, "d", 86_400_000L);
@@ -45,16 +40,24 @@ public enum OptionKind {
   private static final String THOUSANDS = "-?\\d{1,3}\\.000";
 
   private final String allowed;
-  private final Function<Object, Optional<Object>> read;
 
-  OptionKind(String allowed, Function<Object, Optional<Object>> read) {
+  OptionKind(String allowed) {
     this.allowed = allowed;
-    this.read = read;
   }
 
-  /** The value in the form that the generated converters expect; empty if it has the wrong type. */
-  public Optional<Object> read(Object value) {
-    return read.apply(value);
+  /** The value, as a {@link Long} if it is a whole number, a duration or a size; empty if it has the wrong type. */
+  public Optional<Object> read(@Nullable Object value) {
+    return switch (this) {
+      case TEXT -> asWritten(value, value instanceof String);
+      case TEXTS -> asWritten(value, value instanceof JsonArray all && all.stream().allMatch(String.class::isInstance));
+      case FLAG -> asWritten(value, value instanceof Boolean);
+      case SHARE -> asWritten(value, value instanceof Number);
+      case INTEGER -> value instanceof Number ? whole(value, Map.of("", 1L), Integer.MAX_VALUE) : Optional.empty();
+      case MILLIS -> whole(value, DURATIONS, Long.MAX_VALUE);
+      case BYTES -> whole(value, SIZES, Long.MAX_VALUE);
+      case INT_BYTES -> whole(value, SIZES, Integer.MAX_VALUE);
+      case OPTIONS -> asWritten(value, value instanceof JsonObject);
+    };
   }
 
   /** The allowed values, for messages. */
@@ -62,16 +65,8 @@ public enum OptionKind {
     return allowed;
   }
 
-  private static Function<Object, Optional<Object>> asWritten(Predicate<Object> fits) {
-    return value -> Optional.ofNullable(value).filter(fits);
-  }
-
-  private static Optional<Object> duration(Object written) {
-    return whole(written, DURATIONS, Long.MAX_VALUE);
-  }
-
-  private static Optional<Object> size(Object written, long most) {
-    return whole(written, SIZES, most);
+  private static Optional<Object> asWritten(Object value, boolean fits) {
+    return fits ? Optional.of(value) : Optional.empty();
   }
 
   private static Optional<Object> whole(Object written, Map<String, Long> units, long most) {

@@ -2,6 +2,7 @@ package io.rafty.vertx.tool;
 
 import io.rafty.vertx.http.KeyFile;
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.options.KeyStores;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -101,7 +102,7 @@ final class Credentials {
   }
 
   private SSLSocketFactory sockets() {
-    if (certificate.isPresent() != key.filter(file -> !new KeyFile(file.toString(), Buffer.buffer()).isStore())
+    if (certificate.isPresent() != key.filter(file -> !KeyStores.isStore(file.toString()))
       .isPresent()) {
       throw new ToolException(ExitCode.USAGE, "give both --key and --cert for PEM, or --key alone for a key store");
     }

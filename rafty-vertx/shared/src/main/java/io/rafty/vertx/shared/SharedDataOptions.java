@@ -1,20 +1,12 @@
 package io.rafty.vertx.shared;
 
-import static io.rafty.vertx.options.OptionBounds.range;
 import static io.rafty.vertx.options.OptionBounds.require;
-import static io.rafty.vertx.options.OptionBounds.share;
 
-import io.rafty.vertx.options.KnownOptions;
-import io.rafty.vertx.options.OptionKind;
-import io.vertx.codegen.annotations.DataObject;
-import io.vertx.codegen.json.annotations.JsonGen;
+import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
-import java.util.Map;
 import java.util.Objects;
 
 /** The options of a {@link RaftSharedData}. They may differ between the servers of a cluster. */
-@DataObject
-@JsonGen(publicConverter = false)
 public final class SharedDataOptions {
 
   /** Default of {@link #getLeaseMillis()}. */
@@ -49,13 +41,6 @@ public final class SharedDataOptions {
 
   static final long SHORTEST_LEASE = 100;
 
-  static final KnownOptions KNOWN = KnownOptions.of("", Map.ofEntries(Map.entry("leaseMillis", OptionKind.MILLIS),
-    Map.entry("maxClockDrift", OptionKind.SHARE), Map.entry("lockTimeout", OptionKind.MILLIS),
-    Map.entry("tickMillis", OptionKind.MILLIS), Map.entry("maxItems", OptionKind.INTEGER),
-    Map.entry("maxBytes", OptionKind.BYTES), Map.entry("maxHeapShare", OptionKind.SHARE),
-    Map.entry("maxKeyBytes", OptionKind.INT_BYTES), Map.entry("maxValueBytes", OptionKind.INT_BYTES),
-    Map.entry("maxWaiting", OptionKind.INTEGER), Map.entry("holderName", OptionKind.TEXT)));
-
   private long leaseMillis = DEFAULT_LEASE_MILLIS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
   private long lockTimeout = DEFAULT_LOCK_TIMEOUT;
@@ -74,7 +59,7 @@ public final class SharedDataOptions {
 
   /** A copy. */
   public SharedDataOptions(SharedDataOptions other) {
-    this(other.toJson());
+    fill(other, new JsonObject());
   }
 
   /**
@@ -83,33 +68,43 @@ public final class SharedDataOptions {
    * @throws IllegalArgumentException if an option is unknown or has the wrong type; the message names it
    */
   public SharedDataOptions(JsonObject json) {
-    SharedDataOptionsConverter.fromJson(KNOWN.checked(json), this);
+    fill(this, json);
   }
 
   /** All options, including defaults. */
   public JsonObject toJson() {
-    JsonObject json = new JsonObject();
-    SharedDataOptionsConverter.toJson(this, json);
-    return json;
+    return table().toJson();
   }
 
   /**
    * Checks all options. Fails with {@link IllegalArgumentException}; the message names the option and what is allowed.
    */
   public SharedDataOptions validate() {
-    range("leaseMillis", leaseMillis, SHORTEST_LEASE, Limits.MILLIS);
-    range("lockTimeout", lockTimeout, 0, Limits.MILLIS);
-    range("tickMillis", tickMillis, 1, 60_000);
-    range("maxItems", maxItems, 1, Limits.ITEMS);
-    range("maxBytes", maxBytes, 1, Limits.BYTES);
-    range("maxKeyBytes", maxKeyBytes, 1, Limits.KEY_BYTES);
-    range("maxValueBytes", maxValueBytes, 1, Limits.VALUE_BYTES);
-    range("maxWaiting", maxWaiting, 1, Limits.WAITING);
+    table().check();
     require(Bytes.length(holderName) <= Limits.NAME_BYTES, "holderName", holderName,
       "up to " + Limits.NAME_BYTES + " bytes");
-    share("maxClockDrift", maxClockDrift, "1");
-    share("maxHeapShare", maxHeapShare, "1");
     return this;
+  }
+
+  OptionTable table() {
+    return new SharedDataOptions().fill(this, new JsonObject());
+  }
+
+  /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
+  private OptionTable fill(SharedDataOptions from, JsonObject json) {
+    OptionTable table = OptionTable.of("", json);
+    leaseMillis = table.millis("leaseMillis", from.leaseMillis, SHORTEST_LEASE, Limits.MILLIS);
+    maxClockDrift = table.share("maxClockDrift", from.maxClockDrift, 1);
+    lockTimeout = table.millis("lockTimeout", from.lockTimeout, 0, Limits.MILLIS);
+    tickMillis = table.millis("tickMillis", from.tickMillis, 1, 60_000);
+    maxItems = table.integer("maxItems", from.maxItems, 1, Limits.ITEMS);
+    maxBytes = table.bytes("maxBytes", from.maxBytes, 1, Limits.BYTES);
+    maxHeapShare = table.share("maxHeapShare", from.maxHeapShare, 1);
+    maxKeyBytes = table.intBytes("maxKeyBytes", from.maxKeyBytes, 1, Limits.KEY_BYTES);
+    maxValueBytes = table.intBytes("maxValueBytes", from.maxValueBytes, 1, Limits.VALUE_BYTES);
+    maxWaiting = table.integer("maxWaiting", from.maxWaiting, 1, Limits.WAITING);
+    holderName = table.text("holderName", from.holderName);
+    return table.end();
   }
 
   /**

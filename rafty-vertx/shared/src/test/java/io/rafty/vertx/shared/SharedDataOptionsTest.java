@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Manual;
 import io.rafty.vertx.OptionsTable;
-import io.vertx.core.json.JsonObject;
+import io.rafty.vertx.options.OptionTable;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -12,9 +12,9 @@ class SharedDataOptionsTest {
 
   @Test
   void everyOptionHasATypeAndIsInTheManual() throws IOException {
-    JsonObject defaults = new SharedDataOptions().toJson();
-    assertEquals(defaults.fieldNames(), SharedDataOptions.KNOWN.kinds().keySet());
-    Manual.says("_shared-options.adoc", OptionsTable.of("shared/SharedDataOptions", SharedDataOptions.KNOWN, defaults,
+    OptionTable table = new SharedDataOptions().table();
+    assertEquals(OptionsTable.fields(SharedDataOptions.class), table.kinds().keySet());
+    Manual.says("_shared-options.adoc", OptionsTable.of("shared/SharedDataOptions", table,
       tried -> new SharedDataOptions(tried).validate()));
   }
 }

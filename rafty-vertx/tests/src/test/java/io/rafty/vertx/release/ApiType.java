@@ -76,10 +76,8 @@ final class ApiType {
     sorted.stream().filter(promise -> !INTERNAL.matcher(promise).find()).forEach(promises::add);
   }
 
-  /** The generated converters of options are public classes, but have no method that a program could call. */
   static boolean isApi(TypeElement type) {
-    String name = type.toString();
-    return isVisible(type) && !INTERNAL.matcher(name).find() && !name.endsWith("OptionsConverter");
+    return isVisible(type) && !INTERNAL.matcher(type.toString()).find();
   }
 
   List<String> promises() {

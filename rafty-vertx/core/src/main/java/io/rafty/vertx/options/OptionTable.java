@@ -1,0 +1,194 @@
+package io.rafty.vertx.options;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of one class. That class lists them once, in a method with a row for each option:
+ *
+ * <pre>{@code port = table.integer("port", from.port, 0, 65_535);}</pre>
+ *
+ * <p>A row returns the value in the given JSON, or else the value that was passed; so that method reads and copies. The
+ * table remembers each row, so afterwards it can write and check. Rows are calls rather than pairs of getter and
+ * setter, since the JVM would have to link a lambda for each of those at every start.
+ *
+ * <p>Every refusal is an {@link IllegalArgumentException} that names the option and what is allowed.
+ */
+public final class OptionTable {
+
+  private final String prefix;
+  private final boolean secret;
+  /** What no row has read yet. */
+  private final JsonObject unread;
+  private final SortedMap<String, OptionKind> kinds = new TreeMap<>();
+  private final Map<String, Object> values = new LinkedHashMap<>();
+  private final List<Range> ranges = new ArrayList<>();
+
+  private record Range(String name, Number value, Number min, Number max) {
+  }
+
+  private OptionTable(String prefix, boolean secret, JsonObject given) {
+    this.prefix = prefix;
+    this.secret = secret;
+    this.unread = new JsonObject(new LinkedHashMap<>(given.getMap()));
+  }
+
+  /** A table without rows. Messages put {@code prefix} before each name. */
+  public static OptionTable of(String prefix, JsonObject given) {
+    return new OptionTable(prefix, false, given);
+  }
+
+  /** The same, but a value of the wrong type is not shown: someone may have written a secret in the wrong place. */
+  public static OptionTable secret(String prefix, JsonObject given) {
+    return new OptionTable(prefix, true, given);
+  }
+
+  public String text(String name, String value) {
+    return (String) row(name, OptionKind.TEXT, value);
+  }
+
+  public List<String> texts(String name, List<String> value) {
+    List<String> texts = new ArrayList<>();
+    for (Object text : (JsonArray) row(name, OptionKind.TEXTS, new JsonArray(new ArrayList<>(value)))) {
+      texts.add((String) text);
+    }
+    return List.copyOf(texts);
+  }
+
+  /** One of {@code all}, by its name. */
+  public <E extends Enum<E>> E choice(String name, E value, List<E> all) {
+    String chosen = text(name, value.name());
+    OptionBounds.require(all.stream().anyMatch(each -> each.name().equals(chosen)), prefix + name, "'" + chosen + "'",
+      all.stream().map(Enum::name).collect(Collectors.joining(" or ")));
+    return Enum.valueOf(value.getDeclaringClass(), chosen);
+  }
+
+  public boolean flag(String name, boolean value) {
+    return (Boolean) row(name, OptionKind.FLAG, value);
+  }
+
+  /** A fraction from 0 to {@code max}. */
+  public double share(String name, double value, Number max) {
+    return bounded(name, OptionKind.SHARE, value, 0, max).doubleValue();
+  }
+
+  /** A number that its class checks by a rule of its own. */
+  public int integer(String name, int value) {
+    return ((Number) row(name, OptionKind.INTEGER, value)).intValue();
+  }
+
+  public int integer(String name, int value, int min, int max) {
+    return bounded(name, OptionKind.INTEGER, value, min, max).intValue();
+  }
+
+  public long millis(String name, long value, long min, long max) {
+    return bounded(name, OptionKind.MILLIS, value, min, max).longValue();
+  }
+
+  public long bytes(String name, long value, long min, long max) {
+    return bounded(name, OptionKind.BYTES, value, min, max).longValue();
+  }
+
+  public int intBytes(String name, int value, int min, int max) {
+    return bounded(name, OptionKind.INT_BYTES, value, min, max).intValue();
+  }
+
+  /** Options of another class, which may hold more than its JSON: so they are copied, and written only on demand. */
+  public <T> T nested(String name, T value, Function<JsonObject, T> read, UnaryOperator<T> copy,
+                      Function<T, JsonObject> write) {
+    T nested = given(name, OptionKind.OPTIONS).orElse(null) instanceof JsonObject json ? read.apply(json)
+      : copy.apply(value);
+    values.put(name, (Supplier<JsonObject>) () -> write.apply(nested));
+    return nested;
+  }
+
+  /** An option that is read, but not written. Durations and sizes come as {@link Long}. */
+  public Optional<Object> given(String name, OptionKind kind) {
+    kinds.put(name, kind);
+    return take(name, kind);
+  }
+
+  /** Lets the row {@code name}, which must follow, be given by a deprecated name. That name is listed nowhere. */
+  public void renamed(String old, String name, OptionKind kind) {
+    Optional<Object> before = take(old, kind);
+    if (before.isPresent()) {
+      Object value = take(name, kind).orElse(before.get());
+      if (!value.equals(before.get())) {
+        throw new IllegalArgumentException("option '" + prefix + name + "' is " + value + ", but its old name '" + old
+          + "' is " + before.get() + ": remove '" + old + "'");
+      }
+      unread.put(name, value);
+    }
+  }
+
+  /** Ends the rows, and refuses JSON that none of them has read. */
+  public OptionTable end() {
+    if (!unread.isEmpty()) {
+      throw new IllegalArgumentException("unknown option '" + prefix + unread.fieldNames().iterator().next()
+        + "'; known: " + String.join(", ", kinds.keySet()));
+    }
+    return this;
+  }
+
+  /** Refuses the first number that is out of its range. Nested options are left to their own class. */
+  public void check() {
+    for (Range range : ranges) {
+      double value = range.value().doubleValue();
+      OptionBounds.require(value >= range.min().doubleValue() && value <= range.max().doubleValue(),
+        prefix + range.name(), range.value(), range.min() + " to " + range.max());
+    }
+  }
+
+  /** All rows, in their order. */
+  public JsonObject toJson() {
+    JsonObject json = new JsonObject();
+    values.forEach((name, value) -> json.put(name, value instanceof Supplier<?> nested ? nested.get() : value));
+    return json;
+  }
+
+  /** The kind of each option, by its name without the prefix. */
+  public SortedMap<String, OptionKind> kinds() {
+    return new TreeMap<>(kinds);
+  }
+
+  private Number bounded(String name, OptionKind kind, Number value, Number min, Number max) {
+    Number number = (Number) row(name, kind, value);
+    ranges.add(new Range(name, number, min, max));
+    return number;
+  }
+
+  private Object row(String name, OptionKind kind, Object value) {
+    Object chosen = given(name, kind).orElse(value);
+    values.put(name, chosen);
+    return chosen;
+  }
+
+  private Optional<Object> take(String name, OptionKind kind) {
+    if (!unread.containsKey(name)) {
+      return Optional.empty();
+    }
+    Object written = unread.remove(name);
+    Optional<Object> read = kind.read(written);
+    if (read.isEmpty()) {
+      throw new IllegalArgumentException("option '" + prefix + name + "' " + shown(written) + "; allowed: "
+        + kind.allowed());
+    }
+    return read;
+  }
+
+  private String shown(@Nullable Object value) {
+    return secret ? "has a wrong value (hidden)" : value instanceof String ? "is '" + value + "'" : "is " + value;
+  }
+}
