@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
@@ -54,9 +55,9 @@ public record Member(String id, String address, MemberRole role, int priority, l
    * @throws IllegalArgumentException if the id is blank, or one of them is too long
    */
   public static void check(String id, String address) {
-    if (id.isBlank() || id.length() > 255 || address.length() > 1024) {
-      throw new IllegalArgumentException("a member needs an id of 1 to 255 characters and an address of at most 1024:"
-        + " id '" + id + "', address '" + address + "'");
+    if (id.isBlank() || id.length() > FixedLimits.ID_LENGTH || address.length() > FixedLimits.ADDRESS_LENGTH) {
+      throw new IllegalArgumentException("a member needs an id of 1 to " + FixedLimits.ID_LENGTH + " characters and an"
+        + " address of at most " + FixedLimits.ADDRESS_LENGTH + ": id '" + id + "', address '" + address + "'");
     }
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx;
 
 import static io.rafty.vertx.options.OptionBounds.require;
 
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.OptionKind;
 import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
@@ -93,8 +94,10 @@ public final class RaftOptions {
 
   /** Checks all options, and the ratios that Raft needs. An {@link IllegalArgumentException} names the wrong option. */
   public RaftOptions validate() {
-    require(!nodeId.isBlank() && nodeId.length() <= 255, "nodeId", "'" + nodeId + "'", "1 to 255 characters");
-    require(getAddress().length() <= 1024, "address", "'" + getAddress() + "'", "at most 1024 characters");
+    require(!nodeId.isBlank() && nodeId.length() <= FixedLimits.ID_LENGTH, "nodeId", "'" + nodeId + "'",
+      "1 to " + FixedLimits.ID_LENGTH + " characters");
+    require(getAddress().length() <= FixedLimits.ADDRESS_LENGTH, "address", "'" + getAddress() + "'",
+      "at most " + FixedLimits.ADDRESS_LENGTH + " characters");
     table().check();
     require(heartbeatInterval * 2 <= minElectionTimeout, "heartbeatInterval", heartbeatInterval,
       "at most half of minElectionTimeout, which is " + minElectionTimeout);

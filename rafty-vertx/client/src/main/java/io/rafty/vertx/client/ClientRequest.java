@@ -6,6 +6,7 @@ import io.rafty.vertx.http.ClusterGate;
 import io.rafty.vertx.http.CommandNumber;
 import io.rafty.vertx.http.MachineName;
 import io.rafty.vertx.http.RouteRequest;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
@@ -27,7 +28,6 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
 
   private static final String BYTES = HttpHeaderValues.APPLICATION_OCTET_STREAM.toString();
   private static final String JSON = HttpHeaderValues.APPLICATION_JSON.toString();
-  private static final int MAX_KEY_LENGTH = 255;
   private static final long NO_INDEX = -1;
 
   private ClientRequest(Kind kind, long maxAge, String key, Buffer body) {
@@ -41,8 +41,8 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
 
   /** A command that is applied once under this key, however often it is sent. */
   static ClientRequest command(String key, Buffer command) {
-    if (key.isEmpty() || key.length() > MAX_KEY_LENGTH || key.chars().anyMatch(c -> c <= ' ' || c >= 0x7f)) {
-      throw new IllegalArgumentException("an idempotency key must have 1 to " + MAX_KEY_LENGTH
+    if (!FixedLimits.isKey(key)) {
+      throw new IllegalArgumentException("an idempotency key must have 1 to " + FixedLimits.KEY_LENGTH
         + " printable ASCII characters without spaces: '" + key + "'");
     }
     return new ClientRequest(Kind.COMMAND, 0, key, command);

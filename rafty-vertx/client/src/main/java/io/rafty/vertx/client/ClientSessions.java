@@ -1,5 +1,6 @@
 package io.rafty.vertx.client;
 
+import io.rafty.vertx.options.FixedLimits;
 import java.util.random.RandomGenerator;
 
 /**
@@ -11,9 +12,6 @@ final class ClientSessions {
   /** The number of a command in progress. */
   record Number(String session, long first, long value, Chain.Place<Long> place) {
   }
-
-  /** A cluster refuses numbers that are this far above the lowest open one. */
-  private static final int WINDOW = 1 << 16;
 
   private static final int LETTERS_AND_DIGITS = 36;
 
@@ -32,7 +30,7 @@ final class ClientSessions {
 
   /** The next number. If one command stays open for too long, later ones get a new session. */
   Number take() {
-    if (!open.isEmpty() && next - Math.max(first, open.first()) >= WINDOW) {
+    if (!open.isEmpty() && next - Math.max(first, open.first()) >= FixedLimits.SESSION_WINDOW) {
       session = name + ++sessions;
       first = next;
     }

@@ -3,6 +3,7 @@ package io.rafty.vertx.client;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.client.AttemptResult.Failed;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -16,7 +17,6 @@ import java.util.Optional;
  */
 final class KnownCluster {
 
-  private static final int LONGEST_ID = 255;
   private static final long NEVER = Long.MIN_VALUE;
 
   private final long fresh;
@@ -37,7 +37,7 @@ final class KnownCluster {
 
   /** True if a text can be a cluster id, and the value of a header. */
   static boolean isClusterId(String text) {
-    return !text.isEmpty() && text.length() <= LONGEST_ID && text.chars().allMatch(c -> c > ' ' && c < 0x7f);
+    return FixedLimits.isKey(text);
   }
 
   /** True if enough is known to send a request. A new command also needs a fresh applied index. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
@@ -17,7 +18,8 @@ public final class CommandNumber {
   /** The name of the header. */
   public static final String HEADER = "X-Raft-Command";
 
-  private static final Pattern FORM = Pattern.compile("([!-~]{1,255}) ([0-9]{1,18}) ([0-9]{1,18}) ([0-9]{1,18})");
+  private static final Pattern FORM =
+    Pattern.compile("([!-~]{1," + FixedLimits.KEY_LENGTH + "}) ([0-9]{1,18}) ([0-9]{1,18}) ([0-9]{1,18})");
 
   private CommandNumber() {
   }

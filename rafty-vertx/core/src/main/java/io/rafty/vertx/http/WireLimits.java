@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.options.FixedLimits;
 
 /**
  * The limits of one connection. Heartbeats and votes have reserved room next to the commands: a busy server must not
@@ -18,9 +19,6 @@ record WireLimits(int message, int accepted, int command, int commands, long com
   /** The room in a message for ids, configurations and the other fields of entries. */
   private static final int SLACK = 64 << 10;
 
-  /** The number of urgent commands that a node accepts above its limit. */
-  private static final int URGENT = 1024;
-
   private static final int RESERVED = 1024;
 
   /** What any server accepts, if its heap allows it: an eighth of the heap, the {@link MemoryLimit} of all. */
@@ -33,7 +31,8 @@ record WireLimits(int message, int accepted, int command, int commands, long com
     int append = options.getMaxBytesPerAppend() + options.getMaxCommandBytes();
     int message = Math.max(append, options.getSnapshots().getChunkBytes()) + SLACK;
     return new WireLimits(message, Math.max(message, ACCEPTED), options.getMaxCommandBytes(),
-      options.getMaxPendingRequests() + URGENT, Math.max(message, options.getMaxPendingBytes()), RESERVED);
+      options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS, Math.max(message, options.getMaxPendingBytes()),
+      RESERVED);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.rafty.vertx.message;
 
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 
@@ -16,9 +17,6 @@ import java.util.Objects;
  */
 public record ClientCommand(String session, long number, long lowest, long since, Buffer command) {
 
-  private static final int WINDOW = 1 << 16;
-  private static final int LONGEST_NAME = 255;
-
   /**
    * No value may be null.
    *
@@ -26,23 +24,14 @@ public record ClientCommand(String session, long number, long lowest, long since
    */
   public ClientCommand {
     Objects.requireNonNull(command, "command");
-    if (session.isEmpty() || session.length() > LONGEST_NAME || !isPrintable(session)) {
-      throw new IllegalArgumentException("a session or key must have 1 to " + LONGEST_NAME
+    if (!FixedLimits.isKey(session)) {
+      throw new IllegalArgumentException("a session or key must have 1 to " + FixedLimits.KEY_LENGTH
         + " printable ASCII characters without spaces, not '" + session + "'");
     }
-    if (lowest < Math.min(1, number) || number < lowest || number - lowest >= WINDOW || since < 0) {
+    if (lowest < Math.min(1, number) || number < lowest || number - lowest >= FixedLimits.SESSION_WINDOW || since < 0) {
       throw new IllegalArgumentException("the numbers of a client's command are not valid: number " + number
         + ", lowest " + lowest + ", since " + since);
     }
-  }
-
-  private static boolean isPrintable(String session) {
-    for (int i = 0; i < session.length(); i++) {
-      if (session.charAt(i) <= ' ' || session.charAt(i) >= 0x7f) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /** True if the session is an idempotency key. */

@@ -1,2 +1,2 @@
-/** Reads options from JSON and checks them, for all modules. Not for applications. */
+/** The table of a class of options, and the limits that no option changes; for all modules. Not for applications. */
 package io.rafty.vertx.options;

@@ -15,7 +15,6 @@ import io.vertx.core.shareddata.LocalMap;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -104,18 +103,12 @@ final class ServerPort {
         : Future.failedFuture(named(failure)));
   }
 
-  /**
-   * Asks the operating system, because Vert.x would silently share the port with an HTTP server of the application. The
-   * socket never listens, so it takes no connections.
-   */
+  /** Asks the operating system, because Vert.x would silently share the port with a server of the application. */
   private Void checkFree() throws IOException {
     InetSocketAddress address = new InetSocketAddress(host, port);
     // Vert.x has its own resolver, which may know more names
     if (!address.isUnresolved()) {
-      try (Socket probe = new Socket()) {
-        probe.setReuseAddress(true);
-        probe.bind(address);
-      }
+      PortProbe.bind(address);
     }
     return null;
   }

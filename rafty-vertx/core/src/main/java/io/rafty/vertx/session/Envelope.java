@@ -1,5 +1,6 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 
 /**
@@ -10,13 +11,13 @@ import io.vertx.core.buffer.Buffer;
 public final class Envelope {
 
   /** The length of the longest key. */
-  public static final int MAX_KEY_LENGTH = 255;
+  public static final int MAX_KEY_LENGTH = FixedLimits.KEY_LENGTH;
 
   /** The most bytes that an envelope adds to its command, with the longest name of a state machine. */
   public static final int MAX_OVERHEAD = 41 + 1 + 64;
 
   /** The number of a command must be less than this above the lowest open number of its session. */
-  public static final int WINDOW = 1 << 16;
+  public static final int WINDOW = FixedLimits.SESSION_WINDOW;
 
   private static final byte[] NO_TIME = new byte[6];
 
@@ -104,7 +105,7 @@ public final class Envelope {
 
   /** Whether a text can be an idempotency key. */
   public static boolean validKey(String key) {
-    return !key.isEmpty() && key.length() <= MAX_KEY_LENGTH && key.chars().allMatch(c -> c > ' ' && c < 0x7f);
+    return FixedLimits.isKey(key);
   }
 
   /** Whether the bytes are an envelope. */

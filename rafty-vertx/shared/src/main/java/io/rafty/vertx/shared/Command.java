@@ -197,9 +197,9 @@ sealed interface Command {
     return floor;
   }
 
-  private static int permits(int permits) {
+  static int permits(int permits) {
     if (permits < 1 || permits > Limits.PERMITS) {
-      throw new IllegalArgumentException("a semaphore must have 1 to " + Limits.PERMITS + " permits, not " + permits);
+      throw new IllegalArgumentException("a semaphore has 1 to " + Limits.PERMITS + " permits, not " + permits);
     }
     return permits;
   }

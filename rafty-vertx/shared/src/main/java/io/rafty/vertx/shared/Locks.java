@@ -72,9 +72,7 @@ final class Locks {
 
   RaftSemaphore semaphore(String name, int permits) {
     String fullName = StateAccess.name("semaphore/", name);
-    if (permits < 1 || permits > Limits.PERMITS) {
-      throw new IllegalArgumentException("a semaphore has 1 to " + Limits.PERMITS + " permits, not " + permits);
-    }
+    Command.permits(permits);
     return new RaftSemaphore() {
       @Override
       public Future<FencedLock> acquire() {

@@ -24,6 +24,7 @@ import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
@@ -37,7 +38,6 @@ import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketException;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
@@ -133,9 +133,8 @@ public final class HttpHost implements Host {
   }
 
   private static boolean isFree(String host, int port) {
-    try (Socket probe = new Socket()) {
-      probe.setReuseAddress(true);
-      probe.bind(new InetSocketAddress(host, port));
+    try {
+      PortProbe.bind(new InetSocketAddress(host, port));
       return true;
     } catch (IOException inUse) {
       return false;

@@ -1,0 +1,33 @@
+package io.rafty.vertx.options;
+
+/** The limits that no option changes, and on which several parts must agree. */
+public final class FixedLimits {
+
+  /** The most characters of a server's id. */
+  public static final int ID_LENGTH = 255;
+
+  /** The most characters of a server's address. */
+  public static final int ADDRESS_LENGTH = 1024;
+
+  /** The most characters of an idempotency key, or of the name of a client's session. */
+  public static final int KEY_LENGTH = 255;
+
+  /** The number of a command must be less than this above the lowest open number of its session. */
+  public static final int SESSION_WINDOW = 1 << 16;
+
+  /** How many urgent requests a node admits beyond {@code maxPendingRequests}. Connections leave room for them. */
+  public static final int URGENT_REQUESTS = 1024;
+
+  private FixedLimits() {
+  }
+
+  /** True for 1 to {@link #KEY_LENGTH} printable ASCII characters without spaces, which fit into a header. */
+  public static boolean isKey(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) <= ' ' || text.charAt(i) >= 0x7f) {
+        return false;
+      }
+    }
+    return !text.isEmpty() && text.length() <= KEY_LENGTH;
+  }
+}
