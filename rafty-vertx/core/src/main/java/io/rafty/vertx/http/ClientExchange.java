@@ -86,6 +86,7 @@ final class ClientExchange {
   private long timer = -1;
   private int silentTicks;
   private long heard;
+  private boolean unreached;
   private boolean open;
   private boolean flushScheduled;
   private boolean retired;
@@ -117,6 +118,7 @@ final class ClientExchange {
       if (failure != null) {
         // for TLS, only the cause says what is wrong
         String why = failure instanceof SSLException ? ": " + failure.getCause() : "";
+        unreached = true;
         end("not connected: " + failure.getMessage() + why);
       } else if (over) {
         connected.exceptionHandler(reset -> { }).reset();
@@ -278,6 +280,11 @@ final class ClientExchange {
   /** True if the server has ever agreed to the exchange. */
   boolean hasAgreed() {
     return open;
+  }
+
+  /** True if the attempt to connect has failed. */
+  boolean foundNoConnection() {
+    return unreached;
   }
 
   /** True if the exchange is open, and the server owes an answer. */

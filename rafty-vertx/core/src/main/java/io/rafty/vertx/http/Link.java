@@ -392,7 +392,7 @@ final class Link implements ClientExchange.Owner {
     refused = !ended.hasAgreed();
     if (!ended.hasAgreed() && !heldBack && !closed) {
       outage.failed(why);
-      if (!why.startsWith("not connected") && renewalTimer == NO_TIMER) {
+      if (!ended.foundNoConnection() && renewalTimer == NO_TIMER) {
         unanswered();
       }
     }
