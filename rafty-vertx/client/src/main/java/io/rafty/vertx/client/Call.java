@@ -108,8 +108,8 @@ final class Call {
 
   /** The timeout is over. This does not count as a failure of the server: the timeout may be very short. */
   private void timedOut() {
-    giveUpAttempt();
     current.ifPresent(server -> note(server, sent ? "has not answered yet" : "could not be reached yet"));
+    giveUpAttempt();
     giveUp();
   }
 
@@ -216,19 +216,15 @@ final class Call {
   }
 
   private void giveUpAttempt() {
-    timer.cancel();
-    signOfLife.cancel();
-    attempt.ifPresent(Transport.Attempt::cancel);
     uncertain |= attempt.isPresent() && sent && changing();
-    attempt = Optional.empty();
-    attemptDeadline = Long.MAX_VALUE;
+    attempt.ifPresent(Transport.Attempt::cancel);
+    attemptOver();
   }
 
   /** The cluster's id is now known: a call that waited for it sends its command. */
   void clusterKnown() {
     if (askingStatus && !over) {
       giveUpAttempt();
-      attemptOver();
       attempt();
     }
   }

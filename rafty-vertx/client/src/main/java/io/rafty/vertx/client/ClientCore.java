@@ -9,6 +9,7 @@ import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -134,11 +135,12 @@ final class ClientCore {
   }
 
   /** Reads a server's answer to {@code /status}. Returns why the server cannot be used, or nothing if it can. */
-  Optional<Failed> learn(Server asked, Buffer status) {
+  Optional<Failed> learn(Server asked, Buffer answer) {
+    JsonObject status = HttpResponses.parse(answer);
     Optional<Failed> refusal = cluster.readStatus(status, now());
     asked.foreign(refusal.isPresent());
     if (refusal.isEmpty()) {
-      servers.learn(asked, KnownCluster.read(status));
+      servers.learn(asked, status);
       open.toList().forEach(Call::clusterKnown);
     }
     return refusal;

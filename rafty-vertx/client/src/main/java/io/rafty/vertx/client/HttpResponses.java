@@ -113,7 +113,8 @@ final class HttpResponses {
     return new Failed(new RejectedException(Reason.NO_LEADER, what), true, false, Optional.empty(), retryAfter);
   }
 
-  private static Failed permanent(RuntimeException failure) {
+  /** The request had no effect, and no other attempt would have one. */
+  static Failed permanent(RuntimeException failure) {
     return new Failed(failure, true, true, Optional.empty(), 0);
   }
 
@@ -131,7 +132,8 @@ final class HttpResponses {
     };
   }
 
-  private static JsonObject parse(Buffer body) {
+  /** Empty unless the body is a JSON object. */
+  static JsonObject parse(Buffer body) {
     try {
       return new JsonObject(body);
     } catch (DecodeException e) {

@@ -86,8 +86,7 @@ final class HttpTransport implements Transport {
 
   /** Vert.x itself is being closed. */
   private static Failed closed(IllegalStateException why) {
-    return new Failed(new RejectedException(Reason.STOPPED, "was not asked: " + why.getMessage()), true, true,
-      Optional.empty(), 0);
+    return HttpResponses.permanent(new RejectedException(Reason.STOPPED, "was not asked: " + why.getMessage()));
   }
 
   @Override

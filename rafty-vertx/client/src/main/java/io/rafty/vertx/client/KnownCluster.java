@@ -4,8 +4,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.options.FixedLimits;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,8 +61,7 @@ final class KnownCluster {
   }
 
   /** Reads an answer to {@code /status}. Returns why the server cannot be used, or nothing if it can. */
-  Optional<Failed> readStatus(Buffer status, long now) {
-    JsonObject json = read(status);
+  Optional<Failed> readStatus(JsonObject json, long now) {
     String id = Objects.toString(json.getValue("clusterId"), "");
     if (!isClusterId(id)) {
       return Optional.of(HttpResponses.refused(json.containsKey("clusterId") ? "belongs to no cluster yet"
@@ -85,14 +82,6 @@ final class KnownCluster {
     heardAt = now;
     heard(index, now);
     return Optional.empty();
-  }
-
-  static JsonObject read(Buffer status) {
-    try {
-      return new JsonObject(status);
-    } catch (DecodeException e) {
-      return new JsonObject();
-    }
   }
 
   private static long number(JsonObject json, String name) {

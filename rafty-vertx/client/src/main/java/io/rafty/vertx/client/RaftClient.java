@@ -13,6 +13,7 @@ import io.vertx.core.net.ClientSSLOptions;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Sends commands and queries to a cluster from outside, over HTTP: to the routes {@code /command}, {@code /query} and
@@ -111,11 +112,7 @@ public final class RaftClient {
    *     and with {@link IllegalArgumentException} if the key is not valid
    */
   public Future<Buffer> request(String key, Buffer command) {
-    try {
-      return call(ClientRequest.command(key, command.copy()));
-    } catch (IllegalArgumentException e) {
-      return Future.failedFuture(e);
-    }
+    return ifValid(() -> call(ClientRequest.command(key, command.copy())));
   }
 
   /**
@@ -128,11 +125,7 @@ public final class RaftClient {
    *     forgotten the key: this request has changed nothing, but an earlier one may have
    */
   public Future<Buffer> request(String key, long since, Buffer command) {
-    try {
-      return call(ClientRequest.command(key, command.copy()).since(since));
-    } catch (IllegalArgumentException e) {
-      return Future.failedFuture(e);
-    }
+    return ifValid(() -> call(ClientRequest.command(key, command.copy()).since(since)));
   }
 
   /**
@@ -202,14 +195,12 @@ public final class RaftClient {
    * @return fails with {@link IllegalArgumentException} if the token is not valid
    */
   public Future<Void> updateBearerToken(String token) {
-    try {
+    return ifValid(() -> {
       RaftClientOptions.checkToken(token);
-    } catch (IllegalArgumentException e) {
-      return Future.failedFuture(e);
-    }
-    return shared.env.call(() -> {
-      shared.core.transport().updateBearerToken(token);
-      return Future.succeededFuture();
+      return shared.env.call(() -> {
+        shared.core.transport().updateBearerToken(token);
+        return Future.succeededFuture();
+      });
     });
   }
 
@@ -223,6 +214,15 @@ public final class RaftClient {
       shared.closeHook.cancel();
       return shared.core.close();
     });
+  }
+
+  /** Reports a wrong argument through the Future, as every other failure. */
+  private static <T> Future<T> ifValid(Supplier<Future<T>> call) {
+    try {
+      return call.get();
+    } catch (IllegalArgumentException e) {
+      return Future.failedFuture(e);
+    }
   }
 
   private Future<Buffer> call(ClientRequest message) {
