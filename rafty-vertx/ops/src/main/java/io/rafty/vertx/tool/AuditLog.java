@@ -2,7 +2,6 @@ package io.rafty.vertx.tool;
 
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.spi.SnapshotMeta;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -77,20 +76,12 @@ final class AuditLog {
       ByteBuffer content = ByteBuffer.allocate((int) file.size());
       file.read(0, content);
       return List.of(new String(content.array(), StandardCharsets.UTF_8).split("\n")).stream()
-        .flatMap(line -> parsed(line).stream())
+        .map(Reply::object)
         .filter(line -> line.getString("event", "").equals("recover")
           && line.getJsonObject("after", new JsonObject()).getString("clusterId", "").equals(clusterId))
         .findFirst();
     } finally {
       file.close();
-    }
-  }
-
-  private static Optional<JsonObject> parsed(String line) {
-    try {
-      return Optional.of(new JsonObject(line));
-    } catch (DecodeException e) {
-      return Optional.empty();
     }
   }
 }

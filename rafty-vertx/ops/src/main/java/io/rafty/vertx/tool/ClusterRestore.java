@@ -12,13 +12,12 @@ import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.migration.FileChanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Creates a new cluster from a backup. The snapshot is written first, the hard state last: a server that is started in
@@ -79,18 +78,14 @@ final class ClusterRestore {
 
   /** The folder of the snapshots may be a volume of its own, mounted in the data folder. */
   private static void mustBeEmpty(Path folder, Path snapshots) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    if (!Files.isDirectory(folder)) {
+    if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new ToolException(ExitCode.CANNOT_CREATE, folder + " is a file: name a folder");
     }
-    try (Stream<Path> files = Files.list(folder)) {
-      Optional<Path> found = files.filter(each -> !OF_VOLUMES.contains(each.getFileName().toString())
-        && !each.toAbsolutePath().normalize().equals(snapshots.toAbsolutePath().normalize())).sorted().findFirst();
-      if (found.isPresent()) {
+    for (Path found : FileChanges.list(folder)) {
+      if (!OF_VOLUMES.contains(found.getFileName().toString())
+        && !found.toAbsolutePath().normalize().equals(snapshots.toAbsolutePath().normalize())) {
         throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: it has "
-          + found.get().getFileName() + ", and a new cluster needs an empty one. Name another folder, or move this one"
+          + found.getFileName() + ", and a new cluster needs an empty one. Name another folder, or move this one"
           + " aside");
       }
     }

@@ -8,14 +8,13 @@ import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.migration.FileChanges;
 import io.rafty.vertx.tool.migration.Migration;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The folders of one server.
@@ -127,21 +126,10 @@ record DataFolder(Path log, Path snapshots, String prefix) {
   }
 
   private static long bytes(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      return 0;
+    long bytes = 0;
+    for (Path file : FileChanges.list(folder)) {
+      bytes += Files.isRegularFile(file) ? Files.size(file) : 0;
     }
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(Files::isRegularFile).mapToLong(DataFolder::size).sum();
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-  }
-
-  private static long size(Path file) {
-    try {
-      return Files.size(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return bytes;
   }
 }

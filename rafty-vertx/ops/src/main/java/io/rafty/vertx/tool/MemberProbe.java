@@ -9,9 +9,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
-import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
 import java.net.HttpURLConnection;
@@ -19,6 +17,7 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -130,7 +129,8 @@ final class MemberProbe {
       return names.direct(new RequestOptions().setAbsoluteURI(scheme + member.address() + "/status")
           .setConnectTimeout(LOOKUP_MILLIS))
         .compose(request -> client.request(request.setConnectTimeout(STEP_MILLIS).setTimeout(STEP_MILLIS)).send())
-        .map(response -> answer(member, response.statusCode(), body(response)));
+        .map(response -> answer(member, response.statusCode(),
+          Reply.object(Objects.requireNonNullElse(response.bodyAsString("UTF-8"), ""))));
     } catch (RuntimeException e) {
       return Future.failedFuture(e);
     }
@@ -156,13 +156,5 @@ final class MemberProbe {
       ? Optional.of(new Survivor(member.id(), member.address(), term.longValue(), index.longValue()))
       : Optional.empty();
     return new Answer(stopped ? Presence.STOPPED : Presence.RUNNING, log);
-  }
-
-  private static JsonObject body(HttpResponse<?> response) {
-    try {
-      return response.bodyAsBuffer() == null ? new JsonObject() : response.bodyAsJsonObject();
-    } catch (DecodeException | ClassCastException e) {
-      return new JsonObject();
-    }
   }
 }

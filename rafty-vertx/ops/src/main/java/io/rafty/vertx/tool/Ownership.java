@@ -1,7 +1,9 @@
 package io.rafty.vertx.tool;
 
+import static io.rafty.vertx.tool.migration.FileChanges.allowed;
+
+import io.rafty.vertx.tool.migration.FileChanges;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -82,10 +84,9 @@ final class Ownership {
   /** Call this after writing, even if that has failed. It includes the files of a run that was killed. */
   void handOver() throws IOException {
     List<Path> all = new ArrayList<>(newFolders.stream().filter(Files::isDirectory).toList());
-    for (Path each : Stream.of(folder.log(), folder.snapshots()).filter(Files::isDirectory).toList()) {
-      try (Stream<Path> files = Files.list(each)) {
-        all.addAll(0, files.filter(file -> WRITTEN.matcher(file.getFileName().toString()).matches()).toList());
-      }
+    for (Path each : List.of(folder.log(), folder.snapshots())) {
+      all.addAll(0, FileChanges.list(each).stream()
+        .filter(file -> WRITTEN.matcher(file.getFileName().toString()).matches()).toList());
     }
     for (Path path : all) {
       give(path);
@@ -107,18 +108,5 @@ final class Ownership {
     boolean group = has.group().equals(like.group()) || allowed(() -> view.setGroup(like.group()));
     boolean byGroup = shared && group && allowed(() -> view.setPermissions(like.permissions()));
     return allowed(() -> view.setOwner(like.owner())) || byGroup;
-  }
-
-  private interface Change {
-    void make() throws IOException;
-  }
-
-  private static boolean allowed(Change change) throws IOException {
-    try {
-      change.make();
-      return true;
-    } catch (FileSystemException refused) {
-      return false;
-    }
   }
 }

@@ -39,11 +39,18 @@ sealed interface Reply {
     int status = connection.getResponseCode();
     try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
       return new Answer(server, status, body == null ? new JsonObject()
-        : new JsonObject(new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8)));
-    } catch (DecodeException | ClassCastException e) {
-      return new Answer(server, status, new JsonObject());
+        : object(new String(body.readNBytes(MAX_BYTES), StandardCharsets.UTF_8)));
     } finally {
       connection.disconnect();
+    }
+  }
+
+  /** Empty unless the text is a JSON object. */
+  static JsonObject object(String text) {
+    try {
+      return new JsonObject(text);
+    } catch (DecodeException | ClassCastException e) {
+      return new JsonObject();
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The steps in which a migration changes folders. Each is durable before the next one begins. */
-class FileChanges {
+public class FileChanges {
 
   /** A step has changed this file or folder. Makes its name durable. */
   void changed(Path path) throws IOException {
@@ -94,7 +94,7 @@ class FileChanges {
   }
 
   /** The sorted content of a folder; empty if there is no such folder. */
-  static List<Path> list(Path folder) throws IOException {
+  public static List<Path> list(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }
@@ -124,11 +124,13 @@ class FileChanges {
     }
   }
 
-  private interface Change {
+  /** A change of a file's owner, group or permissions. */
+  public interface Change {
     void make() throws IOException;
   }
 
-  private static boolean allowed(Change change) throws IOException {
+  /** Makes the change, or returns false if this user may not. */
+  public static boolean allowed(Change change) throws IOException {
     try {
       change.make();
       return true;
