@@ -51,6 +51,14 @@ final class Bytes {
       this.in = in;
     }
 
+    /** Reads the first byte, which must name this format. */
+    In ofFormat(byte known) {
+      if (octet() != known) {
+        throw new IllegalArgumentException("the format is " + in.getByte(0) + ", known is " + known);
+      }
+      return this;
+    }
+
     private int need(int bytes) {
       if (bytes < 0 || bytes > in.length() - at) {
         throw new IllegalArgumentException(bytes + " bytes were expected at offset " + at + " of " + in.length());

@@ -128,10 +128,7 @@ sealed interface Command {
    * large.
    */
   static Command decode(Buffer bytes) {
-    Bytes.In in = new Bytes.In(bytes);
-    if (in.octet() != FORMAT) {
-      throw new IllegalArgumentException("the format of the command is " + bytes.getByte(0) + ", known is " + FORMAT);
-    }
+    Bytes.In in = new Bytes.In(bytes).ofFormat(FORMAT);
     byte kind = in.octet();
     Command command = kind == LIMITED ? new Limited(Capacity.read(in), read(in.octet(), in)) : read(kind, in);
     in.end();

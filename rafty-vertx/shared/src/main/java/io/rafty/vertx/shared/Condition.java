@@ -18,10 +18,6 @@ record Condition(Kind kind, long revision, Buffer value) {
   static final Condition ABSENT = new Condition(Kind.ABSENT, 0, Buffer.buffer());
   static final Condition PRESENT = new Condition(Kind.PRESENT, 0, Buffer.buffer());
 
-  static Condition revision(long revision) {
-    return new Condition(Kind.REVISION, revision, Buffer.buffer());
-  }
-
   static Condition value(Buffer value) {
     return new Condition(Kind.VALUE, 0, value);
   }

@@ -82,10 +82,6 @@ final class LeaseKeeper {
   private Optional<HeldLease> current = Optional.empty();
   private Optional<Future<HeldLease>> opening = Optional.empty();
 
-  LeaseKeeper(StateAccess access, long ttl, double maxClockDrift) {
-    this(access, ttl, maxClockDrift, RENEWALS);
-  }
-
   LeaseKeeper(StateAccess access, long ttl, double maxClockDrift, int renewals) {
     this.access = access;
     this.ttl = ttl;

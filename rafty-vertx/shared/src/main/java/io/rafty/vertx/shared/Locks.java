@@ -28,10 +28,6 @@ final class Locks {
   private final Set<LockRequest> open = new LinkedHashSet<>();
   private long upToDate;
 
-  Locks(StateAccess access, SharedDataOptions options) {
-    this(access, options, LeaseKeeper.RENEWALS);
-  }
-
   Locks(StateAccess access, SharedDataOptions options, int renewals) {
     this.access = access;
     this.options = options;

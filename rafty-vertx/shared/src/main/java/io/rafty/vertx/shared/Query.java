@@ -104,11 +104,7 @@ sealed interface Query {
 
   /** Reads a query. Fails with {@link IllegalArgumentException} if the bytes are not a query. */
   static Query decode(Buffer bytes) {
-    Bytes.In in = new Bytes.In(bytes);
-    if (in.octet() != Command.FORMAT) {
-      throw new IllegalArgumentException("the format of the query is " + bytes.getByte(0) + ", known is "
-        + Command.FORMAT);
-    }
+    Bytes.In in = new Bytes.In(bytes).ofFormat(Command.FORMAT);
     byte kind = in.octet();
     Query query = switch (kind) {
       case 0 -> new Get(in.text(), in.key());

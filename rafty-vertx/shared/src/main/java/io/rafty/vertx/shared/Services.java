@@ -35,7 +35,7 @@ final class Services implements ServiceRegistry {
     return access.enter(() -> {
       OptionBounds.range("ttlMillis", ttlMillis, SharedDataOptions.SHORTEST_LEASE, Limits.MILLIS);
       Buffer value = access.value(MAP, metadata.toBuffer());
-      LeaseKeeper lease = new LeaseKeeper(access, ttlMillis, options.getMaxClockDrift());
+      LeaseKeeper lease = new LeaseKeeper(access, ttlMillis, options.getMaxClockDrift(), LeaseKeeper.RENEWALS);
       String key = Bytes.toKey(Buffer.buffer(StateAccess.name(prefix(service), id)));
       return new ServiceRegistration(access, lease, MAP, key, value).begin(caller);
     });

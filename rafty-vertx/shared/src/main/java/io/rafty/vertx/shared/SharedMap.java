@@ -35,10 +35,6 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
     this.codec = codec;
   }
 
-  private <T> Future<T> put(K key, V value, Condition condition, long ttl, Function<SharedReply, T> answer) {
-    return put(key, value, () -> condition, ttl, answer);
-  }
-
   private <T> Future<T> put(K key, V value, Supplier<Condition> condition, long ttl,
                             Function<SharedReply, T> answer) {
     return access.enter(() -> {
@@ -101,22 +97,22 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
 
   @Override
   public Future<Void> put(K key, V value) {
-    return put(key, value, Condition.ANY, 0, SharedMap::nothing);
+    return put(key, value, () -> Condition.ANY, 0, SharedMap::nothing);
   }
 
   @Override
   public Future<Void> put(K key, V value, long ttl) {
-    return put(key, value, Condition.ANY, explicit(ttl), SharedMap::nothing);
+    return put(key, value, () -> Condition.ANY, explicit(ttl), SharedMap::nothing);
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value) {
-    return put(key, value, Condition.ABSENT, 0, this::previous);
+    return put(key, value, () -> Condition.ABSENT, 0, this::previous);
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value, long ttl) {
-    return put(key, value, Condition.ABSENT, explicit(ttl), this::previous);
+    return put(key, value, () -> Condition.ABSENT, explicit(ttl), this::previous);
   }
 
   @Override
@@ -131,12 +127,12 @@ final class SharedMap<K, V> implements RaftMap<K, V> {
 
   @Override
   public Future<V> replace(K key, V value) {
-    return put(key, value, Condition.PRESENT, 0, this::orNull);
+    return put(key, value, () -> Condition.PRESENT, 0, this::orNull);
   }
 
   @Override
   public Future<V> replace(K key, V value, long ttl) {
-    return put(key, value, Condition.PRESENT, explicit(ttl), this::orNull);
+    return put(key, value, () -> Condition.PRESENT, explicit(ttl), this::orNull);
   }
 
   @Override

@@ -58,11 +58,7 @@ record SharedReply(Status status, long number, Optional<Buffer> value, List<Chan
   }
 
   static SharedReply decode(Buffer bytes) {
-    Bytes.In in = new Bytes.In(bytes);
-    if (in.octet() != FORMAT) {
-      throw new IllegalArgumentException("the format of the answer is " + bytes.getByte(0) + ", known is " + FORMAT
-        + ": do all servers run the same version?");
-    }
+    Bytes.In in = new Bytes.In(bytes).ofFormat(FORMAT);
     Status status = in.oneOf(Status.values());
     long number = in.number();
     Optional<Buffer> value = in.maybe();

@@ -187,20 +187,15 @@ final class StateAccess {
   }
 
   private static SharedReply readable(Buffer bytes) {
-    SharedReply reply;
     try {
-      reply = SharedReply.decode(bytes);
-    } catch (IllegalArgumentException e) {
-      throw unreadable();
+      SharedReply reply = SharedReply.decode(bytes);
+      if (reply.status() != Status.BAD_COMMAND) {
+        return reply;
+      }
+    } catch (IllegalArgumentException notAReply) {
+      // another state machine has answered, or another version
     }
-    if (reply.status() == Status.BAD_COMMAND) {
-      throw unreadable();
-    }
-    return reply;
-  }
-
-  private static RejectedException unreadable() {
-    return new RejectedException(RejectedException.Reason.MALFORMED, "the state machine cannot read the request: was"
+    throw new RejectedException(RejectedException.Reason.MALFORMED, "the state machine cannot read the request: was"
       + " the node created with a SharedStateMachine, and do all servers run the same version?");
   }
 

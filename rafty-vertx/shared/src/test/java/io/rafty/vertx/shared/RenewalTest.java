@@ -114,7 +114,7 @@ class RenewalTest {
       (proxy, method, arguments) -> method.getName().equals("readLocal") || asked.getAndIncrement() % 8 == 0
         ? Future.succeededFuture(SharedReply.of(Status.OK, 1).encode())
         : Future.failedFuture(new RejectedException(Reason.OVERLOADED, "busy")));
-    LeaseKeeper lease = new LeaseKeeper(access(clock, busy), 10_000, 0);
+    LeaseKeeper lease = new LeaseKeeper(access(clock, busy), 10_000, 0, LeaseKeeper.RENEWALS);
     LeaseKeeper.HeldLease held = await(lease.ensure());
     held.addUser(() -> { });
     clock.pass(100_000);
@@ -153,7 +153,7 @@ class RenewalTest {
     SharedStateMachine leader = SharedStateMachine.create();
     long other = apply(leader, clock, new Command.Open(3_600_000)).number();
     apply(leader, clock, new Command.Acquire(new ClaimId(other, 1, "lock/l"), 1, Buffer.buffer()));
-    Locks locks = new Locks(access(clock, follower(clock, leader, SharedStateMachine.create(),
+    Locks locks = Solo.locks(access(clock, follower(clock, leader, SharedStateMachine.create(),
       new ArrayList<>())), NAMED);
     locks.watchCopy();
     Future<FencedLock> waiting = locks.lock("l", 3_600_000);
@@ -169,7 +169,7 @@ class RenewalTest {
     PassingTime clock = new PassingTime();
     SharedStateMachine state = SharedStateMachine.create();
     List<Buffer> commands = new ArrayList<>();
-    Locks locks = new Locks(access(clock, follower(clock, state, state, commands)), NAMED);
+    Locks locks = Solo.locks(access(clock, follower(clock, state, state, commands)), NAMED);
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     List<Future<FencedLock>> waiting = new ArrayList<>();
@@ -187,7 +187,7 @@ class RenewalTest {
   void aThousandWaitingRequestsAskTheLeaderInTurnIfTheirServerIsBehind() {
     PassingTime clock = new PassingTime();
     List<Buffer> commands = new ArrayList<>();
-    Locks locks = new Locks(access(clock, follower(clock, SharedStateMachine.create(),
+    Locks locks = Solo.locks(access(clock, follower(clock, SharedStateMachine.create(),
       SharedStateMachine.create(), commands)), NAMED);
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
@@ -246,7 +246,7 @@ class RenewalTest {
         }
         default -> throw new UnsupportedOperationException(method.getName());
       });
-    Locks locks = new Locks(access(clock, node), NAMED);
+    Locks locks = Solo.locks(access(clock, node), NAMED);
     locks.watchCopy();
     FencedLock held = await(locks.lock("l", 3_600_000));
     Future<FencedLock> waiting = locks.lock("l", 3_600_000);

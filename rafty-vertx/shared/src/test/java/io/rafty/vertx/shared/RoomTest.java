@@ -54,7 +54,7 @@ class RoomTest {
 
   private void assertLocksAndCountersWork(StateAccess access) {
     assertEquals(1, solo.ended(new RaftCounter(access, "new").incrementAndGet()).result());
-    assertTrue(solo.ended(new Locks(access, options()).lock("l", HOUR)).result().isHeld());
+    assertTrue(solo.ended(Solo.locks(access, options()).lock("l", HOUR)).result().isHeld());
   }
 
   @Test
@@ -123,7 +123,7 @@ class RoomTest {
   @Test
   void countersLeaveRoomForLocks() {
     StateAccess access = solo.access(options().setMaxItems(2_000));
-    Locks locks = new Locks(access, options());
+    Locks locks = Solo.locks(access, options());
 
     assertEquals(2_125, fill("maxItems", i -> new RaftCounter(access, "c" + i).incrementAndGet()));
 
@@ -157,7 +157,7 @@ class RoomTest {
 
   @Test
   void theOpenRequestsOfAServerAreLimited() {
-    Locks locks = new Locks(solo.access(options()), options());
+    Locks locks = Solo.locks(solo.access(options()), options());
     List<Future<FencedLock>> requests = IntStream.rangeClosed(0, Limits.REQUESTS)
       .mapToObj(i -> locks.lock("l" + i, HOUR)).toList();
 
@@ -168,7 +168,7 @@ class RoomTest {
 
   @Test
   void aBurstOfRequestsReachesTheNodeAFewAtATime() {
-    Locks locks = new Locks(solo.access(options()), options());
+    Locks locks = Solo.locks(solo.access(options()), options());
     List<Future<Void>> uses = IntStream.range(0, 4 * Turnstile.AT_ONCE)
       .mapToObj(i -> locks.lock("l" + i % 100, HOUR).compose(FencedLock::unlock)).toList();
 

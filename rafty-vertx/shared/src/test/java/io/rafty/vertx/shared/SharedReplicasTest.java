@@ -30,7 +30,7 @@ class SharedReplicasTest {
       String name = "n" + random.nextInt(4);
       Buffer value = Buffer.buffer("v" + random.nextInt(3));
       Condition condition = List.of(Condition.ANY, Condition.ABSENT, Condition.PRESENT, Condition.value(value),
-        Condition.revision(random.nextInt(i + 1))).get(random.nextInt(5));
+        Solo.atRevision(random.nextInt(i + 1))).get(random.nextInt(5));
       log.add(new Timed(time, switch (random.nextInt(12)) {
         case 0 -> new Command.Open(1 + random.nextInt(300));
         case 1 -> new Command.Keep(lease);
@@ -134,7 +134,7 @@ class SharedReplicasTest {
     Buffer commands = Buffer.buffer();
     for (Command each : List.of(new Command.Tick(), new Command.Open(1), new Command.Keep(2), new Command.End(3),
       new Command.Acquire(new ClaimId(4, 5, "n"), 6, Buffer.buffer("d")), new Command.Release(new ClaimId(7, 8, "n")),
-      new Command.Put("m", "k", Condition.revision(9), 10, 11, Buffer.buffer("v")),
+      new Command.Put("m", "k", Solo.atRevision(9), 10, 11, Buffer.buffer("v")),
       new Command.Remove("m", "k", Condition.value(Buffer.buffer("v"))), new Command.Clear("m"),
       new Command.Add("c", -1), new Command.Swap("c", 12, 13))) {
       commands.appendBuffer(each.encode());

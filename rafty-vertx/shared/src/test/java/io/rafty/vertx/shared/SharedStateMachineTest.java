@@ -125,8 +125,8 @@ class SharedStateMachineTest {
     record Case(Condition condition, boolean whenAbsent, boolean whenPresent) { }
     long revision = shared.put("m", "there", "v").number();
     for (Case each : List.of(new Case(Condition.ANY, true, true), new Case(Condition.ABSENT, true, false),
-      new Case(Condition.PRESENT, false, true), new Case(Condition.revision(revision), false, true),
-      new Case(Condition.revision(revision + 1), false, false), new Case(Condition.value(v), false, true),
+      new Case(Condition.PRESENT, false, true), new Case(Solo.atRevision(revision), false, true),
+      new Case(Solo.atRevision(revision + 1), false, false), new Case(Condition.value(v), false, true),
       new Case(Condition.value(Buffer.buffer("w")), false, false))) {
       Shared other = new Shared();
       other.put("m", "there", "v");

@@ -61,4 +61,13 @@ final class Solo {
     }
     return call;
   }
+
+  static Locks locks(StateAccess access, SharedDataOptions options) {
+    return new Locks(access, options, LeaseKeeper.RENEWALS);
+  }
+
+  /** Logs may hold this condition, although no method of a map sends it. */
+  static Condition atRevision(long revision) {
+    return new Condition(Condition.Kind.REVISION, revision, Buffer.buffer());
+  }
 }
