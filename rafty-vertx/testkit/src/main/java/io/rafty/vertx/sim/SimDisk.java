@@ -93,12 +93,7 @@ public final class SimDisk implements Disk {
     return this;
   }
 
-  /** Lets the next {@code force} fail; the changes that it should have made durable may be lost. */
-  public void failNextForce() {
-    failNextForce(true);
-  }
-
-  /** The same, or cancels it if there was no {@code force} since. */
+  /** While on, the next {@code force} fails and turns this off; what it should have made durable may be lost. */
   public void failNextForce(boolean on) {
     nextForceFails = on;
   }

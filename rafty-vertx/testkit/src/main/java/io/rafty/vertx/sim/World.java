@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /** Virtual time: a queue of events, the seed that determines all random choices, and the story of the run. */
 public final class World implements SimDisk.Scheduler {
@@ -133,12 +132,5 @@ public final class World implements SimDisk.Scheduler {
   /** The whole story, as far as it was kept. */
   public List<StoryEvent> story() {
     return List.copyOf(story);
-  }
-
-  /** The last lines of the story, without commits. */
-  public String story(int lines) {
-    List<StoryEvent> told = story.stream().filter(event -> event.kind() != StoryEvent.Kind.COMMIT).toList();
-    return told.subList(Math.max(0, told.size() - lines), told.size()).stream().map(StoryEvent::toString)
-      .collect(Collectors.joining("\n"));
   }
 }

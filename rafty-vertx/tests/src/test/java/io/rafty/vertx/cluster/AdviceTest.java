@@ -4,6 +4,7 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,6 @@ class AdviceTest {
 
   private String logAfterAWhile() {
     fleet.run(3 * NODE_TIMEOUT);
-    return fleet.world.story(100);
+    return Stories.last(100, fleet.world);
   }
 }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.sim.Coverage;
+import io.rafty.vertx.sim.Stories;
 import io.rafty.vertx.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class FleetSeeds {
 
   private static String report(Ordeal ordeal, Fleet fleet, Throwable failure) {
     if (fleet.world.detailed()) {
-      System.out.println(fleet.world.story(Integer.MAX_VALUE));
+      System.out.println(Stories.last(Integer.MAX_VALUE, fleet.world));
       fleet.nodes().forEach(node -> Voters.GROUPS.forEach(group -> node.host.state(group)
         .ifPresent(state -> System.out.println("in the end, " + group + " " + Voters.describe(state)))));
       failure.printStackTrace(System.out);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.Stream;
@@ -120,7 +121,7 @@ class FoundingTest {
     fleet.run(NODE_TIMEOUT);
 
     assertTrue(two.stream().allMatch(SimNode::joined));
-    assertTrue(fleet.world.story(100).contains("founds a cluster without [c:7700]"));
+    assertTrue(Stories.last(100, fleet.world).contains("founds a cluster without [c:7700]"));
   }
 
   @Test

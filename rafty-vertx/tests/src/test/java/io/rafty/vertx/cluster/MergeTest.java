@@ -12,6 +12,7 @@ import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.sim.Network.Weather;
+import io.rafty.vertx.sim.Stories;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +73,7 @@ class MergeTest {
     meet();
 
     assertEquals(List.of(oldCount + newCount + 1L, oldCount + newCount + 2L), List.of(count(old), count(young)));
-    assertFalse(fleet.world.story(1000).contains("keeps its own unused"));
+    assertFalse(Stories.last(1000, fleet.world).contains("keeps its own unused"));
     fleet.settle();
   }
 
@@ -291,7 +292,7 @@ class MergeTest {
 
     meet();
     assertEquals(List.of(1, 1), List.of(older.told.size(), younger.told.size()));
-    assertTrue(fleet.world.story(100).contains("only one of the two has option 'dataFolder'"));
+    assertTrue(Stories.last(100, fleet.world).contains("only one of the two has option 'dataFolder'"));
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataException;
+import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class NodeLocksTest {
     fleet.run(DEFAULT_LEASE_MILLIS);
 
     assertFalse(lock.isHeld());
-    assertTrue(fleet.world.story(100).contains("lock 'lock' with token " + lock.token() + " is lost"));
+    assertTrue(Stories.last(100, fleet.world).contains("lock 'lock' with token " + lock.token() + " is lost"));
   }
 
   @Test
@@ -99,7 +100,7 @@ class NodeLocksTest {
     fleet.run(1100);
 
     assertTrue(next.succeeded());
-    assertTrue(fleet.world.story(100).contains("may get it: this node leaves"));
+    assertTrue(Stories.last(100, fleet.world).contains("may get it: this node leaves"));
   }
 
   @Test

@@ -218,7 +218,7 @@ final class CrashHistory {
     if (full) {
       disk.failWrites(true);
     } else {
-      disk.failNextForce();
+      disk.failNextForce(true);
     }
     Future<Void> failed = startChange();
     disk.failWrites(false);
@@ -306,7 +306,7 @@ final class CrashHistory {
       }
       if (chance == 1) {
         run(opened);
-        disk.failNextForce();
+        disk.failNextForce(true);
         run(log.close());
         log = FileLog.create(bug.apply(watched()), segmentBytes);
         Throwable failure = failure(log.open());

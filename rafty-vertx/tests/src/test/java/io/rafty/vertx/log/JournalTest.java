@@ -172,7 +172,7 @@ class JournalTest {
   @Test
   void aFailedSyncIsFinalAndGroupsThatStartAgainDoWithoutTheJournal() {
     write(BUSY, "a", "b");
-    disk(Journal.FOLDER).failNextForce();
+    disk(Journal.FOLDER).failNextForce(true);
     for (String group : List.of("a", "b")) {
       assertTrue(ended(append(group, 1)).failed());
       ended(logs.get(group).close());

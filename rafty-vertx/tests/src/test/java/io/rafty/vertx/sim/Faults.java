@@ -154,7 +154,7 @@ final class Faults {
       switch (fault.random().nextInt(3)) {
         case 0 -> {
           chaos.tell(fault, server, "next fsync of " + server.id() + " fails");
-          disk.failNextForce();
+          disk.failNextForce(true);
         }
         case 1 -> {
           chaos.tell(fault, server, "disk of " + server.id() + " full");
@@ -173,7 +173,7 @@ final class Faults {
       switch (fault.random().nextInt(3)) {
         case 0 -> {
           chaos.tell(fault, server, "next fsync of a snapshot of " + server.id() + " fails");
-          disk.failNextForce();
+          disk.failNextForce(true);
         }
         case 1 -> {
           chaos.tell(fault, server, "disk of snapshots of " + server.id() + " full");

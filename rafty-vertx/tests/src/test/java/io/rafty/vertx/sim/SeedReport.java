@@ -108,7 +108,8 @@ public final class SeedReport {
     tellings.add(telling("As the seed draws it", whole));
     String title = "Seed " + seed + whole.violation().map(broken -> ": " + broken.invariant()).orElse("");
     save(page, StoryPage.of(title, commands, tellings));
-    return text + "its page: " + page + "\nits story:\n" + shown.run().cluster().world().story(STORY_LINES) + "\n"
+    return text + "its page: " + page + "\nits story:\n"
+      + Stories.last(STORY_LINES, shown.run().cluster().world()) + "\n"
       + shown.run().mix() + "\n";
   }
 

@@ -344,7 +344,7 @@ public final class SimCluster {
 
   /** The end of the story, and the state of all servers. */
   public String describe() {
-    StringBuilder text = new StringBuilder(world.story(60)).append('\n');
+    StringBuilder text = new StringBuilder(Stories.last(60, world)).append('\n');
     for (SimServer server : servers.values()) {
       text.append(server.id()).append(server.running() ? " " : " (down) ")
         .append(server.lives() == 0 ? "never started" : server.state()).append('\n');

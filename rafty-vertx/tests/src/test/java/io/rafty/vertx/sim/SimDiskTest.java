@@ -167,7 +167,7 @@ class SimDiskTest {
   @Test
   void faultsFailTheFuture() {
     SimDisk disk = disk(1);
-    disk.failNextForce();
+    disk.failNextForce(true);
     assertTrue(finish(write(disk, 1, true)).cause() instanceof IOException);
     assertTrue(finish(write(disk, 1, true)).succeeded());
     disk.failWrites(true);

@@ -1,0 +1,19 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.sim.story.StoryEvent;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The story of a run, as text. */
+public final class Stories {
+
+  private Stories() {
+  }
+
+  /** The last lines of the story, without commits. */
+  public static String last(int lines, World world) {
+    List<StoryEvent> told = world.story().stream().filter(event -> event.kind() != StoryEvent.Kind.COMMIT).toList();
+    return told.subList(Math.max(0, told.size() - lines), told.size()).stream().map(StoryEvent::toString)
+      .collect(Collectors.joining("\n"));
+  }
+}
