@@ -3,6 +3,7 @@ package io.rafty.vertx;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.options.OptionKind;
 import io.rafty.vertx.options.OptionTable;
 import io.vertx.core.json.JsonObject;
@@ -122,7 +123,7 @@ public final class RaftOptions {
       from.setMemoryBudget(budget);
     }
     // host and port may still change, and an address that only repeats them follows
-    address = table.text("address", from.address.equals(from.hostAndPort()) ? "" : from.address);
+    address = table.text("address", from.address.equals(Hosts.address(from.host, from.port)) ? "" : from.address);
     peers = table.texts("peers", from.peers);
     nodeId = table.text("nodeId", from.nodeId);
     host = table.text("host", from.host);
@@ -157,10 +158,6 @@ public final class RaftOptions {
     return table.end();
   }
 
-  private String hostAndPort() {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-  }
-
   /** The server's id, which is unique in its cluster and never changes. Required. */
   public String getNodeId() {
     return nodeId;
@@ -193,7 +190,7 @@ public final class RaftOptions {
 
   /** The address at which other servers reach this one. By default {@link #getHost()} and {@link #getPort()}. */
   public String getAddress() {
-    return address.isEmpty() ? hostAndPort() : address;
+    return address.isEmpty() ? Hosts.address(host, port) : address;
   }
   /** Sets {@link #getAddress()}. */
   public RaftOptions setAddress(String address) {

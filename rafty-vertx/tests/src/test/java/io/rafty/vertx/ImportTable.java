@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ImportTable {
 
   private static final String API = "io\\.rafty\\.vertx\\.(spi\\.|message\\.|status\\.|input\\.|quorum\\.)?"
-    + "[A-Z][\\w.]*|io\\.rafty\\.vertx\\.options\\.FixedLimits(\\.\\w+)?";
+    + "[A-Z][\\w.]*|io\\.rafty\\.vertx\\.options\\.(FixedLimits|Hosts)(\\.\\w+)?";
   private static final String PARTS_OF_API = "io\\.rafty\\.vertx\\.(spi\\.)?(Log|Peer|PeersProvider|StateMachine"
     + "|RaftNode|SnapshotStore|ChunkSource|RaftVerticle|RaftRequests|InProcessPeers|TypedNode|TypedStateMachine)";
   private static final String JDK = "javax?\\..*";

@@ -1,6 +1,7 @@
 package io.rafty.vertx.client;
 
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.options.Hosts;
 
 /** A server, and how it has behaved towards this client. */
 final class Server {
@@ -73,7 +74,6 @@ final class Server {
 
   @Override
   public String toString() {
-    String host = address.host().contains(":") ? "[" + address.host() + "]" : address.host();
-    return host + ":" + address.port() + address.path();
+    return Hosts.address(address.host(), address.port()) + address.path();
   }
 }

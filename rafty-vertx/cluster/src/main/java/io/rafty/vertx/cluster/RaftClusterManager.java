@@ -4,7 +4,6 @@ import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.ConfiguredOptions;
 import io.rafty.vertx.cluster.internal.HttpHost;
-import io.rafty.vertx.cluster.internal.group.Binding;
 import io.rafty.vertx.cluster.internal.group.Failures;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
@@ -16,6 +15,7 @@ import io.rafty.vertx.cluster.internal.vertx.SyncMap;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.VertxVersion;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.options.Hosts;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -223,7 +223,7 @@ public final class RaftClusterManager implements ClusterManager {
   /** An event bus that listens on all interfaces is published under the address at which others reach this node. */
   @Override
   public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
-    NodeInfo published = isActive() && Binding.isAllInterfaces(info.host())
+    NodeInfo published = isActive() && Hosts.isAllInterfaces(info.host())
       ? new NodeInfo(clusterPublicHost(), info.port(), info.metadata()) : info;
     nodeInfo = published;
     call(node -> node.describe(published), promise);

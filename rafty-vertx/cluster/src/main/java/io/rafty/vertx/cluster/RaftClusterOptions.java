@@ -2,9 +2,10 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.options.OptionBounds.require;
 
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
-import io.rafty.vertx.cluster.internal.group.Binding;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.options.OptionTable;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.json.JsonArray;
@@ -94,11 +95,13 @@ public final class RaftClusterOptions {
     peers.forEach(PeerAddress::parse);
     requireHost("host", host);
     requireHost("publicHost", publicHost);
-    require(!Binding.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'", "a host that others can reach");
+    require(!Hosts.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'", "a host that others can reach");
     table().check();
     require(maxVoters > 0 && maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, such as 3, 5 or 7");
     sharedData.validate();
-    new Binding(this).serverOptions("any").setMaxVoters(maxVoters).validate();
+    // what the Raft nodes get as it is
+    new RaftOptions().setNodeId("any").setHost(host).setPort(port).setSecurity(security).setMaxVoters(maxVoters)
+      .validate();
     return this;
   }
 
@@ -114,7 +117,7 @@ public final class RaftClusterOptions {
     host = table.text("host", from.host);
     publicHost = table.text("publicHost", from.publicHost);
     port = table.integer("port", from.port, from.peers.isEmpty() ? 1 : 0, 65_535);
-    int mostPorts = new Binding(from).onLoopback() ? Math.min(1000, 65_536 - port) : 1000;
+    int mostPorts = from.dns.isEmpty() && from.peers.isEmpty() ? Math.min(1000, 65_536 - port) : 1000;
     loopbackPorts = table.integer("loopbackPorts", from.loopbackPorts, 1, mostPorts);
     int mostNodes = from.peers.isEmpty() ? 1000 : from.peers.size();
     expectedNodes = table.integer("expectedNodes", from.expectedNodes, 0, mostNodes);

@@ -14,7 +14,6 @@ import io.rafty.vertx.cluster.internal.directory.View;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
-import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
 import io.rafty.vertx.log.FileLog;
@@ -22,6 +21,7 @@ import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Context;
@@ -54,7 +54,7 @@ public final class InProcessManagers implements AutoCloseable {
 
   /** Starts a node for each port, with the folders 1, 2 and so on in that folder, and waits until all have joined. */
   public List<Node> start(Path folder, List<Integer> ports) {
-    List<String> peers = ports.stream().map(port -> Self.address(HOST, port)).toList();
+    List<String> peers = ports.stream().map(port -> Hosts.address(HOST, port)).toList();
     await(onContext(() -> {
       List<Future<Void>> joined = new ArrayList<>();
       for (int port : ports) {

@@ -12,7 +12,6 @@ import io.rafty.vertx.cluster.internal.group.Binding;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
-import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -24,6 +23,7 @@ import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.Routers;
@@ -143,7 +143,7 @@ public final class HttpHost implements Host {
 
   /** Routes for operators accept commands, so they exist only behind a secret or on a port of their own. */
   public void answerFor(ClusterNode node) {
-    log(Env.Level.INFO, "listening on " + Self.address(binding.bindHost(), port()) + ", and looking for nodes "
+    log(Env.Level.INFO, "listening on " + Hosts.address(binding.bindHost(), port()) + ", and looking for nodes "
       + (binding.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
       : "at " + options.getDns() + String.join(", ", options.getPeers())));
     SecurityOptions security = options.getSecurity();
@@ -216,14 +216,14 @@ public final class HttpHost implements Host {
   public Future<List<String>> discover() {
     if (binding.onLoopback()) {
       return Future.succeededFuture(IntStream.range(0, options.getLoopbackPorts())
-        .mapToObj(offset -> Self.address(binding.knownHost().orElseThrow(), options.getPort() + offset)).toList());
+        .mapToObj(offset -> Hosts.address(binding.knownHost().orElseThrow(), options.getPort() + offset)).toList());
     }
     if (options.getDns().isEmpty()) {
       return Future.succeededFuture(options.getPeers());
     }
     if (lookup.isComplete()) {
       lookup = resolver.apply(options.getDns())
-        .map(ips -> ips.stream().map(ip -> Self.address(ip, options.getPort())).toList())
+        .map(ips -> ips.stream().map(ip -> Hosts.address(ip, options.getPort())).toList())
         .recover(failure -> Future.failedFuture(new ClusterException(ClusterException.Reason.NOT_JOINED, "DNS has no"
           + " address for '" + options.getDns() + "' (" + failure.getMessage() + "): check option 'dns'. In Kubernetes,"
           + " the Service must be headless, with publishNotReadyAddresses")));

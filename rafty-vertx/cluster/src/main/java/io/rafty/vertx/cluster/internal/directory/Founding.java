@@ -4,6 +4,7 @@ import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.RollCall;
 import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.options.Hosts;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,7 @@ public final class Founding {
 
   /** A node has called from this host. It is alive, even if a firewall keeps this one from calling back. */
   public void heardFrom(String callerHost) {
-    String prefix = Self.address(callerHost, 0).replaceFirst("0$", "");
+    String prefix = Hosts.address(callerHost, 0).replaceFirst("0$", "");
     if (answering.stream().noneMatch(address -> address.startsWith(prefix))) {
       silentSince.keySet().removeIf(address -> address.startsWith(prefix));
     }

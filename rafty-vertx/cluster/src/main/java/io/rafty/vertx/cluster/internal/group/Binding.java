@@ -2,16 +2,13 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.options.Hosts;
 import java.util.Optional;
 
 /** What follows from the options for the port of a node. */
 public record Binding(RaftClusterOptions options) {
 
   private static final String LOOPBACK = "127.0.0.1";
-
-  public static boolean isAllInterfaces(String host) {
-    return host.matches("[0.:]+");
-  }
 
   /** True if nodes are looked for on this machine only. */
   public boolean onLoopback() {
@@ -25,7 +22,7 @@ public record Binding(RaftClusterOptions options) {
   /** The host at which others reach this node, if the options tell. */
   public Optional<String> knownHost() {
     return Optional.of(options.getPublicHost().isEmpty() ? bindHost() : options.getPublicHost())
-      .filter(name -> !isAllInterfaces(name)).or(() -> Optional.of(LOOPBACK).filter(own -> onLoopback()));
+      .filter(name -> !Hosts.isAllInterfaces(name)).or(() -> Optional.of(LOOPBACK).filter(own -> onLoopback()));
   }
 
   public RaftOptions serverOptions(String nodeId) {

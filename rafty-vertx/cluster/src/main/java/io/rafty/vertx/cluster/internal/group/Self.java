@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.options.Hosts;
 import java.util.Map;
 
 /** This node: its id, its options, and the address at which others reach it. */
@@ -15,11 +16,7 @@ public final class Self {
     this.id = id;
     this.host = host;
     this.options = options;
-    this.address = new Binding(options).knownHost().map(name -> address(name, host.port())).orElse("");
-  }
-
-  public static String address(String host, int port) {
-    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    this.address = new Binding(options).knownHost().map(name -> Hosts.address(name, host.port())).orElse("");
   }
 
   public String id() {
@@ -55,8 +52,8 @@ public final class Self {
     if (address.isEmpty()) {
       address = roll.answers().entrySet().stream().filter(answer -> answer.getValue().nodeId().equals(id))
         .map(Map.Entry::getKey).findFirst().or(() -> roll.answers().values().stream()
-          .filter(other -> !other.seats().isEmpty()).map(other -> address(other.callerHost(), host.port())).findFirst())
-        .orElse("");
+          .filter(other -> !other.seats().isEmpty()).map(other -> Hosts.address(other.callerHost(), host.port()))
+          .findFirst()).orElse("");
     }
   }
 }
