@@ -129,8 +129,8 @@ final class ImportTable {
 
   private static Row ofCluster(String internal) {
     return new Row(API + "|io\\.rafty\\.vertx\\.(cluster\\.([A-Z].*|internal\\.(" + internal + "))|shared\\..*"
-      + "|node\\.Env(\\.\\w+)?|log\\.InMemory\\w+|http\\.(PeerAddress|NameResolver))|" + JDK + "|" + CORE + "|"
-      + OPTIONS, NOT_PUBLIC);
+      + "|node\\.Env(\\.\\w+)?|log\\.InMemory\\w+|http\\.(PeerAddress|NameResolver|GroupName))|" + JDK + "|" + CORE
+      + "|" + OPTIONS, NOT_PUBLIC);
   }
 
   static List<String> check(SourceFile file) {

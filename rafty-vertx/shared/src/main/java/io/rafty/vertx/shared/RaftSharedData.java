@@ -39,7 +39,7 @@ public final class RaftSharedData {
   private final Locks locks;
   private final NodeStopHook stopHook = new NodeStopHook();
 
-  private RaftSharedData(Env env, ReplicatedMachine machine, SharedDataOptions options, boolean acrossNodes) {
+  private RaftSharedData(Env env, Supplier<ReplicatedMachine> machine, SharedDataOptions options, boolean acrossNodes) {
     this.access = new StateAccess(env, machine, options);
     this.options = options;
     this.locks = new Locks(access, options, acrossNodes ? LeaseKeeper.FREQUENT_RENEWALS : LeaseKeeper.RENEWALS);
@@ -47,7 +47,7 @@ public final class RaftSharedData {
       new Ticker(access, options.getTickMillis()).begin();
       locks.watchCopy();
       if (!acrossNodes) {
-        stopHook.begin(env, machine.node(), this::abandon);
+        stopHook.begin(env, access.node(), this::abandon);
       }
     });
   }
@@ -73,15 +73,17 @@ public final class RaftSharedData {
 
   /** Creates one with another environment, such as that of a simulator. */
   public static RaftSharedData create(Env env, ReplicatedMachine machine, SharedDataOptions options) {
-    return new RaftSharedData(env, machine, new SharedDataOptions(options).validate(), false);
+    return new RaftSharedData(env, () -> machine, new SharedDataOptions(options).validate(), false);
   }
 
   /**
    * Creates one that ends only by {@link #close()}, for a machine that passes from one node of a cluster to the next,
    * as that of the cluster manager does. It renews the lease of its locks more often, so that most of the lease is left
    * for such a change.
+   *
+   * @param machine gives the present one, for each command and query
    */
-  public static RaftSharedData acrossNodes(Env env, ReplicatedMachine machine, SharedDataOptions options) {
+  public static RaftSharedData acrossNodes(Env env, Supplier<ReplicatedMachine> machine, SharedDataOptions options) {
     return new RaftSharedData(env, machine, new SharedDataOptions(options).validate(), true);
   }
 

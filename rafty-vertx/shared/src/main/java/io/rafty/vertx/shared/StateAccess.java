@@ -27,7 +27,7 @@ final class StateAccess {
   private static final long MEASURE_MILLIS = 100;
 
   private final Env env;
-  private final ReplicatedMachine machine;
+  private final Supplier<ReplicatedMachine> machine;
   private final SharedDataOptions options;
   private final Room room;
   private final Refusals tooLarge;
@@ -41,7 +41,7 @@ final class StateAccess {
   private boolean noticing;
   private volatile boolean closed;
 
-  StateAccess(Env env, ReplicatedMachine machine, SharedDataOptions options) {
+  StateAccess(Env env, Supplier<ReplicatedMachine> machine, SharedDataOptions options) {
     this.env = env;
     this.machine = machine;
     this.options = options;
@@ -57,7 +57,7 @@ final class StateAccess {
   }
 
   RaftNode node() {
-    return machine.node();
+    return machine.get().node();
   }
 
   /** The ticket for a new request. */
@@ -137,7 +137,7 @@ final class StateAccess {
     if (command.grows() && env.now() - measuredAt >= MEASURE_MILLIS) {
       measure();
     }
-    return machine.request(room.capacityFor(command).attachTo(command).encode()).map(bytes -> {
+    return machine.get().request(room.capacityFor(command).attachTo(command).encode()).map(bytes -> {
       SharedReply reply = readable(bytes);
       if (reply.status() == Status.FULL) {
         throw full.logged(command instanceof Command.Put put ? writeTo(put.map()) : "a lock, counter or service",
@@ -178,12 +178,12 @@ final class StateAccess {
 
   /** Reads from a state that contains everything acknowledged before the call. */
   Future<SharedReply> read(Query query) {
-    return machine.read(query.encode()).map(StateAccess::readable);
+    return machine.get().read(query.encode()).map(StateAccess::readable);
   }
 
   /** Reads from this server's copy of the state, which may be behind. */
   Future<SharedReply> local(Query query) {
-    return machine.readLocal(query.encode()).map(StateAccess::readable);
+    return machine.get().readLocal(query.encode()).map(StateAccess::readable);
   }
 
   private static SharedReply readable(Buffer bytes) {

@@ -258,6 +258,6 @@ class RenewalTest {
   }
 
   private static StateAccess access(PassingTime clock, RaftNode node) {
-    return new StateAccess(clock, node, new SharedDataOptions());
+    return new StateAccess(clock, () -> node, new SharedDataOptions());
   }
 }

@@ -50,7 +50,7 @@ final class Solo {
   }
 
   StateAccess access(SharedDataOptions options) {
-    return new StateAccess(clock, node, options);
+    return new StateAccess(clock, () -> node, options);
   }
 
   /** Lets time pass until a call has ended. */

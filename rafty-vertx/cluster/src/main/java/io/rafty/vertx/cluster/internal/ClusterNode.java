@@ -6,7 +6,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.ClusterOverview;
-import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Change;
 import io.rafty.vertx.cluster.internal.directory.Command;
@@ -154,7 +153,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private void adviseOnTwoNodes() {
     ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
     if (ticksWithTwoNodes == options.getNodeTimeout() / self.timing().tick()
-      && options.getOnLostMajority() == OnLostMajority.WAIT && !self.binding().onLoopback()) {
+      && !self.continues() && !self.binding().onLoopback()) {
       host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
         + " only as a witness: a clustered Vert.x instance without verticles");
     }
@@ -175,7 +174,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       enrollment.listedAt().ifPresentOrElse(this::connect, this::disconnect);
     }
     data.changed();
-    if (data.state() == DataGroup.State.SET_ASIDE && !options.getDataFolder().isEmpty()) {
+    if (data.state() == DataGroup.State.SET_ASIDE && self.durable()) {
       joined.tryFail(data.unavailable());
     }
     // Verticles use the shared data when they start, and a rolling restart stops the next old node when this one is up.
@@ -207,7 +206,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       .filter(node -> members.member(node.memberId()).isEmpty() && members.members().stream().anyMatch(member ->
         Replica.nodeAddress(member).equals(node.address()) && !Replica.nodeId(member.id()).equals(node.nodeId())))
       .toList()
-      .forEach(dead -> own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer()));
+      .forEach(dead -> new Command.Remove(dead.nodeId(), dead.epoch()).sendThrough(own));
   }
 
   private Future<?> expel(List<String> memberIds) {
@@ -216,7 +215,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       .filter(node -> memberIds.contains(node.memberId())).toList().stream().map(dead -> {
         host.log(Env.Level.WARNING, "node " + dead.nodeId() + " at " + dead.address() + " has not answered for "
           + options.getNodeTimeout() + " ms, and is removed with its registrations");
-        return own.node().request(new Command.Remove(dead.nodeId(), dead.epoch()).toJson().toBuffer());
+        return new Command.Remove(dead.nodeId(), dead.epoch()).sendThrough(own);
       }).toList());
   }
 
@@ -267,7 +266,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
     List<Presence> members = roll.answers().values().stream().filter(other -> !other.seats().isEmpty()).toList();
     if (listedSince.isEmpty() && !members.isEmpty()
-      && members.stream().allMatch(other -> other.durable() == options.getDataFolder().isEmpty())) {
+      && members.stream().allMatch(other -> other.durable() != self.durable())) {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
         + " is '" + options.getDataFolder() + "', unlike in the cluster"));
     } else if (group.vacant() && founds()) {
@@ -288,14 +287,14 @@ public final class ClusterNode implements Group.Owner<Directory> {
    * one that is gone, there is none to wait for.
    */
   private boolean founds() {
-    return !left && (listedSince.isEmpty() || options.getOnLostMajority() == OnLostMajority.CONTINUE
+    return !left && (listedSince.isEmpty() || self.continues()
       || group.yielded() && view.allAnswer());
   }
 
   public Presence presence(String callerHost) {
     founding.heardFrom(callerHost);
     return new Presence(options.getClusterName(), options.getDns(), self.id(), callerHost, founds(),
-      !options.getDataFolder().isEmpty(), data.holdsOtherData(),
+      self.durable(), data.holdsOtherData(),
       Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }
 

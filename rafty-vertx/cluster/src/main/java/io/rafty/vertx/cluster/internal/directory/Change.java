@@ -12,7 +12,9 @@ public sealed interface Change {
   int MAX_SIZE = 160_000;
 
   /** About the characters of this change in JSON. */
-  int size();
+  default int size() {
+    return toJson().encode().length();
+  }
 
   JsonObject toJson();
 
@@ -35,11 +37,6 @@ public sealed interface Change {
   record Describe(NodeInfo info) implements Change {
 
     @Override
-    public int size() {
-      return toJson().encode().length();
-    }
-
-    @Override
     public JsonObject toJson() {
       return JsonObject.of("host", info.host(), "port", info.port(), "metadata", info.metadata());
     }
@@ -49,11 +46,6 @@ public sealed interface Change {
   record Put(String map, String key, Optional<String> value) implements Change {
 
     @Override
-    public int size() {
-      return toJson().encode().length();
-    }
-
-    @Override
     public JsonObject toJson() {
       return JsonObject.of("map", map, "key", key, "value", value.orElse(null));
     }
@@ -61,11 +53,6 @@ public sealed interface Change {
 
   /** Takes over all HA verticles of a node, unless that node is listed again. */
   record Inherit(String nodeId) implements Change {
-
-    @Override
-    public int size() {
-      return toJson().encode().length();
-    }
 
     @Override
     public JsonObject toJson() {

@@ -1,6 +1,9 @@
 package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.cluster.internal.group.Fields;
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 
@@ -8,6 +11,10 @@ import java.util.List;
 public sealed interface Command {
 
   JsonObject toJson();
+
+  default Future<Buffer> sendThrough(Replica<Directory> replica) {
+    return replica.node().request(toJson().toBuffer());
+  }
 
   /**
    * Lists a node, or renews its listing.

@@ -71,7 +71,7 @@ public final class Enrollment {
     suspend();
     target = Optional.of(replica);
     long begun = epoch;
-    replica.node().request(new Command.Enroll(self.id(), epoch, replica.id(), self.address()).toJson().toBuffer())
+    new Command.Enroll(self.id(), epoch, replica.id(), self.address()).sendThrough(replica)
       .compose(enrolled -> replica.confirm()).onComplete(end -> env.execute(() -> {
         if (epoch == begun) {
           listing(replica).ifPresentOrElse(this::reconcile, this::suspend);
@@ -181,7 +181,7 @@ public final class Enrollment {
 
   private void send(Command.Update update) {
     if (update.epoch() == epoch) {
-      target.orElseThrow().node().request(update.toJson().toBuffer())
+      update.sendThrough(target.orElseThrow())
         .onComplete(end -> env.execute(() -> answered(update, end.succeeded())));
     }
   }
@@ -206,7 +206,7 @@ public final class Enrollment {
     List<Promise<Void>> waiting = List.copyOf(unconfirmed.values());
     unconfirmed.clear();
     waiting.forEach(promise -> promise.fail(Failures.left()));
-    return last.map(replica -> replica.node().request(new Command.Remove(self.id(), epoch).toJson().toBuffer()))
+    return last.map(replica -> new Command.Remove(self.id(), epoch).sendThrough(replica))
       .orElse(Future.succeededFuture());
   }
 }

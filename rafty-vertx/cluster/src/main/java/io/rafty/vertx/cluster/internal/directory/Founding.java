@@ -1,6 +1,5 @@
 package io.rafty.vertx.cluster.internal.directory;
 
-import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.RollCall;
 import io.rafty.vertx.cluster.internal.group.Self;
@@ -99,7 +98,7 @@ public final class Founding {
   }
 
   private boolean isHasty(boolean wasMember) {
-    return wasMember || self.options().getOnLostMajority() == OnLostMajority.CONTINUE;
+    return wasMember || self.continues();
   }
 
   /** The other half of the join timeout is for founding the cluster, and for nodes that have started earlier. */

@@ -8,6 +8,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -110,10 +111,13 @@ public final class Group<M extends StateMachine> {
     return replica.filter(Replica::hasMajority).isPresent();
   }
 
-  /** Empty while the replica holds nothing for which others should wait. */
+  /** The replica, unless it holds nothing for which others should wait. */
+  public Optional<Replica<M>> holder() {
+    return replica.filter(own -> own.counts() || durable && !own.cluster().text().isEmpty());
+  }
+
   public Optional<Seat> seat() {
-    return replica.filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
-      .map(own -> own.seat(name));
+    return holder().map(own -> own.seat(name));
   }
 
   /** What the replica waits for, or why the last one has failed; may be empty. */
@@ -328,7 +332,7 @@ public final class Group<M extends StateMachine> {
   }
 
   private String memberAddress(String nodeAddress) {
-    return nodeAddress + "/groups/" + name;
+    return nodeAddress + GroupName.path(name);
   }
 
   /** Ends the replica; one in memory passes its vote on first. */

@@ -2,7 +2,6 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
@@ -29,7 +28,7 @@ final class LostMajority {
     this.self = self;
     this.group = group;
     this.nodeTimeout = self.options().getNodeTimeout();
-    this.continues = self.options().getOnLostMajority() == OnLostMajority.CONTINUE;
+    this.continues = self.continues();
   }
 
   void regained() {

@@ -25,7 +25,7 @@ final class Merger {
   /** Leaves out nodes that differ from this one in having a data folder: a mixed group would not survive a stop. */
   RollCall amongAlike(RollCall roll) {
     Map<String, Presence> alike = new TreeMap<>(roll.answers());
-    alike.values().removeIf(other -> other.durable() == self.options().getDataFolder().isEmpty());
+    alike.values().removeIf(other -> other.durable() != self.durable());
     roll.answers().keySet().stream()
       .filter(address -> !alike.containsKey(address) && roll.answers().get(address).seat(group).isPresent())
       .findFirst().ifPresent(address -> warn(address, "only one of the two has option 'dataFolder': set it on all"

@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
+import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.options.Hosts;
 import java.util.Map;
@@ -29,6 +30,16 @@ public final class Self {
 
   public RaftClusterOptions options() {
     return options;
+  }
+
+  /** True if the shared data is in a data folder, and not in memory. */
+  public boolean durable() {
+    return !options.getDataFolder().isEmpty();
+  }
+
+  /** True if this node goes on when the majority is lost, and does not wait for it. */
+  public boolean continues() {
+    return options.getOnLostMajority() == OnLostMajority.CONTINUE;
   }
 
   public Timing timing() {

@@ -1,15 +1,11 @@
 package io.rafty.vertx.cluster.internal.shared;
 
-import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 
 /**
  * This node's use of one history of shared data. Its lease, and with that its locks, pass from one replica to the next.
@@ -36,7 +32,7 @@ final class DataAccess {
     if (options.getHolderName().isEmpty()) {
       options.setHolderName(self.id() + " at " + self.address());
     }
-    this.data = RaftSharedData.acrossNodes(self.host().env(), new Latest(), options);
+    this.data = RaftSharedData.acrossNodes(self.host().env(), () -> replica.node(), options);
     this.raised = raiseTokens();
   }
 
@@ -57,7 +53,7 @@ final class DataAccess {
    * has, so the lease is renewed while a new replica still copies. Under {@code CONTINUE}, only the same cluster has.
    */
   boolean moveTo(Replica<?> next) {
-    boolean continues = self.options().getOnLostMajority() == OnLostMajority.CONTINUE ? next.cluster().equals(cluster)
+    boolean continues = self.continues() ? next.cluster().equals(cluster)
       : next.cluster().text().isEmpty() || next.cluster().origin().equals(cluster.origin());
     replica = continues ? next : replica;
     return continues;
@@ -78,49 +74,5 @@ final class DataAccess {
   private Future<Void> raiseTokens() {
     return data.raiseTokens(self.host().wallClock() * TOKENS_PER_MILLI)
       .onSuccess(done -> self.host().env().execute(opened));
-  }
-
-  /** The state machine of the latest replica. */
-  private final class Latest implements ReplicatedMachine {
-
-    @Override
-    public Future<Buffer> request(Buffer command) {
-      return node().request(command);
-    }
-
-    @Override
-    public Future<Buffer> request(String key, Buffer command) {
-      return node().request(key, command);
-    }
-
-    @Override
-    public Future<Buffer> request(String key, long since, Buffer command) {
-      return node().request(key, since, command);
-    }
-
-    @Override
-    public Future<Buffer> read(Buffer query) {
-      return node().read(query);
-    }
-
-    @Override
-    public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
-      return node().readStale(query, maxAgeMillis);
-    }
-
-    @Override
-    public Future<Buffer> readLocal(Buffer query) {
-      return node().readLocal(query);
-    }
-
-    @Override
-    public String name() {
-      return node().name();
-    }
-
-    @Override
-    public RaftNode node() {
-      return replica.node();
-    }
   }
 }

@@ -104,7 +104,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     this.host = self.host();
     this.directory = directory;
     this.opened = opened;
-    this.durable = !self.options().getDataFolder().isEmpty();
+    this.durable = self.durable();
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
     this.handover = new Handover(self, group, directory);
@@ -157,8 +157,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** The origin of the data that this node holds. */
   private Optional<String> held() {
-    return stored.or(() -> group.replica().filter(own -> own.counts() || durable && !own.cluster().text().isEmpty())
-      .map(own -> own.cluster().origin()));
+    return stored.or(() -> group.holder().map(own -> own.cluster().origin()));
   }
 
   /** The same, if that data is not the cluster's, and must be kept. */
@@ -342,7 +341,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (host.env().now() - plannedAt < self.timing().answer()) {
       return;
     }
-    if (!durable && self.options().getOnLostMajority() == OnLostMajority.CONTINUE) {
+    if (!durable && self.continues()) {
       group.abandon("the cluster has other shared data, and option 'onLostMajority' is CONTINUE: this node discards"
         + " its own");
     } else if (!used.isEmpty() && !warnedOf.equals(plan.origin())) {
@@ -389,7 +388,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   private void proposeAfter(Supplier<Future<?>> first, DataPlan expected, DataPlan next) {
     directory.get().filter(nodes -> proposal.isComplete()).ifPresent(nodes -> proposal = first.get()
-      .compose(done -> nodes.node().request(new Command.Plan(expected, next).toJson().toBuffer()))
+      .compose(done -> new Command.Plan(expected, next).sendThrough(nodes))
       .compose(decided -> nodes.confirm()));
   }
 
@@ -428,7 +427,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private String reasonNotToBegin() {
     RaftClusterOptions options = self.options();
     boolean founderAway = durable && addresses().size() < nodesAtPlan;
-    if (founderAway || plan.open() && (durable || options.getOnLostMajority() == OnLostMajority.WAIT)) {
+    if (founderAway || plan.open() && (durable || !self.continues())) {
       return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
     }
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes()
@@ -494,6 +493,6 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** All nodes with this data have stopped. Those that start in this moment, or hold other data, must not wait. */
   private Future<Void> endPlan(Replica<Directory> nodes) {
-    return nodes.node().request(new Command.Plan(plan, DataPlan.NONE).toJson().toBuffer()).mapEmpty();
+    return new Command.Plan(plan, DataPlan.NONE).sendThrough(nodes).mapEmpty();
   }
 }
