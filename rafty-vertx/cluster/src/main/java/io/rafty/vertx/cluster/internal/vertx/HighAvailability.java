@@ -13,12 +13,11 @@ import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,12 +27,34 @@ import java.util.stream.Stream;
  */
 final class HighAvailability {
 
-  /**
-   * A verticle that some node must run. Unlike a deployment id, its key stays the same on every node.
-   *
-   * @param key a unique word, a space, and the name and options in JSON
-   */
-  private record Duty(String key) {
+  /** What this node has yet to tell the directory about a verticle. */
+  private enum Pending {
+    NOTHING,
+    /** The verticle is this node's, but not in the directory yet. */
+    LISTING,
+    /** It is no longer wanted, but perhaps still in the directory. */
+    WITHDRAWAL
+  }
+
+  /** A verticle that some node must run, and all that this node knows of it. */
+  private static final class Duty {
+
+    /** A unique word, a space, and the name and options in JSON. Unlike a deployment id, the same on every node. */
+    private final String key;
+    /** The directory names this node as its owner. */
+    private boolean owned;
+    private Pending pending = Pending.NOTHING;
+    /** Without its quorum, Vert.x undeploys verticles, and later deploys them again: they keep this id meanwhile. */
+    private Optional<String> deployment = Optional.empty();
+    /** Vert.x is deploying it. */
+    private boolean starting;
+    private boolean stopping;
+    /** It did not start, and is tried again when the group changes. */
+    private boolean tried;
+
+    Duty(String key) {
+      this.key = key;
+    }
 
     JsonObject verticle() {
       return new JsonObject(key.substring(key.indexOf(' ') + 1));
@@ -42,24 +63,21 @@ final class HighAvailability {
     Change.Put ownedBy(Optional<String> nodeId) {
       return new Change.Put(HA_OWNERS, key, nodeId);
     }
+
+    boolean isDeployedOutside(Set<String> deployments) {
+      return deployment.isPresent() && !deployments.contains(deployment.get());
+    }
+
+    boolean concernsThisNode() {
+      return owned || pending != Pending.NOTHING || deployment.isPresent() || starting || stopping;
+    }
   }
 
   private final ClusterNode node;
   private final String id;
   private final Host host;
   private final HaBridge vertx;
-  /** Deployment ids. Without its quorum, Vert.x undeploys verticles, and later deploys them again: they stay here. */
-  private final Map<Duty, String> deployed = new HashMap<>();
-  private final Set<Duty> stopping = new HashSet<>();
-  /** Vert.x is deploying these. */
-  private final Set<Duty> starting = new HashSet<>();
-  /** These did not start, and are tried again when the group changes. */
-  private final Set<Duty> tried = new HashSet<>();
-  /** This node's, but not in the directory yet. */
-  private final Set<Duty> unlisted = new HashSet<>();
-  /** No longer wanted, but perhaps still in the directory. */
-  private final Set<Duty> withdrawn = new HashSet<>();
-  private Set<Duty> owned = Set.of();
+  private final Map<String, Duty> duties = new HashMap<>();
   private Set<String> reported = Set.of();
   private Optional<ClusterId> cluster = Optional.empty();
   private Optional<String> inheritedFrom = Optional.empty();
@@ -94,49 +112,49 @@ final class HighAvailability {
     Set<String> before = reported;
     reported = verticles.keySet();
     List<Future<Void>> steps = new ArrayList<>();
-    for (Duty duty : deployed.keySet().stream().filter(each -> !reported.contains(deployed.get(each))).toList()) {
-      deployed.remove(duty);
-      unlisted.remove(duty);
-      withdrawn.add(duty);
+    for (Duty duty : duties(each -> each.isDeployedOutside(reported))) {
+      duty.deployment = Optional.empty();
+      duty.pending = Pending.WITHDRAWAL;
       steps.add(node.write(duty.ownedBy(Optional.empty())).otherwiseEmpty());
     }
     reported.stream().filter(deployment -> !before.contains(deployment)).forEach(deployment -> steps.add(
       expected(verticles.get(deployment)).map(duty -> resumed(duty, deployment))
-        .orElseGet(() -> added(new Duty(deployment + " " + verticles.get(deployment).encode()), deployment))));
+        .orElseGet(() -> added(deployment + " " + verticles.get(deployment).encode(), deployment))));
     return Future.all(steps);
   }
 
   /** Vert.x does not say why it has deployed a verticle, but two with the same name and options are as good. */
   private Optional<Duty> expected(JsonObject verticle) {
     Set<String> running = vertx.deployments();
-    Stream<Duty> awaitingQuorum = deployed.keySet().stream()
-      .filter(duty -> !stopping.contains(duty) && !running.contains(deployed.get(duty)));
-    return Stream.concat(Stream.concat(starting.stream(), awaitingQuorum), waiting().stream())
+    List<Duty> awaitingQuorum = duties(duty -> !duty.stopping && duty.isDeployedOutside(running));
+    return Stream.of(duties(duty -> duty.starting), awaitingQuorum, waiting()).flatMap(List::stream)
       .filter(duty -> HaBridge.isSame(duty.verticle(), verticle)).findFirst();
   }
 
   private Future<Void> resumed(Duty duty, String deployment) {
-    boolean failover = starting.remove(duty);
-    tried.remove(duty);
-    deployed.put(duty, deployment);
+    boolean failover = duty.starting;
+    duty.starting = false;
+    duty.tried = false;
+    duty.deployment = Optional.of(deployment);
     review();
     if (mayRun(duty)) {
       return Future.succeededFuture();
     }
     if (failover) {
-      tried.clear();
+      duties.values().forEach(each -> each.tried = false);
       vertx.abortFailover();
     }
     return Future.failedFuture(new ClusterException(ClusterException.Reason.NO_MAJORITY, "HA deployment " + deployment
       + " is undone, because this node was isolated: the cluster runs the verticle where there is a majority"));
   }
 
-  private Future<Void> added(Duty duty, String deployment) {
-    deployed.put(duty, deployment);
-    unlisted.add(duty);
+  private Future<Void> added(String key, String deployment) {
+    Duty duty = duty(key);
+    duty.deployment = Optional.of(deployment);
+    duty.pending = Pending.LISTING;
     return node.write(duty.ownedBy(Optional.of(id))).onFailure(failure -> {
-      unlisted.remove(duty);
-      withdrawn.add(duty);
+      // by its key, since it may have been undeployed and forgotten meanwhile
+      duty(key).pending = Pending.WITHDRAWAL;
       host.env().execute(this::review);
     });
   }
@@ -154,7 +172,8 @@ final class HighAvailability {
       }
     }
     // Without a quorum, Vert.x would note the verticles that are still stopping, and deploy them again later.
-    if (writing.isComplete() && telling.isComplete() && (stopping.isEmpty() || node.cluster().isPresent())) {
+    if (writing.isComplete() && telling.isComplete()
+      && (duties(duty -> duty.stopping).isEmpty() || node.cluster().isPresent())) {
       tell();
     }
   }
@@ -163,33 +182,41 @@ final class HighAvailability {
     Map<String, String> owners = map(HA_OWNERS);
     if (!cluster.equals(Optional.of(current))) {
       // After a merge, a verticle is missing because this cluster never had it, and not because an heir undeployed it.
-      owned.stream().filter(duty -> !withdrawn.contains(duty)).forEach(unlisted::add);
+      duties(duty -> duty.owned && duty.pending == Pending.NOTHING).forEach(duty -> duty.pending = Pending.LISTING);
       cluster = Optional.of(current);
     }
-    unlisted.removeIf(duty -> owners.containsKey(duty.key()));
-    withdrawn.removeIf(duty -> !owners.containsKey(duty.key()));
-    owned = duties().collect(Collectors.toSet());
-    tried.retainAll(owned);
+    keysWith(HA_OWNERS, id).forEach(this::duty);
+    for (Duty duty : duties.values()) {
+      if (duty.pending == (owners.containsKey(duty.key) ? Pending.LISTING : Pending.WITHDRAWAL)) {
+        duty.pending = Pending.NOTHING;
+      }
+      duty.owned = id.equals(owners.get(duty.key));
+      duty.tried &= duty.owned;
+    }
+    duties.values().removeIf(duty -> !duty.concernsThisNode());
   }
 
   private boolean mayRun(Duty duty) {
-    return node.cluster().isPresent() && !withdrawn.contains(duty) && (owned.contains(duty) || unlisted.contains(duty));
+    return node.cluster().isPresent() && switch (duty.pending) {
+      case NOTHING -> duty.owned;
+      case LISTING -> true;
+      case WITHDRAWAL -> false;
+    };
   }
 
   private void stopForbidden() {
-    for (Duty duty : deployed.keySet().stream().filter(each -> !mayRun(each) && !stopping.contains(each)).toList()) {
-      String deployment = deployed.get(duty);
-      if (vertx.deployments().contains(deployment)) {
+    for (Duty duty : duties(each -> !mayRun(each) && !each.stopping)) {
+      duty.deployment.filter(vertx.deployments()::contains).ifPresent(deployment -> {
         host.log(Env.Level.INFO, "HA deployment " + deployment + " is undeployed, because this node "
           + (node.cluster().isPresent() ? "does not own it" : "is isolated"));
-        stopping.add(duty);
+        duty.stopping = true;
         vertx.undeploy(deployment).onSuccess(byThisCall -> {
-          stopping.remove(duty);
+          duty.stopping = false;
           if (byThisCall) {
-            deployed.remove(duty);
+            duty.deployment = Optional.empty();
           }
         });
-      }
+      });
     }
   }
 
@@ -198,8 +225,8 @@ final class HighAvailability {
     if (!map(HA_GROUPS).containsKey(id)) {
       changes.add(new Change.Put(HA_GROUPS, id, Optional.of(group)));
     }
-    unlisted.forEach(duty -> changes.add(duty.ownedBy(Optional.of(id))));
-    withdrawn.forEach(duty -> changes.add(duty.ownedBy(Optional.empty())));
+    duties(duty -> duty.pending == Pending.LISTING).forEach(duty -> changes.add(duty.ownedBy(Optional.of(id))));
+    duties(duty -> duty.pending == Pending.WITHDRAWAL).forEach(duty -> changes.add(duty.ownedBy(Optional.empty())));
     List<String> peers = peers();
     members().filter(dead -> peers.contains(id) && !peers.contains(dead)
       && peers.get(Math.floorMod(dead.hashCode(), peers.size())).equals(id)).forEach(dead -> {
@@ -212,19 +239,29 @@ final class HighAvailability {
   private void tell() {
     List<String> peers = peers();
     List<Duty> waiting = waiting();
-    if (!peers.equals(toldPeers) || !tried.containsAll(waiting) || inheritedFrom.isPresent()) {
+    if (!peers.equals(toldPeers) || waiting.stream().anyMatch(duty -> !duty.tried) || inheritedFrom.isPresent()) {
       Optional<String> from = inheritedFrom.or(() -> waiting.stream().findAny().map(any -> id + " (earlier)"));
       inheritedFrom = Optional.empty();
       toldPeers = peers;
-      tried.addAll(waiting);
-      starting.addAll(waiting);
+      for (Duty duty : waiting) {
+        duty.tried = true;
+        duty.starting = true;
+      }
       telling = vertx.tell(peers, from, waiting.stream().map(Duty::verticle).toList())
-        .onComplete(told -> starting.clear());
+        .onComplete(told -> waiting.forEach(duty -> duty.starting = false));
     }
   }
 
   private List<Duty> waiting() {
-    return owned.stream().filter(duty -> mayRun(duty) && !deployed.containsKey(duty)).toList();
+    return duties(duty -> duty.owned && mayRun(duty) && duty.deployment.isEmpty());
+  }
+
+  private Duty duty(String key) {
+    return duties.computeIfAbsent(key, Duty::new);
+  }
+
+  private List<Duty> duties(Predicate<Duty> which) {
+    return duties.values().stream().filter(which).toList();
   }
 
   /** The listed nodes of this node's group; none while it is isolated. */
@@ -235,10 +272,6 @@ final class HighAvailability {
 
   private Stream<String> members() {
     return keysWith(HA_GROUPS, group);
-  }
-
-  private Stream<Duty> duties() {
-    return keysWith(HA_OWNERS, id).map(Duty::new);
   }
 
   private Stream<String> keysWith(String name, String value) {
@@ -252,7 +285,8 @@ final class HighAvailability {
   /** A clean close leaves nothing to inherit. Without a majority, the others take it for a death. */
   Future<?> resign() {
     return writing.transform(written -> {
-      Stream.concat(duties(), unlisted.stream()).forEach(duty -> node.write(duty.ownedBy(Optional.empty())));
+      Stream.concat(keysWith(HA_OWNERS, id).map(Duty::new), duties(duty -> duty.pending == Pending.LISTING).stream())
+        .forEach(duty -> node.write(duty.ownedBy(Optional.empty())));
       return node.write(new Change.Put(HA_GROUPS, id, Optional.empty()));
     });
   }
