@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.HardState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -91,7 +92,7 @@ public final class ClusterCheck {
 
   /** Refuses the node only if most addresses lead to another cluster: one wrong address must not stop it. */
   private void judge() {
-    if (2 * foreign.size() > asked) {
+    if (foreign.size() >= Quorum.majority(asked)) {
       verdict.tryFail(new LogUnavailableException("the log belongs to cluster " + clusterId + ", but "
         + foreign.entrySet().stream().map(other -> other.getKey() + " belongs to cluster " + other.getValue())
         .collect(Collectors.joining(", ")) + ": correct the peers, or give this server another data folder"));

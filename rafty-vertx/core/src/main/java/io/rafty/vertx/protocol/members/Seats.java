@@ -6,6 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.quorum.Quorum;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public final class Seats {
     List<Candidate> chosen = Stream.concat(candidates.stream().filter(Candidate::canLead).limit(1), candidates.stream())
       .distinct().limit(count(candidates)).toList();
     if (chosen.stream().noneMatch(Candidate::canLead)
-      || 2 * chosen.stream().filter(each -> each.claim().present()).count() <= chosen.size()) {
+      || chosen.stream().filter(each -> each.claim().present()).count() < Quorum.majority(chosen.size())) {
       return Optional.empty();
     }
     List<String> voters = chosen.stream().map(each -> each.member().id()).toList();
@@ -155,7 +156,8 @@ public final class Seats {
     List<Member> after = voters(members);
     long proof = leader.storing().proofFor(after.stream().map(Member::id).toList());
     List<Member> missing = missing(after, proof, leader);
-    return 2 * missing(before, 0, leader).size() <= before.size() && 2 * missing.size() < after.size()
+    return missing(before, 0, leader).size() < Quorum.majority(before.size())
+      && after.size() - missing.size() >= Quorum.majority(after.size())
       && missing.stream().allMatch(member -> replica.configuration().isVoter(member.id()));
   }
 

@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.quorum.Quorum;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -5,6 +5,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;

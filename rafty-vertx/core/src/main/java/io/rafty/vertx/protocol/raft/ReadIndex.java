@@ -1,6 +1,7 @@
 package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.quorum.Quorum;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

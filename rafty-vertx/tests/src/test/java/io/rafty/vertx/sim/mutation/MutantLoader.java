@@ -64,7 +64,7 @@ final class MutantLoader extends ClassLoader {
       || SEEN_BY_CLIENTS.matcher(name).matches();
     return name.startsWith(PlainNodes.class.getName())
       || (!shared && (name.startsWith(ON_TOP)
-      || !onTop && name.matches("io\\.rafty\\.vertx\\.(node|protocol|log|session|explore)\\..*")));
+      || !onTop && name.matches("io\\.rafty\\.vertx\\.(node|protocol|quorum|log|session|explore)\\..*")));
   }
 
   static byte[] original(String name) throws ClassNotFoundException {

@@ -41,7 +41,8 @@ final class ReadMutations {
         "now = Math.max(now, time);", "now = Math.max(now, now == 0 ? time : Math.min(time, now + 20));", STALE)
         .by(ReadScript::run),
       edit("A voter that was restarted has forgotten its promise of a lease", "Dissertation 6.4.1",
-        "protocol/raft/ElectionTimer", "(replica.options().isLeaseReads() || !replica.leaderId().isEmpty() && !doubtful)",
+        "protocol/raft/ElectionTimer",
+        "(replica.options().isLeaseReads() || !replica.leaderId().isEmpty() && !doubtful)",
         "(!replica.leaderId().isEmpty() && !doubtful)", STALE).by(ReadScript::run),
       edits("A broken connection ends the promise of a lease", "Dissertation 6.4.1", List.of(
         new MutatedSources.Edit("protocol/raft/ElectionTimer", "    long earliest = replica.options().isLeaseReads()\n",

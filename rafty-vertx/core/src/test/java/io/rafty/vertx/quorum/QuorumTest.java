@@ -1,4 +1,4 @@
-package io.rafty.vertx.protocol.raft;
+package io.rafty.vertx.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
