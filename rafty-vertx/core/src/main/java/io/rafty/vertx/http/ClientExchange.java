@@ -17,7 +17,7 @@ import javax.net.ssl.SSLException;
  * The client's end of one exchange, from the attempt to connect to its end; it is never opened again. It sends nothing
  * before the server has agreed with a 200, so it always knows which requests were certainly not sent.
  *
- * <p>All frames of one turn of the event loop are written at once. All state belongs to one context.
+ * <p>All small frames of one turn of the event loop are written at once. All state belongs to one context.
  */
 final class ClientExchange {
 
@@ -67,6 +67,8 @@ final class ClientExchange {
   }
 
   private static final int SILENT_TICKS = 2;
+  /** A larger request gets a buffer of its own size, and is written at once. */
+  private static final int SMALL = 8 << 10;
   private static final int LARGE = 256 << 10;
 
   private final Vertx vertx;
@@ -143,7 +145,7 @@ final class ClientExchange {
         agreed(response);
       }
     });
-    request.setChunked(true).putHeader(WireVersion.HEADER, Integer.toString(WireCodec.NEWEST)).writeHead();
+    request.setChunked(true).putHeader(WireVersion.HEADER, Integer.toString(WireVersion.NEWEST)).writeHead();
   }
 
   private void agreed(HttpClientResponse response) {
@@ -217,7 +219,7 @@ final class ClientExchange {
 
   /** Avoids that a large buffer grows, because it would be copied several times. */
   private void makeRoom(int bytes) {
-    if (out.length() + bytes > LARGE) {
+    if (bytes > SMALL || out.length() + bytes > LARGE) {
       flush();
       out = out.length() == 0 ? Buffer.buffer(bytes) : out;
     }
@@ -226,7 +228,7 @@ final class ClientExchange {
   private void flush() {
     if (open && !over && out.length() > 0 && !request.writeQueueFull()) {
       Buffer turn = out;
-      out = Frames.next(turn.length());
+      out = Frames.next(Math.min(SMALL, turn.length()));
       lastWritten = lastId;
       request.write(turn);
     }

@@ -71,9 +71,20 @@ final class FrameReader {
     }
     id = buffered.getLong(at + Frames.LENGTH_BYTES);
     int end = at + Frames.LENGTH_BYTES + length;
-    message = buffered.slice(at + Frames.LENGTH_BYTES + Frames.ID_BYTES, end);
+    int start = at + Frames.LENGTH_BYTES + Frames.ID_BYTES;
+    message = buffered.slice(start, Frames.hasChecksum(buffered.getByte(start)) ? checked(start, end) : end);
     at = end;
     return true;
+  }
+
+  /** Checks the frame that has these bytes after its id. Returns where its message ends. */
+  private int checked(int start, int end) {
+    int last = end - Integer.BYTES;
+    if (last < start || buffered.getInt(last) != WireWriter.checksum(buffered, start - Frames.ID_BYTES, last)) {
+      throw new MalformedMessageException("a frame of " + (end - at) + " bytes has a wrong checksum, so it was changed"
+        + " on its way: check the network and its cards");
+    }
+    return last;
   }
 
   /** The bytes of memory in use, which may be more than have arrived of a frame. */

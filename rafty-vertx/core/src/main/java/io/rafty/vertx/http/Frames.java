@@ -2,7 +2,10 @@ package io.rafty.vertx.http;
 
 import io.vertx.core.buffer.Buffer;
 
-/** Writes frames: the length of the rest, the correlation id, and the message. */
+/**
+ * Writes frames: the length of the rest, the correlation id, and the message. From version 2 on, a CRC32C of id and
+ * message follows, since the checksum of TCP lets some damage pass.
+ */
 final class Frames {
 
   /** The id of the frame with which a server explains why it ends the exchange; it answers no request. */
@@ -29,14 +32,23 @@ final class Frames {
   /** Appends a frame for a group, and returns the size of its message. */
   static <T> int append(Buffer out, int version, long id, String group, MessageKind<T> kind, T message) {
     int start = out.length();
-    out.appendInt(0).appendLong(id);
+    WireWriter writer = new WireWriter(out.appendInt(0), version);
+    writer.number(id);
     if (!group.equals(PendingCall.NO_GROUP)) {
       // the message itself follows
-      WireCodec.encode(version, MessageKind.ADDRESSED, new Addressed(group, Buffer.buffer()), out);
+      WireCodec.encode(MessageKind.ADDRESSED, new Addressed(group, Buffer.buffer()), writer);
     }
-    WireCodec.encode(version, kind, message, out);
+    WireCodec.encode(kind, message, writer);
+    int checksum = writer.end();
+    if (hasChecksum(version)) {
+      out.appendInt(checksum);
+    }
     int length = out.length() - start - LENGTH_BYTES;
     out.setInt(start, length);
     return length - ID_BYTES;
+  }
+
+  static boolean hasChecksum(int version) {
+    return version > 1 && version <= WireVersion.NEWEST;
   }
 }

@@ -13,11 +13,11 @@ import io.vertx.core.buffer.Buffer;
  */
 public final class WireCodec {
 
-  /** The newest version that this release writes and reads. */
-  public static final int NEWEST = 1;
-
   /** The oldest version that this release writes and reads; used for a server whose version is not known yet. */
   public static final int OLDEST = 1;
+
+  /** The newest version in which the fields of a message have changed. Later ones differ only in their frames. */
+  public static final int NEWEST = OLDEST;
 
   /** The content type of one such message, and of a stream of frames. */
   public static final String CONTENT_TYPE = "application/x-rafty";
@@ -28,7 +28,9 @@ public final class WireCodec {
   /** Encodes a message in the oldest version. */
   public static <T> Buffer encode(MessageKind<T> kind, T message) {
     Buffer out = Buffer.buffer();
-    encode(OLDEST, kind, message, out);
+    WireWriter writer = new WireWriter(out, OLDEST);
+    encode(kind, message, writer);
+    writer.end();
     return out;
   }
 
@@ -43,10 +45,9 @@ public final class WireCodec {
   }
 
   /** Appends an encoded message. */
-  static <T> void encode(int version, MessageKind<T> kind, T message, Buffer out) {
-    WireWriter writer = new WireWriter(out, version);
-    writer.octet(version);
-    kind.write(writer, message);
+  static <T> void encode(MessageKind<T> kind, T message, WireWriter out) {
+    out.octet(out.version());
+    kind.write(out, message);
   }
 
   /**
@@ -87,7 +88,7 @@ public final class WireCodec {
 
   private static MessageKind<?> header(WireReader in) {
     int version = in.octet("version");
-    if (version < OLDEST || version > NEWEST) {
+    if (version < OLDEST || version > WireVersion.NEWEST) {
       throw in.malformed("version is " + version + ", but this server " + WireVersion.known()
         + ": upgrade the older of the two");
     }

@@ -15,6 +15,9 @@ final class WireVersion {
    */
   static final String HEADER = "X-Raft-Version";
 
+  /** The newest version that this release writes and reads. It adds a checksum to {@link Frames}. */
+  static final int NEWEST = 2;
+
   private static final String NUMBER = "[0-9]{1,3}";
 
   private WireVersion() {
@@ -31,7 +34,7 @@ final class WireVersion {
       throw new MalformedMessageException("a server that knows only message versions up to '" + offered + "' cannot"
         + " talk to this one, which " + known() + ": upgrade it first, if necessary to a release in between");
     }
-    return Math.min(newest, WireCodec.NEWEST);
+    return Math.min(newest, WireVersion.NEWEST);
   }
 
   /**
@@ -41,7 +44,7 @@ final class WireVersion {
    */
   static int agreed(String answered) {
     int version = answered == null ? 1 : number(answered);
-    if (version < WireCodec.OLDEST || version > WireCodec.NEWEST) {
+    if (version < WireCodec.OLDEST || version > WireVersion.NEWEST) {
       throw new MalformedMessageException("the server wants message version '" + answered + "', but this one "
         + known() + ": upgrade the older of the two first, if necessary to a release in between");
     }
@@ -50,7 +53,7 @@ final class WireVersion {
 
   /** The known versions, for error messages. */
   static String known() {
-    return "knows " + (WireCodec.OLDEST == WireCodec.NEWEST ? "" : WireCodec.OLDEST + " to ") + WireCodec.NEWEST;
+    return "knows " + (WireCodec.OLDEST == WireVersion.NEWEST ? "" : WireCodec.OLDEST + " to ") + WireVersion.NEWEST;
   }
 
   private static int number(String text) {

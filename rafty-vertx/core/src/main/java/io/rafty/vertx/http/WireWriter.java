@@ -2,13 +2,23 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.ServerId;
 import io.vertx.core.buffer.Buffer;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.zip.CRC32C;
 
-/** Appends fields to a buffer, in big-endian order. A length precedes each field of variable size. */
+/**
+ * Appends fields to a buffer, in big-endian order. A length precedes each field of variable size. The bytes pass
+ * through a small array of the thread: it takes numbers faster than a buffer does, and a checksum can be made of it.
+ */
 final class WireWriter {
 
+  private static final int STAGE_BYTES = 8 << 10;
+  private static final ThreadLocal<ByteBuffer> STAGES = ThreadLocal.withInitial(() -> ByteBuffer.allocate(STAGE_BYTES));
+
+  private final ByteBuffer stage = STAGES.get().clear();
+  private final CRC32C crc = new CRC32C();
   private final Buffer out;
   private final int version;
 
@@ -23,7 +33,7 @@ final class WireWriter {
   }
 
   void octet(int value) {
-    out.appendByte((byte) value);
+    room(1).put((byte) value);
   }
 
   void flag(boolean value) {
@@ -36,16 +46,21 @@ final class WireWriter {
   }
 
   void count(int value) {
-    out.appendInt(value);
+    room(Integer.BYTES).putInt(value);
   }
 
   void number(long value) {
-    out.appendLong(value);
+    room(Long.BYTES).putLong(value);
   }
 
   void text(String value) {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-    out.appendInt(bytes.length).appendBytes(bytes);
+    count(bytes.length);
+    if (bytes.length <= STAGE_BYTES) {
+      room(bytes.length).put(bytes);
+    } else {
+      rest(Buffer.buffer(bytes));
+    }
   }
 
   void server(ServerId value) {
@@ -54,12 +69,18 @@ final class WireWriter {
   }
 
   void bytes(Buffer value) {
-    out.appendInt(value.length()).appendBuffer(value);
+    count(value.length());
+    rest(value);
   }
 
   /** The last field, which needs no length. */
   void rest(Buffer value) {
-    out.appendBuffer(value);
+    for (int at = 0, length = value.length(); at < length;) {
+      int piece = Math.min(length - at, room(1).remaining());
+      value.getBytes(at, at + piece, stage.array(), stage.position());
+      stage.position(stage.position() + piece);
+      at += piece;
+    }
   }
 
   <T> void list(List<T> values, BiConsumer<WireWriter, T> element) {
@@ -67,5 +88,36 @@ final class WireWriter {
     for (T value : values) {
       element.accept(this, value);
     }
+  }
+
+  /** Returns the checksum of all that was written. Must be called before the thread writes or checks anything else. */
+  int end() {
+    flush();
+    return (int) crc.getValue();
+  }
+
+  /** The checksum that {@link #end} has returned for these bytes, if they have not changed. */
+  static int checksum(Buffer bytes, int from, int to) {
+    CRC32C crc = new CRC32C();
+    byte[] stage = STAGES.get().array();
+    for (int at = from; at < to; at += STAGE_BYTES) {
+      int piece = Math.min(to - at, STAGE_BYTES);
+      bytes.getBytes(at, at + piece, stage, 0);
+      crc.update(stage, 0, piece);
+    }
+    return (int) crc.getValue();
+  }
+
+  private ByteBuffer room(int bytes) {
+    if (stage.remaining() < bytes) {
+      flush();
+    }
+    return stage;
+  }
+
+  private void flush() {
+    crc.update(stage.array(), 0, stage.position());
+    out.appendBytes(stage.array(), 0, stage.position());
+    stage.clear();
   }
 }

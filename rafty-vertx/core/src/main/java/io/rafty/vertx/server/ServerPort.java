@@ -26,6 +26,8 @@ final class ServerPort {
   private static final String PORTS = "io.rafty.vertx.ports";
   private static final int ATTEMPTS = 4;
   private static final long PAUSE = 50;
+  /** As much as Netty reads at once: smaller pieces of a message would have to be joined again. */
+  private static final int CHUNK_BYTES = 64 << 10;
 
   private static final Pattern BROKEN_ESCAPE = Pattern.compile("^[^?]*%(?![0-9a-fA-F]{2})");
 
@@ -63,7 +65,7 @@ final class ServerPort {
     }
     // with clear-text HTTP/2, Vert.x would report a connection only after its first bytes have arrived
     HttpServerOptions complete = new HttpServerOptions().setHttp2ClearTextEnabled(false)
-      .setMaxHeaderSize(options.getMaxHeaderBytes());
+      .setMaxChunkSize(CHUNK_BYTES).setMaxHeaderSize(options.getMaxHeaderBytes());
     if (connections.longestSilence() > 0) {
       // closes a connection even if its client never reads what was sent, which HttpConnection.close() waits for
       complete.setIdleTimeoutUnit(TimeUnit.MILLISECONDS)

@@ -267,7 +267,7 @@ class GroupRouterTest {
   private static void frame(Buffer out, long id, String group, Buffer message) {
     int start = out.length();
     out.appendInt(0).appendLong(id);
-    WireCodec.encode(WireCodec.OLDEST, MessageKind.ADDRESSED, new Addressed(group, Buffer.buffer()), out);
+    out.appendBuffer(WireCodec.encode(MessageKind.ADDRESSED, new Addressed(group, Buffer.buffer())));
     out.appendBuffer(message);
     out.setInt(start, out.length() - start - Frames.LENGTH_BYTES);
   }

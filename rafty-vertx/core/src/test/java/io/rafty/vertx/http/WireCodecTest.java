@@ -43,7 +43,7 @@ class WireCodecTest {
   void aMessageInTheMiddleOfABufferIsDecoded() {
     AppendEntries message = new Messages(3).appendEntries();
     Buffer around = Buffer.buffer("before");
-    WireCodec.encode(WireCodec.OLDEST, MessageKind.APPEND_ENTRIES, message, around);
+    around.appendBuffer(WireCodec.encode(MessageKind.APPEND_ENTRIES, message));
     Buffer inside = around.slice(6, around.length());
     assertEquals(message, WireCodec.decode(MessageKind.APPEND_ENTRIES, inside));
   }
@@ -189,7 +189,7 @@ class WireCodecTest {
   void otherVersionsAndKindsAreRefused() {
     Buffer vote = WireCodec.encode(MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
     assertMalformed(MessageKind.REQUEST_VOTE, vote, "expected RequestVote and found RequestVoteResponse");
-    assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(0, (byte) 2), "version is 2");
+    assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(0, (byte) 3), "version is 3");
     assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 77), "kind is 77");
     assertMalformed(MessageKind.REQUEST_VOTE_RESPONSE, vote.copy().setByte(1, (byte) 0), "kind is 0");
   }

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The first version of the messages between servers. */
+/** The versions of the messages between servers. */
 class WireFormatTest {
 
   private static final Configuration MEMBERS = new Configuration("cluster",
@@ -104,20 +104,66 @@ class WireFormatTest {
     }
   }
 
+  private static <T> Buffer framed(String group, Sample<T> sample) {
+    Buffer out = Buffer.buffer();
+    Frames.append(out, 2, 77, group, sample.kind(), sample.message());
+    return out;
+  }
+
+  private static Buffer messageIn(Buffer frame) {
+    FrameReader frames = new FrameReader(100_000);
+    frames.add(frame);
+    assertTrue(frames.next());
+    assertEquals(77, frames.id());
+    return frames.message();
+  }
+
+  @Test
+  void everyFrameKeepsItsSecondFormat() throws IOException {
+    try (Golden golden = Golden.open("wire-2.txt")) {
+      samples().forEach((name, sample) -> assertRead(sample, messageIn(golden.check(name, framed("", sample)))));
+      Sample<?> vote = samples().get("RequestVoteResponse");
+      Buffer addressed = messageIn(golden.check("for a group", framed("orders", vote)));
+      assertRead(vote, WireCodec.decode(MessageKind.ADDRESSED, addressed).message());
+    }
+  }
+
+  @Test
+  void noBitOfAnIdOrAMessageChangesUnnoticed() {
+    samples().forEach((name, sample) -> {
+      Buffer whole = framed("", sample);
+      for (int bit = 8 * Frames.LENGTH_BYTES; bit < 8 * whole.length(); bit++) {
+        Buffer changed = whole.copy().setByte(bit / 8, (byte) (whole.getByte(bit / 8) ^ 1 << bit % 8));
+        assertThrows(MalformedMessageException.class, () -> assertRead(sample, messageIn(changed)), name + bit);
+      }
+    });
+  }
+
+  @Test
+  void theChecksumCoversALargeMessageToItsEnd() {
+    Sample<CommandRequest> large = new Sample<>(MessageKind.COMMAND_REQUEST,
+      new CommandRequest("c".repeat(9_000), CommandRequest.Kind.COMMAND, Buffer.buffer("abc".repeat(20_001)), 1));
+    Buffer whole = framed("", large);
+    assertRead(large, messageIn(whole));
+    whole.setByte(whole.length() - 20, (byte) 'x');
+    assertTrue(assertThrows(MalformedMessageException.class, () -> messageIn(whole)).getMessage()
+      .contains("changed on its way"));
+  }
+
   @Test
   void aMessageOfALaterVersionIsRefusedNamingBothVersions() {
     samples().forEach((name, sample) -> {
-      Buffer later = sample.encoded().setByte(0, (byte) (WireCodec.NEWEST + 1));
+      Buffer later = sample.encoded().setByte(0, (byte) (WireVersion.NEWEST + 1));
       String why = assertThrows(MalformedMessageException.class, () -> WireCodec.decode(sample.kind(), later), name)
         .getMessage();
-      assertTrue(why.contains("version is 2, but this server knows 1: upgrade the older"), why);
+      assertTrue(why.contains("version is 3, but this server knows 1 to 2: upgrade the older"), why);
     });
   }
 
   @Test
   void twoServersWriteTheNewestVersionThatBothKnow() {
     assertEquals(1, WireVersion.agree(null), "a server that names no version knows the first");
-    assertEquals(WireCodec.NEWEST, WireVersion.agree("999"));
+    assertEquals(WireVersion.NEWEST, WireVersion.agree("999"));
     assertEquals(WireCodec.OLDEST, WireVersion.agree(Integer.toString(WireCodec.OLDEST)));
     for (String nonsense : List.of("", "0", "-1", "1.5", "x", "99999999999")) {
       assertTrue(assertThrows(MalformedMessageException.class, () -> WireVersion.agree(nonsense)).getMessage()
@@ -126,6 +172,6 @@ class WireFormatTest {
       assertTrue(why.contains("'" + nonsense + "'") && why.contains("upgrade the older"), why);
     }
     assertEquals(1, WireVersion.agreed(null));
-    assertThrows(MalformedMessageException.class, () -> WireVersion.agreed("2"), "this server knows only version 1");
+    assertThrows(MalformedMessageException.class, () -> WireVersion.agreed("3"), "this server knows only 1 and 2");
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class WireNegotiationTest {
 
   private static final String VERSION = "x-raft-version";
-  private static final int LATER = WireCodec.NEWEST + 1;
+  private static final int LATER = WireVersion.NEWEST + 1;
 
   private final HttpWorld world = new HttpWorld();
   private final Promise<String> offered = Promise.promise();
@@ -55,7 +55,7 @@ class WireNegotiationTest {
   void aLaterReleaseIsToldTheNewestVersionOfThisOne() {
     HttpWorld.Answer answer = exchangeWith(Map.of(VERSION, String.valueOf(LATER)));
     assertEquals(200, answer.status());
-    assertEquals(String.valueOf(WireCodec.NEWEST), answer.headers().get(VERSION));
+    assertEquals(String.valueOf(WireVersion.NEWEST), answer.headers().get(VERSION));
   }
 
   @Test
@@ -73,7 +73,7 @@ class WireNegotiationTest {
   @Test
   void aPeerOffersItsNewestVersionAndWritesTheOneThatWasAgreed() {
     world.peer(serverThatWants(WireCodec.OLDEST).actualPort()).requestVote(HttpWorld.vote(1));
-    assertEquals(String.valueOf(WireCodec.NEWEST), await(offered.future()));
+    assertEquals(String.valueOf(WireVersion.NEWEST), await(offered.future()));
     assertEquals(WireCodec.OLDEST, await(firstMessage.future()).getByte(0));
   }
 
