@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Where a host name leads. An answer serves for half a second, whatever its time to live: a server that has moved is
@@ -26,7 +26,7 @@ final class KnownHost {
 
   private final Vertx vertx;
   private final String name;
-  private final Supplier<Future<List<InetAddress>>> lookUp;
+  private final Function<Boolean, Future<List<InetAddress>>> lookUp;
   private final Set<Promise<String>> waiting = new LinkedHashSet<>();
   /** The first one is in use. */
   private final List<String> addresses = new ArrayList<>();
@@ -34,10 +34,13 @@ final class KnownHost {
   private long asked;
   private long answered;
   private boolean fresh;
+  private boolean six;
+  private int failures;
   /** True while DNS keeps requests waiting in vain. */
   private boolean slow;
 
-  KnownHost(Vertx vertx, String name, Supplier<Future<List<InetAddress>>> lookUp) {
+  /** {@code lookUp} is told whether to prefer IPv6. */
+  KnownHost(Vertx vertx, String name, Function<Boolean, Future<List<InetAddress>>> lookUp) {
     this.vertx = vertx;
     this.name = name;
     this.lookUp = lookUp;
@@ -74,6 +77,7 @@ final class KnownHost {
   void failed(String address) {
     if (!addresses.isEmpty() && addresses.get(0).equals(address)) {
       addresses.add(addresses.remove(0));
+      failures++;
     }
   }
 
@@ -82,7 +86,12 @@ final class KnownHost {
     long question = ++asked;
     fresh = true;
     vertx.setTimer(FRESH, over -> fresh = false);
-    lookUp.get().onComplete((found, why) -> {
+    if (failures > addresses.size()) {
+      // the name may also have addresses of the other family, and only those may be reachable
+      failures = 0;
+      six = !six;
+    }
+    lookUp.apply(six).onComplete((found, why) -> {
       if (question > answered) {
         answered = question;
         failure = Optional.ofNullable(why);

@@ -100,7 +100,7 @@ public final class NameResolver {
 
   private void with(String name, Consumer<KnownHost> work) {
     Dispatcher.on(context, Future.succeededFuture(), (nothing, never) -> {
-      KnownHost host = hosts.computeIfAbsent(name, first -> new KnownHost(vertx, name, () -> lookUp(name, false)));
+      KnownHost host = hosts.computeIfAbsent(name, first -> new KnownHost(vertx, name, six -> lookUp(name, six)));
       if (hosts.size() > MOST_NAMES) {
         hosts.remove(hosts.keySet().iterator().next());
       }

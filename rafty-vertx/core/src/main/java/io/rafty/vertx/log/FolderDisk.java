@@ -43,7 +43,7 @@ public class FolderDisk implements Disk {
 
   private final Path written;
   private final Path folder;
-  private final List<FileChannel> files = new ArrayList<>();
+  private final List<ChannelFile> files = new ArrayList<>();
   private Optional<FolderLock> lock = Optional.empty();
 
   FolderDisk(Path folder) {
@@ -102,6 +102,9 @@ public class FolderDisk implements Disk {
   @Override
   public Future<Optional<DiskUsage>> usage() {
     return submit(() -> {
+      if (lock.isPresent() && Files.notExists(folder)) {
+        throw new LogUnavailableException(folder + " was deleted or moved while the server was using it");
+      }
       // not with list(): the reserve of descriptors is for the log itself
       try (Stream<Path> all = Files.list(folder)) {
         long bytes = all.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
@@ -117,9 +120,9 @@ public class FolderDisk implements Disk {
   }
 
   final DiskFile open(Path path, OpenOption... options) throws IOException {
-    FileChannel file = DescriptorReserve.open(() -> PrivateFiles.open(path, options));
+    ChannelFile file = new ChannelFile(path, DescriptorReserve.open(() -> PrivateFiles.open(path, options)));
     files.add(file);
-    return new ChannelFile(path, file);
+    return file;
   }
 
   final Path folder() {
@@ -138,6 +141,8 @@ public class FolderDisk implements Disk {
   @Override
   public void rename(String from, String to) throws IOException {
     Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    files.stream().filter(file -> file.path.equals(folder.resolve(from)))
+      .forEach(file -> file.path = folder.resolve(to));
   }
 
   @Override
@@ -178,10 +183,9 @@ public class FolderDisk implements Disk {
   @Override
   public Future<Void> close() {
     return submit(() -> {
-      for (FileChannel file : List.copyOf(files)) {
+      for (ChannelFile file : List.copyOf(files)) {
         file.close();
       }
-      files.clear();
       if (lock.isPresent()) {
         lock.get().release();
         lock = Optional.empty();
@@ -202,8 +206,8 @@ public class FolderDisk implements Disk {
 
   private final class ChannelFile implements DiskFile {
 
-    private final Path path;
     private final FileChannel channel;
+    private Path path;
 
     ChannelFile(Path path, FileChannel channel) {
       this.path = path;
@@ -270,13 +274,17 @@ public class FolderDisk implements Disk {
     public void force() throws IOException {
       named(() -> {
         channel.force(false);
+        // the system goes on writing to a deleted file, which no restart would find
+        if (Files.notExists(path)) {
+          throw new IOException("the file was deleted or moved while the server was using it");
+        }
         return path;
       });
     }
 
     @Override
     public void close() throws IOException {
-      files.remove(channel);
+      files.remove(this);
       channel.close();
     }
   }

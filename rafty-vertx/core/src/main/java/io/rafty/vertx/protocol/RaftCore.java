@@ -87,9 +87,7 @@ public final class RaftCore {
       if (!leadership.get().hasQuorum() || replica.diskStalled()) {
         follow(Member.NO_ID);
       } else {
-        leadership.get().tick();
-        members.tend(leadership.get());
-        handover.toPreferred(leadership.get());
+        lead(leadership.get());
       }
     } else if (electionTimer.lost()) {
       if (!electionTimer.asksInDoubt()) {
@@ -103,6 +101,18 @@ public final class RaftCore {
     }
     members.tick(leadership.isEmpty() && electionTimer.lonely());
     replica.checkInvariants();
+  }
+
+  private void lead(Leadership leader) {
+    leader.tick();
+    if (leader.storing().reachesNobody()) {
+      follow(Member.NO_ID);
+      // with the longest log, this server would win again
+      electionTimer.postpone();
+    } else {
+      members.tend(leader);
+      handover.toPreferred(leader);
+    }
   }
 
   /** Discovery has returned these addresses. */

@@ -3,6 +3,7 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.BrowserGate;
+import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
@@ -20,6 +21,8 @@ import java.util.function.Predicate;
 
 /** The ports of one server and their keys: one port for all requests, or one for servers and one for clients. */
 public final class Ports {
+
+  private static final String OWN_NAME_OF_DEBIAN = "127.0.1.1";
 
   private final RaftOptions options;
   private final SecurityOptions limits;
@@ -54,6 +57,7 @@ public final class Ports {
     routers = clientPort.isPresent() ? Routers.apart(vertx) : Routers.together(vertx);
     process.advice(options).ifPresent(this::advise);
     adviseOnOwnAddress();
+    adviseOnOwnName();
     return Security.load(vertx, limits).compose(loaded -> {
       security = Optional.of(loaded);
       loaded.exposed().onSuccess(files -> {
@@ -85,6 +89,18 @@ public final class Ports {
     if (unnamed && !listed && options.getPeers().stream().anyMatch(peer -> peer.endsWith(samePort))) {
       advise("this server calls itself " + own + ", which is not among its peers " + options.getPeers()
         + ": set option 'host' or 'address' to the name that the other servers use");
+    }
+  }
+
+  /** Debian and Ubuntu list the name of the machine in their hosts file, with an address that only it can reach. */
+  private void adviseOnOwnName() {
+    if (!options.getPeers().isEmpty() && options.getHost().matches("(?!localhost$)[a-zA-Z][^:]*")) {
+      NameResolver.create(vertx).lookUp(options.getHost(), false).onSuccess(found -> {
+        if (found.get(0).getHostAddress().equals(OWN_NAME_OF_DEBIAN)) {
+          advise("the host '" + options.getHost() + "' is " + OWN_NAME_OF_DEBIAN + " here, which other machines cannot"
+            + " reach: correct the hosts file, or set option 'host' to 0.0.0.0 and 'address' to this name and port");
+        }
+      });
     }
   }
 

@@ -77,7 +77,10 @@ public interface Log {
     return false;
   }
 
-  /** Measures the space on disk for operators, without blocking. Empty if it is unknown; a failure is harmless. */
+  /**
+   * Measures the space on disk, without blocking. Empty if it is unknown. A failure is harmless, except that {@link
+   * LogUnavailableException} tells operators that the files are gone.
+   */
   default Future<Optional<DiskUsage>> usage() {
     return Future.succeededFuture(Optional.empty());
   }

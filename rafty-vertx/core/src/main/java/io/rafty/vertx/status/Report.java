@@ -50,6 +50,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     return "REPLACE".equals(json.getValue("cure"));
   }
 
+  /** Whether the data folder was deleted or moved under the running server. */
+  boolean folderLost() {
+    return json.getValue("disk") instanceof JsonObject disk && disk.containsKey("lost");
+  }
+
   /** Whether this leader has waited for over an election timeout for that member to store committed entries. */
   boolean seesLagging(String member) {
     return json.getValue("lagging") instanceof JsonArray lagging && lagging.contains(member);

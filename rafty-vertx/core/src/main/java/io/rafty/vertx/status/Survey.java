@@ -79,7 +79,8 @@ final class Survey {
 
   /** True if the server is known to be able to store entries. */
   boolean stores(String id) {
-    return running(id).filter(report -> !report.diskStalled()).isPresent() && !removed(id) && !lags(id);
+    return running(id).filter(report -> !report.diskStalled() && !report.folderLost()).isPresent() && !removed(id)
+      && !lags(id);
   }
 
   /** True if the vote of the server would commit nothing until it has caught up. */
@@ -89,6 +90,10 @@ final class Survey {
 
   private boolean setBack(String id) {
     return leader.filter(report -> report.seesSetBack(id)).isPresent();
+  }
+
+  private boolean folderLost(String id) {
+    return running(id).filter(Report::folderLost).isPresent();
   }
 
   boolean machineFailed(String id) {
@@ -169,7 +174,7 @@ final class Survey {
     String id = report.id();
     if (removed(id)) {
       return Condition.REMOVED;
-    } else if (report.diskStalled()) {
+    } else if (report.diskStalled() || report.folderLost()) {
       return Condition.DISK_STALLED;
     } else if (report.failedAt() > 0) {
       return Condition.MACHINE_FAILED;
@@ -210,7 +215,7 @@ final class Survey {
       case EMPTY -> id + " runs without its data";
       case FOREIGN -> id + " is missing: another cluster answers at its address";
       case DISK_LOW -> id + " is running out of disk space";
-      case DISK_STALLED -> id + " has a disk that does not answer";
+      case DISK_STALLED -> id + (folderLost(id) ? " has lost its data folder" : " has a disk that does not answer");
       case SNAPSHOTS_FAILING -> id + " cannot store snapshots";
       case DIVERGED -> id + " has a state that differs from others, at the latest since entry " + diverged.get(id);
       case MACHINE_FAILED -> id + " has a state machine that failed at entry " + reports.get(id).failedAt();
@@ -238,7 +243,11 @@ final class Survey {
         : "Start %s with its data folder.";
       case DISK_LOW -> "Make room on the disk of %s, or the server will stop. Delete nothing in its data folder.";
       case DISK_FULL -> "Make room on the disk of %s, then restart the server. Delete nothing in its data folder.";
-      case DISK_STALLED -> "Check the disk of %s. "
+      case DISK_STALLED -> folderLost(id) ? "Put the data folder of %s back, or it stops at the next command. "
+        + (canChangeMembers()
+        ? "If the folder is gone, restart the server with its peers."
+          : "If the folder is gone, first read what you need.")
+        : "Check the disk of %s. "
         + (canChangeMembers() ? "If it is broken, replace the server." : "Keep its data.");
       case SNAPSHOTS_FAILING -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
       case DIVERGED -> "Find the cause: a state machine that is not deterministic, two versions, or a damaged"
@@ -251,7 +260,8 @@ final class Survey {
         : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"
           + " correct that instead.";
       case FOREIGN -> "If the cluster at the address of %s was recovered or restored from this one, stop the servers"
-        + " of this one: both could accept writes. Otherwise, check the data folder and the peers of that server.";
+        + " of this one: both could accept writes. Otherwise, ask that server alone for its status, and check its data"
+        + " folder and its peers.";
     };
   }
 

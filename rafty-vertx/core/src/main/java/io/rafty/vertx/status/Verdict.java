@@ -106,7 +106,8 @@ final class Verdict {
     }
     if (margin >= 0) {
       return stopped("no leader yet; " + answering(),
-        "Wait for the election. If it takes more than a few seconds, check the network between the servers.");
+        "Wait for the election. If it takes more than a few seconds, read the servers' notes, and check the"
+          + " network between them.");
     }
     return voters.stream().filter(survey::machineFailed).findFirst().flatMap(survey::running)
       .map(report -> stopped("the state machine has failed at entry " + report.failedAt(),

@@ -53,6 +53,15 @@ class FolderDiskTest {
     }
   }
 
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aDeletedFileIsNotReportedDurableButARenamedOneIs() throws IOException {
+    disk.rename("file", "other");
+    file.force();
+    Files.delete(folder.resolve("other"));
+    assertTrue(assertThrows(IOException.class, file::force).getMessage().contains("other: the file was deleted"));
+  }
+
   /** An operator needs the reason, and not only the name of the folder. */
   @Test
   @DisabledOnOs(OS.WINDOWS)

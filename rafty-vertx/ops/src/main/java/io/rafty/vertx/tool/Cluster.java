@@ -93,7 +93,8 @@ final class Cluster {
     for (Contact other : joined) {
       if (!other.members.clusterId().equals(joined.get(0).members.clusterId())) {
         throw new ToolException(ExitCode.USAGE, joined.get(0).server + " and " + other.server + " belong to different"
-          + " clusters: name servers of one cluster in --servers or RAFTY_SERVERS");
+          + " clusters: name servers of one cluster in --servers or RAFTY_SERVERS. If they should be one, ask each"
+          + " for its status");
       }
     }
     Cluster cluster = new Cluster(named, timeout, best, contacts);

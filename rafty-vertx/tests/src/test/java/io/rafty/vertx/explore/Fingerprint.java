@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * <li><b>The order of answers that wait for the same write</b>: they are sent together, into a network without order.
  * <li><b>Which entries are in memory</b>: the others are read from the disk at once, and the whole log is included.
  * <li><b>The pace of commits</b>: no scope has enough of them to delay a notice to the followers.
- * <li><b>The measured speed of links</b>: no scope fills a window. It also decides which previous entry a heartbeat
- * names, and whether a failure is ignored as outdated, which is the same as a lost answer.
+ * <li><b>The measured speed of links</b>: no scope fills a window, or drops only large messages. It also decides which
+ * previous entry a heartbeat names, and whether a failure is ignored as outdated, which is the same as a lost answer.
  * <li><b>Parsed entries and the rest of the member manager</b>, which only save work.
  * <li><b>What only matters when servers come and go</b>: no scope sets maxVoters,
  * leaves, or has a new id at an old address.
@@ -39,7 +39,8 @@ final class Fingerprint {
   private static final Set<String> LEFT_OUT = Set.of("RaftOptions", "LogTail", "Preference", "JoinClient.note",
     "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt", "Progress.added",
     "Progress.failing", "Followers.slowestLearner", "Leaving",
-    "MemberManager.restingIn", "MemberManager.restingPriority", "Window", "Sent.flight");
+    "Progress.receivedIndex", "Storing.received", "Storing.stuckSince", "MemberManager.restingIn",
+    "MemberManager.restingPriority", "Window", "Sent.flight");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;

@@ -24,6 +24,7 @@ import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -260,5 +261,15 @@ class MovingNamesTest {
     assertEquals(new ResolvConf(servers, List.of("a", "b"), 2),
       ResolvConf.parse(file, Map.of("LOCALDOMAIN", "a b", "RES_OPTIONS", "ndots:2")));
     assertEquals(new ResolvConf(List.of(), List.of(), 1), ResolvConf.parse("search .", Map.of()));
+  }
+
+  @Test
+  void aNameWhoseAddressesAllFailIsTriedInTheOtherFamily() {
+    dns.publish(NAME, OLD, "::1");
+    NameResolver names = NameResolver.create(vertx);
+    RequestOptions request = new PeerAddress("db", 1, "").request(HttpMethod.GET, "/", 200);
+    assertEquals(OLD, await(names.direct(request).map(first -> ((SocketAddress) first.getServer()).host())));
+    until("IPv6 is tried", () -> await(names.direct(request).onSuccess(names::failed)
+      .map(next -> ((SocketAddress) next.getServer()).host().contains(":")).otherwise(false)));
   }
 }

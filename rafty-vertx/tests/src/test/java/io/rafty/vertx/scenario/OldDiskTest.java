@@ -10,6 +10,7 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.ServerStatus;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,7 @@ public class OldDiskTest extends Story {
     absent.start();
     cluster.run(20_000);
     assertFalse(cluster.leader().isPresent(), "only the leader's disk has the late commands");
+    assertTrue(old.state().note().contains("Do not restart"), old.state()::note);
 
     leader.start();
     cluster.runUntil("all have them", 10_000, () -> List.of(old, absent).stream()
@@ -106,5 +108,41 @@ public class OldDiskTest extends Story {
     RequestVote delayed = new RequestVote(old.state().configuration().clusterId(), old.serverId(), term, rival, 1000,
       term, false, true);
     assertFalse(cluster.await(old.node().endpoint().requestVote(delayed)).voteGranted());
+  }
+
+  /** The third server is a deposed leader with a long tail that was never committed. */
+  @Test
+  public void whileItCatchesUpItElectsNobodyWithALongOlderTail() {
+    for (int millis = 0; millis < 12; millis += 2) {
+      SimCluster cluster = newCluster().limits(options -> options.setMaxEntriesPerAppend(1).setMaxAppendsInFlight(1))
+        .start("1", "2", "3");
+      SimServer deposed = leader(cluster);
+      SimServer one = followers(cluster).get(0);
+      SimServer two = followers(cluster).get(1);
+      Runnable restoreOne = one.image();
+      Runnable restoreTwo = two.image();
+      writeMany(cluster, "early");
+      one.crash();
+      two.crash();
+      for (int i = 0; i < 60; i++) {
+        deposed.node().request(Buffer.buffer("tail" + i));
+      }
+      cluster.run(50);
+      deposed.crash();
+      one.start();
+      two.start();
+      cluster.runUntil("a leader", 10_000, () -> cluster.leader().isPresent());
+      writeMany(cluster, "late");
+      SimServer leader = leader(cluster);
+      SimServer old = leader == one ? two : one;
+      (leader == one ? restoreTwo : restoreOne).run();
+      old.start();
+      cluster.runUntil("it hears the leader", 1000, () -> old.state().leaderId().isPresent());
+      cluster.run(millis);
+      leader.crash();
+      deposed.start();
+      cluster.run(5_000);
+      assertFalse(cluster.leader().filter(each -> each == deposed).isPresent(), "after " + millis);
+    }
   }
 }

@@ -3,6 +3,11 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.log.ForwardingLog;
+import io.rafty.vertx.spi.DiskUsage;
+import io.rafty.vertx.spi.Log;
+import io.vertx.core.Future;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +40,22 @@ class SlowLinksTest {
   @Test
   void aFollowerThatCannotCatchUpDoesNotFillTheDisk() {
     SlowLinks.snapshotting(1, Plant.NONE, 1 << 18, 200_000).followerReturns(0.25, 20).keepsTheLogBelow(20 << 18, 30);
+  }
+
+  @Test
+  void theLogDoesNotWaitForItOnADiskWithLittleRoom() {
+    Plant nearlyFull = new Plant() {
+      @Override
+      public Log believed(String server, Log log) {
+        return new ForwardingLog(log) {
+          @Override
+          public Future<Optional<DiskUsage>> usage() {
+            return Future.succeededFuture(Optional.of(new DiskUsage(0, 1 << 20, 1 << 22)));
+          }
+        };
+      }
+    };
+    SlowLinks.snapshotting(1, nearlyFull, 1 << 18, 200_000).followerReturns(0.25, 20).keepsTheLogBelow(6 << 18, 30);
   }
 
   @Test

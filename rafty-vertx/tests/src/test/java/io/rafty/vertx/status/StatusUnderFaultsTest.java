@@ -3,13 +3,19 @@ package io.rafty.vertx.status;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.log.ForwardingLog;
+import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.spi.DiskUsage;
+import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +61,24 @@ class StatusUnderFaultsTest {
     cluster.server("c").disk().stall(true);
     node("a").request(Buffer.buffer("two"));
     assertEquals("Stopped: 1 of 3 voters can store commands; repair b or c", laterAt("a"));
+  }
+
+  @Test
+  void aServerWhoseFolderIsGoneIsNamedAndDoesNotCount() {
+    cluster.server("c").kill();
+    cluster.plant(new Plant() {
+      @Override
+      public Log believed(String server, Log log) {
+        return new ForwardingLog(log) {
+          @Override
+          public Future<Optional<DiskUsage>> usage() {
+            return Future.failedFuture(new LogUnavailableException("the folder was deleted"));
+          }
+        };
+      }
+    }).server("c").start();
+    assertEquals("Works; the next loss stops it", laterAt("b"));
+    assertEquals("c has lost its data folder", cluster.await(ClusterStatus.of(node("b"))).servers().get(2).summary());
   }
 
   @Test

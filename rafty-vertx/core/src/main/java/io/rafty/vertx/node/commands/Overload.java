@@ -82,7 +82,9 @@ final class Overload {
   void admitToCommit(long now, long inTerm, long waiting, BooleanSupplier urgent) {
     movedAt = moved ? now : movedAt;
     moved = false;
-    boolean overloaded = now - commitsFullAt < CALM_MILLIS;
+    // a small command that has not waited says nothing about the speed for large ones
+    boolean queued = Math.max(took, index == 0 ? 0 : now - since) - unqueued > shortQueue / 4;
+    boolean overloaded = queued && now - commitsFullAt < CALM_MILLIS;
     boolean slowing = took > shortQueue && index != 0 && now - since > Math.max(took, timeout / 4)
       && now - movedAt < timeout / 5 && waiting > bytes;
     if (inTerm != term || carried == 0 || !(overloaded || slowing)) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.events;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent;
@@ -49,6 +50,7 @@ public final class Inspection {
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
   private final Traffic traffic;
   private Consumer<JsonObject> additions = report -> { };
+  private volatile boolean folderLost;
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -138,7 +140,10 @@ public final class Inspection {
     if (measuring) {
       snapshots = NodeContext.safely(context.store()::usage).otherwise(Optional.empty());
     }
-    Future<Optional<DiskUsage>> log = NodeContext.safely(context.log()::usage).otherwise(Optional.empty());
+    Future<Optional<DiskUsage>> log = NodeContext.safely(context.log()::usage).otherwise(failure -> {
+      folderLost = failure instanceof LogUnavailableException;
+      return Optional.empty();
+    });
     Future<JsonArray> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
@@ -173,6 +178,9 @@ public final class Inspection {
     if (log.succeeded()) {
       log.result().ifPresent(usage -> json.put("logBytes", usage.bytes()).put("freeBytes", usage.freeBytes())
         .put("totalBytes", usage.totalBytes()));
+    }
+    if (folderLost) {
+      json.put("lost", true);
     }
     if (snapshots.succeeded()) {
       snapshots.result().ifPresent(usage -> json.put("snapshotBytes", usage.bytes()));

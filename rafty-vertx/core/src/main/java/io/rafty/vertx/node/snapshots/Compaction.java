@@ -23,6 +23,9 @@ final class Compaction {
   /** For any follower, the log spans at most so many snapshots, or so many times the size of the last one sent. */
   private static final int MOST_HELD = 16;
 
+  /** Beyond the usual number, the log grows only while the disk has room for so many more snapshots and their logs. */
+  private static final int ROOM = 4;
+
   private record Taken(long index, long appliedBytes) {
   }
 
@@ -36,6 +39,8 @@ final class Compaction {
   /** For how many more snapshots the log waits for it, if it gains no ground. */
   private int grace;
   private long sentBytes;
+  /** As measured after the previous snapshot. */
+  private long freeBytes = Long.MAX_VALUE;
 
   Compaction(NodeContext context, RaftCore core, Optional<SnapshotMeta> newest,
              Supplier<Optional<SnapshotTransfer>> oldestUnderWay, LongSupplier appliedBytes) {
@@ -73,6 +78,7 @@ final class Compaction {
   /** A snapshot is durable: compacts the log. */
   void after(SnapshotMeta meta) {
     long last = newest();
+    long growth = snapshots.isEmpty() ? 0 : appliedBytes.getAsLong() - snapshots.getLast().appliedBytes();
     add(meta);
     Optional<SnapshotTransfer> underWay = oldestUnderWay.get();
     underWay.ifPresent(transfer -> sentBytes = transfer.ofBytes());
@@ -80,11 +86,16 @@ final class Compaction {
     long lacks = needed < last ? meta.lastIncludedIndex() - needed : Long.MAX_VALUE;
     grace = underWay.isPresent() || lacks < lag ? MOST_KEPT - 1 : Math.max(0, grace - 1);
     lag = lacks;
+    grace = freeBytes < ROOM * (growth + sentBytes) ? 0 : grace;
     long upTo = Math.min(last, needed);
     while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || grace == 0 || tooLong())) {
       upTo = Math.max(upTo, snapshots.remove().index());
     }
     compactTo(upTo);
+    if (needed < last) {
+      context.ask(context.log()::usage, usage -> usage.ifPresent(known -> freeBytes = known.freeBytes()),
+        unknown -> { });
+    }
   }
 
   private void compactTo(long index) {

@@ -152,6 +152,11 @@ public final class ElectionTimer {
     electionDeadline = replica.now() + replica.electionTimeout();
   }
 
+  /** Lets all others campaign first, twice. */
+  public void postpone() {
+    electionDeadline += 2 * replica.options().getMaxElectionTimeout();
+  }
+
   /** The leader is idle, and sends heartbeats {@code factor} times less often. Called right after it was heard from. */
   public void stretch(int factor) {
     if (factor > 1) {

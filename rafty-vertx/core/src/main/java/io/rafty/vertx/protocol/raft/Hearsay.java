@@ -26,8 +26,10 @@ public final class Hearsay {
     if (caughtUp) {
       return;
     }
-    committedIndex = request.leaderCommit();
-    committedTerm = request.prevLogIndex() <= committedIndex ? request.prevLogTerm() : 0;
+    committedIndex = Math.max(committedIndex, request.leaderCommit());
+    if (request.prevLogIndex() <= request.leaderCommit()) {
+      committedTerm = Math.max(committedTerm, request.prevLogTerm());
+    }
     // a new leader knows what is committed only once that includes an entry of its term
     caughtUp = replica.commitIndex() >= committedIndex && replica.log().termAt(replica.commitIndex()) == ledTerm;
   }
@@ -40,5 +42,12 @@ public final class Hearsay {
   /** False if a log that ends like this lacks committed entries, which this server may have acknowledged. */
   boolean mayLead(long lastIndex, long lastTerm) {
     return caughtUp || (lastIndex >= committedIndex && lastTerm >= committedTerm);
+  }
+
+  /** Why this server may refuse every candidate; empty if it has no reason to. */
+  String trouble() {
+    return mayLead(replica.log().lastIndex(), replica.log().lastTerm()) ? "" : "this server lacks committed entries up"
+      + " to " + committedIndex + ", and elects only a server that has them: start the last leader. Do not restart this"
+      + " server until there is a leader, or it will forget that";
   }
 }

@@ -232,6 +232,7 @@ public final class Leadership {
     }
     if (response.success()) {
       follower.applyDelay(response.applyDelay());
+      follower.received(request.prevLogIndex());
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
         && !awaitsSnapshot(follower, response.matchIndex())) {
         follower.matched(response.matchIndex());

@@ -34,6 +34,7 @@ public final class Progress {
   private long nextIndex;
   private long matchIndex;
   private long matchedAt = NEVER;
+  private long receivedIndex;
   private long toldCommit;
   private boolean probing;
   private boolean awaitingProbe;
@@ -151,6 +152,15 @@ public final class Progress {
   /** The last message lets the follower commit up to {@code index}. */
   void told(long index) {
     toldCommit = index;
+  }
+
+  /** The last entry that is known to have reached the follower, if not its disk. */
+  long receivedIndex() {
+    return Math.max(receivedIndex, matchIndex);
+  }
+
+  void received(long index) {
+    receivedIndex = Math.max(receivedIndex, index);
   }
 
   /** True if the follower has committed entries without knowing it, and no entries are on their way. */

@@ -377,8 +377,8 @@ public final class Replica {
   public NodeState describe(boolean leads, boolean campaigns, String joining) {
     Role idle = belongs() && votes() ? Role.FOLLOWER : Role.LEARNER;
     Role role = leads ? Role.LEADER : campaigns ? Role.CANDIDATE : idle;
-    String note = diskStalled() ? "the disk does not answer" : applied.trouble().isEmpty() ? joining
-      : applied.trouble();
+    String note = diskStalled() ? "the disk does not answer" : !applied.trouble().isEmpty() ? applied.trouble()
+      : leaderId.isEmpty() && !hearsay.trouble().isEmpty() ? hearsay.trouble() : joining;
     return new NodeState(selfId(), role, term(), present(votedFor().name()), present(leaderId), commitIndex,
       applied.lastApplied(), log.lastIndex(), log.durableIndex(), ownMembers(), true, note);
   }

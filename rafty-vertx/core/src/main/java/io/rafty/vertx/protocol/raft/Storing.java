@@ -1,5 +1,6 @@
 package io.rafty.vertx.protocol.raft;
 
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,6 +22,8 @@ public final class Storing {
   private static final int SAMPLES = 4;
   /** A proof is good for so many election timeouts, so that a slow disk can give it before the next one is asked. */
   private static final int PROOF_LASTS = 4;
+  /** On any usable link, a message arrives within so many election timeouts. */
+  private static final int ARRIVES_WITHIN = 10;
 
   private record Sample(long at, long commitIndex) {
   }
@@ -34,6 +37,8 @@ public final class Storing {
   private long overdue;
   private long longOverdue;
   private Sample longSample;
+  private long received;
+  private long stuckSince = Long.MAX_VALUE;
   private long proof;
   private long proofAskedAt = Progress.NEVER;
 
@@ -46,6 +51,7 @@ public final class Storing {
   /** Called at every tick of the leader. */
   void tick() {
     long timeout = replica.options().getMaxElectionTimeout();
+    noteArrivals();
     lost.entrySet().removeIf(member -> !lacks(member.getKey(), member.getValue()));
     if (samples.isEmpty() || replica.now() - samples.getLast().at() >= timeout / SAMPLES) {
       samples.add(new Sample(replica.now(), replica.commitIndex()));
@@ -57,6 +63,23 @@ public final class Storing {
       longOverdue = longSample.commitIndex();
       longSample = new Sample(replica.now(), replica.commitIndex());
     }
+  }
+
+  private void noteArrivals() {
+    long last = replica.log().lastIndex();
+    long arrived = Quorum.reached(replica.membership().electorate(),
+      id -> leader.progress(id).filter(each -> !each.installing()).map(Progress::receivedIndex).orElse(last));
+    boolean stuck = arrived == received && arrived < last && replica.commitIndex() < last;
+    stuckSince = stuck ? Math.min(stuckSince, replica.now()) : Long.MAX_VALUE;
+    received = arrived;
+  }
+
+  /**
+   * True if no entry has reached a quorum for long. A network that drops large packets still carries heartbeats, so
+   * nobody else would notice that this leader can commit nothing.
+   */
+  public boolean reachesNobody() {
+    return replica.now() - ARRIVES_WITHIN * replica.options().getMaxElectionTimeout() > stuckSince;
   }
 
   /** True if a member has not stored what was committed an election timeout ago, or has lost entries. */

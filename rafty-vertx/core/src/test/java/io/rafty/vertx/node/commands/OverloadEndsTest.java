@@ -1,0 +1,44 @@
+package io.rafty.vertx.node.commands;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.Pace;
+import io.rafty.vertx.node.PassingTime;
+import org.junit.jupiter.api.Test;
+
+/** A link is slow for some seconds. Afterwards small and large commands take turns. */
+class OverloadEndsTest {
+
+  private static final int LARGE = 500_000;
+
+  private final PassingTime time = new PassingTime();
+  private final RaftOptions options = new RaftOptions().setNodeId("a");
+  private final Overload overload = new Overload(options, new Pace(time, options));
+  private long index;
+
+  private void commit(long before, long bytes, long millis) {
+    overload.appended(time.now(), 1, ++index, before, before + bytes);
+    time.pass(millis);
+    overload.committed(time, index);
+  }
+
+  private void admitBehind(long bytes) {
+    overload.admitToCommit(time.now(), 1, bytes, () -> false);
+  }
+
+  @Test
+  void aSmallCommandBehindALargeOneIsAdmittedOnceCommitsAreQuickAgain() {
+    commit(0, 100, 3);
+    commit(LARGE, LARGE, 800);
+    overload.appended(time.now(), 1, ++index, LARGE, 2 * LARGE);
+    time.pass(1_500);
+    assertThrows(RejectedException.class, () -> admitBehind(20 * LARGE));
+
+    overload.committed(time, index);
+    commit(0, 100, 3);
+    assertDoesNotThrow(() -> admitBehind(LARGE));
+  }
+}

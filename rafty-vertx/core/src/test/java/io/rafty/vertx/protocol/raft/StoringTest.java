@@ -1,0 +1,46 @@
+package io.rafty.vertx.protocol.raft;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.protocol.CoreBench;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Both followers answer heartbeats, but the leader's last entry is never committed. */
+class StoringTest {
+
+  private final CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");
+  private final long stored = leader.propose(Buffer.buffer("large")) - 1;
+
+  private void answerHeartbeats(long millis, Consumer<Ready.SendAppend> answer) {
+    for (long end = leader.now() + millis; leader.now() < end && leader.core().isLeader();) {
+      leader.pass(50).sync().taken().stream().filter(Ready.SendAppend.class::isInstance)
+        .map(Ready.SendAppend.class::cast).filter(each -> each.message().entries().isEmpty()).forEach(answer);
+    }
+  }
+
+  private void withoutTheEntry(Ready.SendAppend heartbeat) {
+    leader.answer(heartbeat, heartbeat.message().prevLogIndex() > stored
+      ? new AppendEntriesResponse(leader.core().term(), false, 0, 0, stored + 1)
+      : new AppendEntriesResponse(leader.core().term(), true, stored, 0, 0));
+  }
+
+  @Test
+  void aLeaderWhoseEntriesNeverArriveStepsDownAndLetsTheOthersCampaign() {
+    answerHeartbeats(8_000, this::withoutTheEntry);
+    assertTrue(leader.core().isLeader(), "the link may be slow");
+    answerHeartbeats(4_000, this::withoutTheEntry);
+    assertFalse(leader.core().isLeader());
+    assertTrue(leader.pass(2_000).votesAsked().isEmpty());
+  }
+
+  @Test
+  void aLeaderWhoseEntriesWaitForOtherDisksGoesOnAnsweringReads() {
+    answerHeartbeats(40_000, heartbeat -> leader.stored(heartbeat, stored));
+    assertTrue(leader.core().isLeader());
+  }
+}
