@@ -121,8 +121,11 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
+            <!-- for tests only, as in Surefire: they and their fixtures share the packages of several modules -->
+            <useModulePath>false</useModulePath>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+              <!-- 'exports' wants optional modules to be transitive, and then no program would compile without them -->
+              <arg>-Xlint:all,-processing,-serial,-classfile,-exports</arg>
               <!-- comments are not demanded where names say all: TidyTest demands them of public types -->
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-Werror</arg>
@@ -136,6 +139,7 @@
           <version>3.5.2</version>
           <configuration>
             <redirectTestOutputToFile>false</redirectTestOutputToFile>
+            <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${tests.forks}</forkCount>
             <argLine>${tests.java.options}</argLine>
@@ -334,7 +338,6 @@
                   <testIncludes>${lint.mainSources}</testIncludes>
                   <outputDirectory>${lint.folder}/classes</outputDirectory>
                   <useIncrementalCompilation>false</useIncrementalCompilation>
-                  <useModulePath>false</useModulePath>
                   <proc>none</proc>
                   <compilerArgs combine.self="override">
                     <arg>-Werror</arg>

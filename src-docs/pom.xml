@@ -80,13 +80,29 @@
               <goal>javadoc-no-fork</goal>
             </goals>
             <configuration>
-              <sourcepath>${library}/core/src/main/java;${library}/client/src/main/java;${library}/shared/src/main/java;${library}/cluster/src/main/java;${library}/ops/src/main/java;${library}/testkit/src/main/java</sourcepath>
+              <!-- below the module descriptors, to get one list of packages -->
+              <sourcepath>${library}/core/src/main/java/io;${library}/client/src/main/java/io;${library}/shared/src/main/java/io;${library}/cluster/src/main/java/io;${library}/ops/src/main/java/io;${library}/testkit/src/main/java/io</sourcepath>
               <doctitle>rafty-vertx</doctitle>
               <windowtitle>rafty-vertx API</windowtitle>
               <header><![CDATA[<a href="{@docRoot}/../index.html">Manual</a>]]></header>
               <bottom>rafty-vertx ${project.version}</bottom>
               <use>false</use>
-              <excludePackageNames>io.rafty.vertx.cluster.internal:io.rafty.vertx.cluster.internal.*:io.rafty.vertx.node:io.rafty.vertx.options:io.rafty.vertx.protocol:io.rafty.vertx.quorum:io.rafty.vertx.server:io.rafty.vertx.session:io.rafty.vertx.sim:io.rafty.vertx.sim.*:io.rafty.vertx.tool:io.rafty.vertx.warmup</excludePackageNames>
+              <sourceFileIncludes>
+                <include>rafty/vertx/*.java</include>
+                <include>rafty/vertx/client/*.java</include>
+                <include>rafty/vertx/cluster/*.java</include>
+                <include>rafty/vertx/health/*.java</include>
+                <include>rafty/vertx/http/*.java</include>
+                <include>rafty/vertx/kv/*.java</include>
+                <include>rafty/vertx/log/*.java</include>
+                <include>rafty/vertx/message/*.java</include>
+                <include>rafty/vertx/metrics/*.java</include>
+                <include>rafty/vertx/page/*.java</include>
+                <include>rafty/vertx/shared/*.java</include>
+                <include>rafty/vertx/spi/*.java</include>
+                <include>rafty/vertx/status/*.java</include>
+                <include>rafty/vertx/testkit/*.java</include>
+              </sourceFileIncludes>
               <groups>
                 <group>
                   <title>Core</title>

@@ -12,10 +12,6 @@
   <name>rafty-vertx: client</name>
   <description>Commands and reads for applications outside of the cluster</description>
 
-  <properties>
-    <module.name>io.rafty.vertx.client</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

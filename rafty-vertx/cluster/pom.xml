@@ -12,10 +12,6 @@
   <name>rafty-vertx: cluster manager</name>
   <description>A cluster manager for Vert.x that needs no other software</description>
 
-  <properties>
-    <module.name>io.rafty.vertx.cluster</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

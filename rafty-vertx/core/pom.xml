@@ -12,10 +12,6 @@
   <name>rafty-vertx: Raft</name>
   <description>A Raft node in a Vert.x application</description>
 
-  <properties>
-    <module.name>io.rafty.vertx</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.vertx</groupId>

@@ -12,10 +12,6 @@
   <name>rafty-vertx: operations</name>
   <description>Command line, cluster page, metrics and health checks</description>
 
-  <properties>
-    <module.name>io.rafty.vertx.ops</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

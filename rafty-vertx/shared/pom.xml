@@ -12,10 +12,6 @@
   <name>rafty-vertx: shared data</name>
   <description>Locks, elections, counters, maps and services that the cluster keeps</description>
 
-  <properties>
-    <module.name>io.rafty.vertx.shared</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

@@ -13,7 +13,6 @@
   <name>rafty-vertx: Vert.x's tests of a cluster manager</name>
 
   <properties>
-    <module.name>io.rafty.vertx.tck</module.name>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -12,10 +12,6 @@
   <name>rafty-vertx: test kit</name>
   <description>Tests an application's state machine in a simulated cluster</description>
 
-  <properties>
-    <module.name>io.rafty.vertx.testkit</module.name>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

@@ -13,7 +13,6 @@
   <description>The tests of whole clusters; its jar has those that a Log or a SnapshotStore of your own must pass</description>
 
   <properties>
-    <module.name>io.rafty.vertx.tests</module.name>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
   </properties>
@@ -150,6 +149,17 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <!-- a name to require that does not come from the name of the file -->
+                  <Automatic-Module-Name>io.rafty.vertx.tests</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
           <execution>
             <id>conformance</id>
             <goals>

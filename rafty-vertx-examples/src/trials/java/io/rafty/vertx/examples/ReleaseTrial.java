@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.IOException;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -83,10 +84,7 @@ class ReleaseTrial {
       assertContains(file(artifact, "-sources.jar"), "io/rafty/.*\\.java");
       assertContains(file(artifact, "-javadoc.jar"), ".*io/rafty/.*/[A-Z]\\w+\\.html");
       assertContains(file(artifact, ".jar"), "META-INF/" + artifact + "/LICENSE");
-      try (JarFile jar = new JarFile(file(artifact, ".jar").toFile())) {
-        assertEquals(MODULE_NAMES.get(artifact),
-          jar.getManifest().getMainAttributes().getValue("Automatic-Module-Name"));
-      }
+      assertTrue(ModuleFinder.of(file(artifact, ".jar")).find(MODULE_NAMES.get(artifact)).isPresent(), artifact);
     }
   }
 

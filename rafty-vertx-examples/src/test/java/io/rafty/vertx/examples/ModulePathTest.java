@@ -1,0 +1,125 @@
+package io.rafty.vertx.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.examples.Typist.Step;
+import java.io.File;
+import java.io.IOException;
+import java.lang.module.FindException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
+import java.lang.module.ModuleReference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Programs on the module path, on each JDK of {@code -Drafty.jdks=FOLDER,FOLDER} or else on this one. */
+@DisabledOnOs(OS.WINDOWS)
+class ModulePathTest {
+
+  private static final List<ModuleReference> MODULES = Stream.of(System.getProperty("java.class.path")
+    .split(File.pathSeparator)).flatMap(ModulePathTest::explicitModule).toList();
+
+  @TempDir
+  private Path folder;
+
+  static Stream<String> jdks() {
+    return Stream.of(System.getProperty("rafty.jdks", System.getProperty("java.home")).split(","));
+  }
+
+  @Test
+  void onlyTheApiIsExportedToAll() {
+    assertEquals(Stream.of("", ".client", ".cluster", ".health", ".http", ".kv", ".log", ".message", ".metrics",
+        ".node", ".page", ".shared", ".spi", ".status", ".testkit", ".tool").map("io.rafty.vertx"::concat).toList(),
+      MODULES.stream().map(ModuleReference::descriptor).filter(module -> module.name().startsWith("io.rafty"))
+        .flatMap(module -> module.exports().stream()).filter(export -> !export.isQualified())
+        .map(ModuleDescriptor.Exports::source).sorted().toList());
+  }
+
+  /** The command line runs without Micrometer, the health checks and the cluster manager. */
+  @ParameterizedTest
+  @MethodSource("jdks")
+  void theStarterRunsWithTheDescriptorOfTheManualAndAnswersTheCommandLine(String jdk) throws IOException {
+    String descriptor = Pattern.compile("(?s)module example \\{.*?}")
+      .matcher(Files.readString(Path.of("../src-docs/embedding.adoc"))).results().findFirst().orElseThrow().group();
+    String path = compiled(descriptor, Path.of("starter/src/main/java/example/Inventory.java"),
+      name -> !name.matches("io.rafty.vertx.(cluster|shared|client|testkit)|io.vertx.healthcheck"));
+
+    type(jdk, path, """
+      java -p "$MODULES" -m example/example.Inventory 1 %1$d > 1.log 2>&1 &
+      curl -sf --retry 200 --retry-delay 1 --retry-connrefused localhost:%1$d/stock/screws
+      curl -s -X POST localhost:%1$d/stock/screws/7
+      java -p "$MODULES" --add-modules info.picocli,io.vertx.web.client \\
+        -m io.rafty.vertx.ops/io.rafty.vertx.tool.Rafty status -s localhost:%1$d > status.log && echo works"""
+      .formatted(FreePorts.take(1).get(0)), "screws: 0\nscrews: 7\nworks\n");
+  }
+
+  @ParameterizedTest
+  @MethodSource("jdks")
+  void vertxFindsTheClusterManagerWhichTheProgramDoesNotName(String jdk) throws IOException {
+    String path = compiled("module example { requires io.vertx.core; exports example to io.rafty.vertx.cluster; }",
+      Files.writeString(folder.resolve("Note.java"), """
+        package example;
+
+        import io.vertx.core.Vertx;
+        import io.vertx.core.buffer.Buffer;
+
+        public class Note implements io.vertx.core.shareddata.ClusterSerializable {
+          public void writeToBuffer(Buffer to) { }
+          public int readFromBuffer(int at, Buffer from) { return at; }
+
+          public static void main(String[] args) {
+            try {
+              var map = Vertx.builder().buildClustered().await().sharedData().getClusterWideMap("notes").await();
+              map.put("first", new Note()).await();
+              System.out.println(map.get("first").await().getClass());
+            } catch (Throwable failure) {
+              failure.printStackTrace();
+            }
+            System.exit(0);
+          }
+        }"""), name -> !name.equals("io.rafty.vertx.ops"));
+
+    type(jdk, path, "java -p \"$MODULES\" -Drafty.cluster.port=" + FreePorts.take(1).get(0)
+      + " -Drafty.cluster.loopbackPorts=1 -m example/example.Note", "class example.Note\n");
+  }
+
+  /** Compiles a module of one class. Returns its module path. */
+  private String compiled(String descriptor, Path source, Predicate<String> available) throws IOException {
+    String path = MODULES.stream().filter(module -> available.test(module.descriptor().name()))
+      .map(module -> Path.of(module.location().orElseThrow()).toString())
+      .collect(Collectors.joining(File.pathSeparator));
+    String classes = folder.resolve("classes").toString();
+    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-p", path, "-d",
+      classes, Files.writeString(folder.resolve("module-info.java"), descriptor).toString(), source.toString()));
+    return classes + File.pathSeparator + path;
+  }
+
+  private void type(String jdk, String modulePath, String commands, String shown) throws IOException {
+    Typist.in(folder, Map.of("JAVA_HOME", jdk, "MODULES", modulePath,
+        "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m"))
+      .run(List.of(new Step("", false, commands, shown)), Duration.ofMinutes(4));
+  }
+
+  /** No jar without a descriptor is needed, and some cannot be modules at all. */
+  private static Stream<ModuleReference> explicitModule(String entry) {
+    try {
+      return ModuleFinder.of(Path.of(entry)).findAll().stream().filter(module -> !module.descriptor().isAutomatic());
+    } catch (FindException noModule) {
+      return Stream.empty();
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** A Raft node in a Vert.x application. */
+// the modules that get the internal packages are compiled later
+@SuppressWarnings("module")
+module io.rafty.vertx {
+  requires transitive io.vertx.core;
+  requires transitive io.vertx.web;
+  requires com.fasterxml.jackson.core;
+  requires io.netty.buffer;
+  requires io.netty.codec.dns;
+  requires io.netty.codec.http;
+  requires io.netty.common;
+  requires io.netty.handler;
+  requires io.netty.resolver;
+  requires io.netty.resolver.dns;
+  requires io.netty.transport;
+  requires io.vertx.core.logging;
+  requires java.logging;
+  requires java.management;
+  requires static org.jspecify;
+
+  exports io.rafty.vertx;
+  exports io.rafty.vertx.http;
+  exports io.rafty.vertx.kv;
+  exports io.rafty.vertx.log;
+  exports io.rafty.vertx.message;
+  exports io.rafty.vertx.spi;
+  exports io.rafty.vertx.status;
+  // for Env alone, which a released overload of RaftSharedData.create takes
+  exports io.rafty.vertx.node;
+
+  exports io.rafty.vertx.input to io.rafty.vertx.cluster, io.rafty.vertx.ops;
+  exports io.rafty.vertx.node.loop to io.rafty.vertx.cluster, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
+    io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.server to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.session to io.rafty.vertx.ops;
+}
