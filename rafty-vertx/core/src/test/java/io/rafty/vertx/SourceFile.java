@@ -3,12 +3,11 @@ package io.rafty.vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -20,8 +19,9 @@ import java.util.stream.Stream;
  */
 public record SourceFile(String path, String text, String code) {
 
-  private static final Pattern PACKAGE = Pattern.compile("\\bpackage\\s+([\\w.]+)\\s*;");
-  private static final List<String> MODULES = List.of("core", "client", "shared", "cluster", "ops", "testkit");
+  /** The folders of the library's jars. */
+  public static final List<String> MODULES = List.of("core", "client", "shared", "cluster", "ops", "testkit");
+
   private static final String LIBRARY = "rafty-vertx/%s/src/main/java/";
   private static final Pattern MAIN = Pattern.compile("(^|.*/)src/main/java/.*");
 
@@ -37,15 +37,20 @@ public record SourceFile(String path, String text, String code) {
   /** Every text file of the project, without build output. */
   static List<SourceFile> ofProject() {
     Path root = root();
-    try (Stream<Path> files = Files.walk(root)) {
-      return files.map(root::relativize)
-        .filter(path -> path.toString().matches(".*\\.(java|adoc|md|xml|json|properties|yml|yaml)|\\.ci/.*"))
-        .filter(path -> IntStream.range(0, Math.min(DEEPEST_MODULE, path.getNameCount()))
-          .noneMatch(at -> NOT_OURS.contains(path.getName(at).toString())))
-        .filter(path -> Files.isRegularFile(root.resolve(path)))
-        .sorted()
-        .map(path -> of(path.toString().replace('\\', '/'), read(root.resolve(path))))
-        .toList();
+    return below(root, 0).map(root::relativize)
+      .filter(path -> path.toString().matches(".*\\.(java|adoc|md|xml|json|properties|yml|yaml)|\\.ci/.*"))
+      .filter(path -> Files.isRegularFile(root.resolve(path)))
+      .sorted()
+      .map(path -> of(path.toString().replace('\\', '/'), read(root.resolve(path))))
+      .toList();
+  }
+
+  /** Never enters build output, whose files come and go while other modules are built. */
+  private static Stream<Path> below(Path folder, int depth) {
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries.filter(entry -> depth >= DEEPEST_MODULE || !NOT_OURS.contains(entry.getFileName().toString()))
+        .toList().stream().flatMap(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+          ? below(entry, depth + 1) : Stream.of(entry));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -96,16 +101,6 @@ public record SourceFile(String path, String text, String code) {
   /** True for production code of the library itself. */
   boolean isLibrary() {
     return MODULES.stream().anyMatch(module -> path.startsWith(LIBRARY.formatted(module)));
-  }
-
-  String packageName() {
-    Matcher matcher = PACKAGE.matcher(code);
-    return matcher.find() ? matcher.group(1) : "";
-  }
-
-  /** The name of the top-level type. */
-  String typeName() {
-    return path.substring(path.lastIndexOf('/') + 1).replace(".java", "");
   }
 
   /** A position as {@code path:line}. */

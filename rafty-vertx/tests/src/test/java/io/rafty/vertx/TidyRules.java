@@ -20,22 +20,11 @@ final class TidyRules {
   private static final Pattern LIMIT = Pattern.compile("@Timeout\\b"
     + "|\\.\\s*(await\\w*|get|poll|waitFor|orTimeout|completeOnTimeout)\\s*\\([^;]*?"
     + "\\bTimeUnit\\s*\\.\\s*(MILLI)?SECONDS\\b");
-  private static final Pattern CLOCK = Pattern.compile(
-    "\\bSystem\\s*\\.\\s*(nanoTime|currentTimeMillis)\\b|\\b(Instant|LocalDateTime|ZonedDateTime)\\s*\\.\\s*now\\b"
-      + "|\\bClock\\s*\\.\\s*system");
-  private static final Pattern RANDOMNESS = Pattern.compile(
-    "\\bnew\\s+(java\\.util\\.)?(Random|SplittableRandom)\\s*\\(\\s*\\)|\\bMath\\s*\\.\\s*random\\b"
-      + "|\\bThreadLocalRandom\\b|\\bSecureRandom\\b|\\brandomUUID\\b|\\bRandomGenerator\\s*\\.\\s*(getDefault|of)\\b"
-      + "|\\bCollections\\s*\\.\\s*shuffle\\s*\\([^,()]*\\)");
-  private static final Pattern TIMER = Pattern.compile("\\.\\s*(setTimer|setPeriodic|timer)\\s*\\(");
   private static final Pattern REFLECTION =
     Pattern.compile("\\bjava\\.lang\\.reflect\\b|\\bClass\\s*\\.\\s*forName\\b");
   private static final Pattern SERIALIZATION = Pattern.compile(
     "\\bObject(Input|Output)(Stream|Filter)\\b|\\b(implements|extends)\\b[^{]*\\b(Serializable|Externalizable)\\b"
       + "|\\breadObject\\b|\\bXML(De|En)coder\\b|\\bjava\\.rmi\\b|\\bSerializationUtils\\b");
-  private static final Pattern LOGGER = Pattern.compile(
-    "\\bSystem\\s*\\.\\s*(getLogger|Logger|out|err)\\b|\\bprintStackTrace\\b|\\bLoggerFactory\\b"
-      + "|\\b(java\\.util\\.logging|org\\.slf4j|org\\.apache\\.log\\w*)\\b");
   private static final Pattern LATER = Pattern.compile("TO" + "DO|FIX" + "ME");
   private static final Pattern MACHINE = Pattern.compile("/" + "(work|root|home)/|/" + "tmp\\b");
   private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s+[\\w. ]+\\.(\\w+)\\s*;");
@@ -79,30 +68,8 @@ final class TidyRules {
     return found(file, file.code(), LIMIT, "has its own time limit, which a slow machine may reach");
   }
 
-  static List<String> clock(SourceFile file) {
-    return isEnvironment(file) ? List.of() : found(file, file.code(), CLOCK, "reads a clock that is not the node's");
-  }
-
-  static List<String> random(SourceFile file) {
-    return isEnvironment(file) || isSecret(file) ? List.of()
-      : found(file, file.code(), RANDOMNESS, "is random without a seed");
-  }
-
-  /** The node and the protocol get their time from the environment alone, so that a simulator can control it. */
-  static List<String> timers(SourceFile file) {
-    boolean simulated = file.packageName().matches("io\\.rafty\\.vertx\\.(node|protocol).*");
-    return !simulated || isEnvironment(file) ? List.of() : found(file, file.code(), TIMER, "starts a timer");
-  }
-
-  /** A node logs only through its log lines, which all have one form. Only its binding to Vert.x writes them. */
-  static List<String> loggers(SourceFile file) {
-    boolean program = file.packageName().equals("io.rafty.vertx.tool");
-    return program || isEnvironment(file) && file.typeName().equals("VertxEnv") ? List.of()
-      : found(file, file.code(), LOGGER, "bypasses the log lines of a node");
-  }
-
   static List<String> reflection(SourceFile file) {
-    return isForVertxMaps(file) ? List.of() : found(file, file.code(), REFLECTION, "uses reflection");
+    return found(file, file.code(), REFLECTION, "uses reflection");
   }
 
   static List<String> later(SourceFile file) {
@@ -114,31 +81,11 @@ final class TidyRules {
   }
 
   static List<String> serialization(SourceFile file) {
-    return isForVertxMaps(file) ? List.of() : found(file, file.code(), SERIALIZATION, "lets input choose classes");
-  }
-
-  /** Vert.x demands that the maps of a cluster manager take objects of any class. */
-  private static boolean isForVertxMaps(SourceFile file) {
-    return file.packageName().equals("io.rafty.vertx.cluster.internal.vertx")
-      && file.typeName().equals("Serialization");
+    return found(file, file.code(), SERIALIZATION, "lets input choose classes");
   }
 
   static List<String> wildcards(SourceFile file) {
     return found(file, file.code(), WILDCARD, "imports by wildcard");
-  }
-
-  /** The classes that give nodes, clients and the program a real clock and real randomness. All others use these. */
-  private static boolean isEnvironment(SourceFile file) {
-    return file.packageName().equals("io.rafty.vertx.node") && file.typeName().equals("VertxEnv")
-      || file.packageName().equals("io.rafty.vertx.cluster") && file.typeName().equals("RaftClusterManager")
-      || file.packageName().equals("io.rafty.vertx.cluster.internal") && file.typeName().equals("HttpHost")
-      || file.packageName().equals("io.rafty.vertx.tool") && file.typeName().equals("ToolContext");
-  }
-
-  /** True for values that must be unpredictable, even for somebody who knows a seed. */
-  private static boolean isSecret(SourceFile file) {
-    return file.packageName().equals("io.rafty.vertx.http") && file.typeName().equals("Handshake")
-      || file.packageName().equals("io.rafty.vertx.client") && file.typeName().equals("RaftClient");
   }
 
   static List<String> lineLength(SourceFile file) {

@@ -20,9 +20,9 @@ class TidyTest {
     assertTrue(broken.isEmpty(), () -> "\n" + String.join("\n", broken) + "\n");
   }
 
-  @Test
-  void everyPackageUsesOnlyAllowedClasses() {
-    holds(SourceFile::isLibrary, ImportTable::check);
+  /** Examples and benchmarks are compiled later than this test runs. {@code ArchitectureTest} has the library. */
+  private static boolean isProgram(SourceFile file) {
+    return file.isMain() && !file.isLibrary();
   }
 
   @Test
@@ -51,38 +51,18 @@ class TidyTest {
   }
 
   @Test
-  void onlyTheEnvironmentReadsAClock() {
-    holds(SourceFile::isLibrary, TidyRules::clock);
-  }
-
-  @Test
-  void onlyTheEnvironmentIsRandomWithoutASeed() {
-    holds(SourceFile::isLibrary, TidyRules::random);
-  }
-
-  @Test
-  void onlyTheEnvironmentStartsTimers() {
-    holds(SourceFile::isLibrary, TidyRules::timers);
-  }
-
-  @Test
   void noFutureHasItsOwnTimeout() {
     holds(SourceFile::isJava, TidyRules::futureTimeout);
   }
 
   @Test
-  void nothingBypassesTheLogLinesOfANode() {
-    holds(SourceFile::isLibrary, TidyRules::loggers);
+  void programsUseNoReflection() {
+    holds(TidyTest::isProgram, TidyRules::reflection);
   }
 
   @Test
-  void productionCodeUsesNoReflection() {
-    holds(SourceFile::isMain, TidyRules::reflection);
-  }
-
-  @Test
-  void inputNeverChoosesAClass() {
-    holds(SourceFile::isMain, TidyRules::serialization);
+  void inputNeverChoosesAClassOfAProgram() {
+    holds(TidyTest::isProgram, TidyRules::serialization);
   }
 
   @Test
@@ -123,12 +103,6 @@ class TidyTest {
     finds(TidyRules::futureTimeout, "f.timeout(1, TimeUnit.SECONDS);", "f\n.timeout(o.getX(1), s);");
     finds(TidyRules::limits, "@Timeout(60)", "future.await(20, TimeUnit.SECONDS);", "latch.await(5, TimeUnit.SECONDS)",
       "queue.poll(1, TimeUnit.MILLISECONDS)", "all.get(0).orTimeout(AWAIT, TimeUnit.SECONDS)");
-    finds(TidyRules::clock, "System.nanoTime();", "System.currentTimeMillis();", "Instant.now();");
-    finds(TidyRules::random, "new Random();", "Math.random();", "ThreadLocalRandom.current();", "UUID.randomUUID();",
-      "RandomGenerator.getDefault();", "Collections.shuffle(list);");
-    finds(TidyRules::timers, "package io.rafty.vertx.node; class A { void a() { vertx.setTimer(1, b); } }");
-    finds(TidyRules::loggers, "System.getLogger(name);", "private System.Logger log;", "System.out.println(x);",
-      "failure.printStackTrace();", "import java.util.logging.Logger;", "LoggerFactory.getLogger(name);");
     finds(TidyRules::reflection, "Class.forName(name);");
     finds(TidyRules::serialization, "new ObjectInputStream(in);", "class A implements B, Serializable { }",
       "record A() implements java.io.Externalizable { }", "in.readObject();", "new XMLDecoder(in);");
@@ -162,39 +136,12 @@ class TidyTest {
       "s = \"\"\"\n \" Thread.sleep \"\"\";", "c = '\"'; // Thread.sleep");
     allows(TidyRules::futureTimeout, "request.timeout(1000);", "call(x.timeout(1), 2);");
     allows(TidyRules::limits, "future.await();", "all.get(0); vertx.timer(50, TimeUnit.MILLISECONDS);");
-    allows(TidyRules::random, "new Random(seed);", "Collections.shuffle(list, random);");
     allows(TidyRules::lineLength, "x".repeat(120));
     allows(TidyRules::methodLength, "class A { void method() {" + "\n".repeat(59) + "} }",
       "class A { record R() {" + "\n".repeat(90) + "} }",
       "class A { void a() {" + "\n".repeat(40) + "} void b() {" + "\n".repeat(40) + "} }");
     allows(TidyRules::javadoc, "\n/** What it is. */\n@Deprecated\n  public final class Told { }",
       "\nclass Hidden { }");
-  }
-
-  @Test
-  void theImportTableFindsForbiddenClasses() {
-    forbids("protocol", "import io.vertx.core.Future;", "import java.util.concurrent.Callable;",
-      "import java.io.File;", "import io.rafty.vertx.spi.Log;", "import io.rafty.vertx.node.Env;",
-      "class A { Object a = java.util.Map.of(); }", "class A { Object a = Set.copyOf(b); }");
-    forbids("node", "import io.rafty.vertx.log.FileLog;", "import java.util.concurrent.ConcurrentHashMap;",
-      "import io.vertx.core.internal.ContextInternal;", "class A { io.rafty.vertx.http.HttpPeer a; }");
-    forbids("log", "import io.rafty.vertx.node.Env;", "import io.vertx.ext.web.Router;");
-    forbids("http", "import io.rafty.vertx.log.FileLog;", "import io.netty.buffer.ByteBuf;");
-    forbids("kv", "import io.rafty.vertx.node.Env;");
-    forbids("unlisted", "");
-    assertEquals(1, ImportTable.check(library("", "import io.rafty.vertx.log.FileLog;")).size());
-  }
-
-  @Test
-  void theImportTableAllowsOtherClasses() {
-    permits("protocol", "import io.rafty.vertx.spi.LogEntry;", "import java.util.random.RandomGenerator;",
-      "import io.vertx.core.buffer.Buffer;", "import io.rafty.vertx.RejectedException.Reason;",
-      "class A { Object a = Arrays.copyOf(b, 1); }");
-    permits("node", "import io.rafty.vertx.protocol.raft.Ready;", "import io.vertx.core.Future;");
-    permits("log", "import java.nio.channels.FileChannel;", "import io.vertx.core.Future;");
-    permits("http", "import io.vertx.ext.web.client.WebClient;",
-      "import io.netty.handler.codec.http.HttpHeaderNames;");
-    permits("kv", "import io.rafty.vertx.http.RaftRouter;");
   }
 
   private static void finds(Function<SourceFile, List<String>> rule, String... samples) {
@@ -211,21 +158,5 @@ class TidyTest {
 
   private static SourceFile sample(String text) {
     return SourceFile.of("Sample.java", text);
-  }
-
-  private static void forbids(String name, String... samples) {
-    for (String sample : samples) {
-      assertEquals(1, ImportTable.check(library("." + name, sample)).size(), name + ": " + sample);
-    }
-  }
-
-  private static void permits(String name, String... samples) {
-    for (String sample : samples) {
-      assertEquals(List.of(), ImportTable.check(library("." + name, sample)), name + ": " + sample);
-    }
-  }
-
-  private static SourceFile library(String name, String text) {
-    return SourceFile.of("rafty-vertx/core/src/main/java/Sample.java", "package io.rafty.vertx" + name + ";\n" + text);
   }
 }

@@ -1,4 +1,4 @@
-package io.rafty.vertx.input;
+package io.rafty.vertx.options;
 
 import io.vertx.core.Vertx;
 import java.io.IOException;

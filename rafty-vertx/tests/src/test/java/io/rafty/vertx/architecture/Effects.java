@@ -1,0 +1,69 @@
+package io.rafty.vertx.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.rafty.vertx.architecture.Uses.member;
+import static io.rafty.vertx.architecture.Uses.named;
+import static io.rafty.vertx.architecture.Uses.use;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.conditions.ArchConditions;
+import java.util.stream.Stream;
+
+/** Who may read a clock, draw a random number, log or reflect. A simulator can replay only what it controls. */
+final class Effects {
+
+  /** The classes that give nodes, clients and the program a real clock and real randomness. All others use these. */
+  private static final String ENVIRONMENT =
+    ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.ToolContext";
+  /** Their values must be unpredictable, even for somebody who knows a seed. */
+  private static final String SECRETS = ".http.Handshake .client.RaftClient";
+  /** Vert.x demands that the maps of a cluster manager take objects of any class. */
+  private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
+
+  static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))
+    .should().accessTargetWhere(member("java.lang.System.(nanoTime|currentTimeMillis).*|java.time.\\w+.now\\(.*"
+      + "|java.time.Clock.system.*"))
+    .as("only the environment reads a clock");
+
+  static final ArchRule RANDOMNESS = noClasses().that(not(named(ENVIRONMENT + " " + SECRETS)))
+    .should().accessTargetWhere(member("java.util.(Splittable)?Random.<init>\\(\\)|java.lang.Math.random.*"
+      + "|.*\\.randomUUID\\(.*|java.util.random.RandomGenerator.(getDefault|of)\\(.*"
+      + "|java.util.Collections.shuffle\\([^,]*|java.security.SecureRandom\\..*"))
+    .orShould(use("java.util.concurrent.ThreadLocalRandom"))
+    .as("only the environment is random without a seed");
+
+  static final ArchRule TIMERS = noClasses().that(named(".node.. .protocol..").and(not(named(ENVIRONMENT))))
+    .should().accessTargetWhere(member(".*\\.(setTimer|setPeriodic|timer)\\(.*"))
+    .as("only the environment starts the timers of a node");
+
+  static final ArchRule ORDER = noClasses().that(named(".protocol.."))
+    .should().accessTargetWhere(member("java.util.((Set|Map|List).copyOf|(Set|Map).(of|ofEntries)"
+      + "|stream.Collectors.(toSet|toUnmodifiableSet|toUnmodifiableMap))\\(.*"))
+    .as("the protocol has no collection whose order differs from run to run");
+
+  static final ArchRule LOGGERS = noClasses().that(not(named(".node.VertxEnv .tool.*")))
+    .should().accessTargetWhere(member("java.lang.System.(getLogger\\(.*|out|err)|.*\\.printStackTrace\\(.*"))
+    .orShould(use("java.lang.System$Logger *..LoggerFactory java.util.logging.. org.slf4j.. org.apache.log*.."))
+    .as("nothing bypasses the log lines of a node");
+
+  static final ArchRule REFLECTION = noClasses().that(not(named(ANY_OBJECT)))
+    .should().accessTargetWhere(member("java.lang.Class.forName\\(.*")).orShould(use("java.lang.reflect.."))
+    .as("the library uses no reflection");
+
+  static final ArchRule SERIALIZATION = noClasses().that(not(named(ANY_OBJECT)))
+    .should().accessTargetWhere(member(".*\\.readObject\\(.*"))
+    .orShould(use("java.io.Object(Input|Output)(Stream|Filter) java.beans.XML* java.rmi.. *..SerializationUtils"))
+    .orShould(ArchConditions.be(DescribedPredicate.describe("serializable by its own declaration", type ->
+      type.getRawInterfaces().stream().anyMatch(named("java.io.(Serializable|Externalizable)"))
+        || type.tryGetMethod("readObject").isPresent())))
+    .as("input never chooses a class");
+
+  private Effects() {
+  }
+
+  static Stream<ArchRule> rules() {
+    return Stream.of(CLOCK, RANDOMNESS, TIMERS, ORDER, LOGGERS, REFLECTION, SERIALIZATION);
+  }
+}

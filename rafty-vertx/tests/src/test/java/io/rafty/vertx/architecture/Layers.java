@@ -1,0 +1,122 @@
+package io.rafty.vertx.architecture;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static io.rafty.vertx.architecture.Uses.named;
+import static io.rafty.vertx.architecture.Uses.names;
+import static io.rafty.vertx.architecture.Uses.use;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.conditions.ArchConditions;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
+final class Layers {
+
+  private static final String API = ".* .spi.* .message.* .status.* .input.* .quorum.* .options.(FixedLimits|Hosts) ";
+  private static final String JDK = "java.. javax.. ";
+  private static final String VERTX = "io.vertx.core.. ";
+  private static final String BASE = API + JDK + VERTX;
+  private static final String WEB = "io.vertx.ext.web.. ";
+  private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
+  private static final String PARTS = ".node.. .log.* .http.* .server.* .warmup.* " + WEB;
+  private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
+    + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
+  private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* ";
+
+  private static final List<Row> PACKAGES = List.of(
+    new Row(".*", BASE + ".options.*"),
+    new Row(".spi.*", BASE),
+    new Row(".message.*", API + VERTX + "java.util.."),
+    new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
+    new Row(".input.*", BASE + "com.fasterxml.jackson.core.."),
+    new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
+    new Row(".quorum.*", ".Configuration java.util.."),
+    new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
+    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),
+    new Row(".session.*", BASE + ".divergence.*"),
+    new Row(".divergence.*", BASE),
+    new Row(".log.*", BASE),
+    new Row(".http.*", BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.."),
+    new Row(".server.*", BASE + PARTS + HEADERS),
+    new Row(".warmup.*", API + VERTX + "java.util.. .node..(Env|LocalNode) .log.InMemoryLog "
+      + ".http.(WireCodec|MessageKind)"),
+    new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
+    new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
+      + "|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException)"),
+    new Row(".shared.*", BASE + ".node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
+    new Row(".cluster.internal.group.*", CLUSTER),
+    new Row(".cluster.internal.directory.*", CLUSTER),
+    new Row(".cluster.internal.shared.*", DIRECTORY),
+    new Row(".cluster.internal.*", DIRECTORY + ".cluster.internal.shared.*"),
+    new Row(".cluster.internal.vertx.*", DIRECTORY + ".cluster.internal.ClusterNode"),
+    new Row(".cluster.*", CLUSTER + ".cluster.."),
+    new Row(".tool.*", BASE + ".tool.. .log.* .http.* .options.* picocli.. io.vertx.ext.web.client.."),
+    new Row(".tool.migration.*", BASE + ".log.* .session.(MigratedCommand|SessionId)"),
+    new Row(".metrics.*", API + VERTX + "java.util.. java.time.Duration io.micrometer.core.instrument.."),
+    new Row(".health.*", API + VERTX + "java.util.. io.vertx.ext.healthchecks.."),
+    new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .node.Env"),
+    new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk"),
+    new Row(".sim.story.*", JDK),
+    new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
+      + ".http.(WireCodec|MessageKind)"));
+
+  /** What single classes may use beyond the row of their package. Only these may use internals of Vert.x. */
+  private static final List<Row> CLASSES = List.of(
+    // they put the parts together
+    new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
+    // loggers, the tracer, and the end of a context
+    new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
+      + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),
+    new Row("..Sidecar", "io.vertx.core.internal..(VertxInternal|ContextInternal|VertxBootstrap|CloseFuture"
+      + "|NameResolver) io.netty..(EventLoopGroup|Future)"),
+    new Row("..HaBridge", "io.vertx.core.internal..(VertxInternal|DeploymentManager|DeploymentContext)"),
+    // marks a buffer
+    new Row("..ReproducibleChunk", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
+    // asks DNS
+    new Row(".http.NameLookup", "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
+    // handles connections before Vert.x reports them
+    new Row(".server.EarlyTls", "io.netty.(buffer|channel|handler.ssl|util.concurrent).*"),
+    // only these may need the optional module of the cluster manager
+    new Row("..ClusterManager(Health|Meters|Page)", ".cluster.* .node.Env"));
+
+  private static final Predicate<String> ALWAYS = names("java.lang.* org.jspecify.annotations.Nullable");
+  private static final Predicate<String> INTERNALS = names("io.vertx..(impl|internal)..");
+
+  private Layers() {
+  }
+
+  static Stream<ArchRule> rules() {
+    return Stream.concat(PACKAGES.stream().map(Layers::rule), Stream.of(
+      classes().should(ArchConditions.be(named(PACKAGES.stream().map(Row::users).collect(Collectors.joining(" ")))))
+        .as("every package has a row in Layers"),
+      noClasses().that(named(".protocol..")).should(use(".(Log|Peer|PeersProvider|StateMachine|RaftNode|ChunkSource"
+        + "|RaftVerticle|InProcessPeers|TypedNode|TypedStateMachine) .spi.(Log|Peer|PeersProvider|SnapshotStore"
+        + "|RaftRequests) java.util.(concurrent|logging|jar|zip).. java.util.Timer*"))
+        .as("the protocol has no I/O and no threads"),
+      noClasses().that(named(".node..")).should(use("java.util.concurrent.locks.. "
+        + "java.util.concurrent.(Concurrent*|*Queue|*Deque|CountDownLatch|Semaphore)"))
+        .as("a node has one thread")));
+  }
+
+  private static ArchRule rule(Row row) {
+    return noClasses().that(named(row.users())).should(use("more", (user, used) -> !mayUse(row, user, used)))
+      .as(Uses.ROOT + row.users() + " uses only what its row in Layers allows");
+  }
+
+  private static boolean mayUse(Row row, JavaClass user, String used) {
+    return ALWAYS.test(used) || row.isUser().test(used) || (row.allows().test(used) && !INTERNALS.test(used))
+      || CLASSES.stream().anyMatch(more -> more.isUser().test(user.getName()) && more.allows().test(used));
+  }
+
+  private record Row(String users, Predicate<String> isUser, Predicate<String> allows) {
+
+    Row(String users, String allowed) {
+      this(users, names(users), names(allowed));
+    }
+  }
+}
