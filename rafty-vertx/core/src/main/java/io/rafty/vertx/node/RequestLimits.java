@@ -3,6 +3,7 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Future;
@@ -17,8 +18,8 @@ import java.util.function.IntSupplier;
  */
 public final class RequestLimits {
 
-  /** How many urgent requests are admitted beyond the limit, and how many bytes each of them may have. */
-  public static final int URGENT = 1024;
+  /** How many bytes a request may have that is admitted beyond the limit, as one of the urgent ones. */
+  public static final int URGENT_BYTES = 1024;
 
   private final RaftOptions options;
   private final SessionMachine machine;
@@ -73,7 +74,8 @@ public final class RequestLimits {
     int requests = open();
     boolean many = requests >= options.getMaxPendingRequests();
     boolean large = bytes > 0 && bytes + body.length() > options.getMaxPendingBytes();
-    if ((many || large) && requests < options.getMaxPendingRequests() + URGENT && body.length() <= URGENT + overhead
+    if ((many || large) && requests < options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS
+      && body.length() <= URGENT_BYTES + overhead
       && urgent.getAsBoolean()) {
       return;
     }

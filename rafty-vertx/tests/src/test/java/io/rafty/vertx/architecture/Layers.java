@@ -98,6 +98,11 @@ final class Layers {
         + "|RaftVerticle|InProcessPeers|TypedNode|TypedStateMachine) .spi.(Log|Peer|PeersProvider|SnapshotStore"
         + "|RaftRequests) java.util.(concurrent|logging|jar|zip).. java.util.Timer*"))
         .as("the protocol has no I/O and no threads"),
+      noClasses().that(named(".protocol.raft.*")).should(use(".protocol.* .protocol.members.*"))
+        .as("Raft does not know who manages its members"),
+      noClasses().that(named(".protocol.* .node..")).should(use("a part of the members", (user, used) ->
+        used.contains(".protocol.members.") && !used.endsWith(".MemberManager")))
+        .as("the members are behind one entry class"),
       noClasses().that(named(".node..")).should(use("java.util.concurrent.locks.. "
         + "java.util.concurrent.(Concurrent*|*Queue|*Deque|CountDownLatch|Semaphore)"))
         .as("a node has one thread")));

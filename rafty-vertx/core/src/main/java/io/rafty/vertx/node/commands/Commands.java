@@ -12,6 +12,7 @@ import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.ClusterTime;
@@ -185,9 +186,9 @@ public final class Commands implements Feature, RequestTable.Performer {
     }
     long most = options.getMaxPendingBytes();
     // An entry takes more memory than its request. So the limit for requests does not keep this room for urgent ones.
-    if (waiting > most && envelope.length() <= RequestLimits.URGENT + Envelope.MAX_OVERHEAD
+    if (waiting > most && envelope.length() <= RequestLimits.URGENT_BYTES + Envelope.MAX_OVERHEAD
       && machine.isUrgent(envelope)) {
-      most += RequestLimits.URGENT * RequestLimits.URGENT;
+      most += (long) FixedLimits.URGENT_REQUESTS * RequestLimits.URGENT_BYTES;
     }
     Envelope.stamp(envelope, clusterTime.of(core.term(), now, machine.time()));
     long index = core.propose(now, envelope, most);

@@ -173,8 +173,8 @@ public final class Events implements Feature {
     Set<String> known = diverged;
     diverged = members.keySet();
     known.stream().filter(other -> !members.containsKey(other)).forEach(other -> report(new Diverged(id, other, 0)));
-    members.keySet().stream().filter(other -> !known.contains(other))
-      .forEach(other -> report(new Diverged(id, other, members.get(other))));
+    members.entrySet().stream().filter(other -> !known.contains(other.getKey()))
+      .forEach(other -> report(new Diverged(id, other.getKey(), other.getValue())));
   }
 
   /** The state machine has failed at an entry. */

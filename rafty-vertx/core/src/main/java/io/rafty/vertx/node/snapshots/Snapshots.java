@@ -85,7 +85,7 @@ public final class Snapshots implements Feature {
     if (!SnapshotStore.mayWorkLater(cause)) {
       throw new NodeFailedException(what + ": " + cause.getMessage(), cause);
     }
-    warn(what, cause.getMessage());
+    warn(what, String.valueOf(cause.getMessage()));
   }
 
   /** A snapshot was given up, and the next one may work. */
@@ -171,7 +171,8 @@ public final class Snapshots implements Feature {
       done.accept(index);
       context.wake();
     }, cause -> {
-      throw cause instanceof NodeFailedException failure ? failure : new NodeFailedException(cause.getMessage(), cause);
+      throw cause instanceof NodeFailedException failure ? failure
+        : new NodeFailedException(String.valueOf(cause.getMessage()), cause);
     });
   }
 }
