@@ -203,7 +203,8 @@ public final class Events implements Feature {
       }
     } else if (follower.matchIndex() >= mark.index()) {
       marks.put(member, new Mark(lastIndex, now));
-      if (lost.remove(member) | behind.remove(member)) {
+      boolean wasLost = lost.remove(member);
+      if (behind.remove(member) || wasLost) {
         report(new FollowerBack(id, member));
       }
     } else if (now - mark.since() > timeout && behind.add(member)) {

@@ -94,7 +94,7 @@ public final class Snapshots implements Feature {
   }
 
   private boolean isWhole(long index) {
-    return index == wholeAt || !context.machine().syncs() && context.machine().restoredWhole();
+    return index == wholeAt || (!context.machine().syncs() && context.machine().restoredWhole());
   }
 
   /**

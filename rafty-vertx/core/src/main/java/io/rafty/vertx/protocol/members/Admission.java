@@ -125,7 +125,7 @@ final class Admission {
       return request.fresh() && replica.belongs() && replica.member(request.server()).isPresent() ? alreadyIn()
         : Standing.NOT_LEADER;
     }
-    if (!leadership.get().hasQuorum() || request.leaving() && replica.member(request.server()).isEmpty()) {
+    if (!leadership.get().hasQuorum() || (request.leaving() && replica.member(request.server()).isEmpty())) {
       return Standing.PENDING;
     }
     remember(request, leadership.get());
@@ -160,7 +160,7 @@ final class Admission {
         next = next.with(newcomer(applicant.request(), replica.log().lastIndex() + 1));
       }
     }
-    if (next != replica.configuration()) {
+    if (!next.equals(replica.configuration())) {
       rules.change(leadership, next);
     }
   }
@@ -180,7 +180,7 @@ final class Admission {
     if (replica.member(request.server()).isPresent()) {
       next = described(known.get(), request.address(), request.priority(), request.witness());
     } else if (replica.configuration().removed().contains(request.server())
-      || !request.fresh() && !request.neverVoted()) {
+      || (!request.fresh() && !request.neverVoted())) {
       return Standing.FOREIGN;
     } else if (leadership.mayBeAlive(request.server().name())) {
       return Standing.ID_IN_USE;
