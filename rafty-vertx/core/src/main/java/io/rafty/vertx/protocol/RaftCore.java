@@ -23,6 +23,7 @@ import io.rafty.vertx.protocol.raft.Handover;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.LeaderPreference;
 import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.protocol.raft.Voting;
@@ -290,6 +291,11 @@ public final class RaftCore {
     } else if (sent instanceof Ready.SendJoin join) {
       members.lost(join.address());
     }
+  }
+
+  /** Entries have arrived, but the follower's disk is too far behind to take them. They count as lost, too. */
+  public void overloaded(Ready.SendAppend sent) {
+    leadership.flatMap(leader -> leader.progress(sent.to())).ifPresent(Progress::stopWaiting);
   }
 
   /** The write of the last {@link Ready} that had one is durable. */

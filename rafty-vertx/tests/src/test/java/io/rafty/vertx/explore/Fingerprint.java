@@ -39,7 +39,7 @@ final class Fingerprint {
   private static final Set<String> LEFT_OUT = Set.of("RaftOptions", "LogTail", "Preference", "JoinClient.note",
     "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt", "Progress.added",
     "Progress.failing", "Followers.slowestLearner", "Leaving",
-    "Progress.receivedIndex", "Storing.received", "Storing.stuckSince", "MemberManager.restingIn",
+    "Progress.receivedIndex", "Progress.waitingSince", "MemberManager.restingIn",
     "MemberManager.restingPriority", "Window", "Sent.flight");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";

@@ -142,8 +142,11 @@ public final class Peers implements Feature {
       answered.accept(response);
       context.wake();
     }, failure -> {
-      if (failure instanceof RejectedException rejected && rejected.reason() == Reason.FOREIGN_CLUSTER) {
+      Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
+      if (reason == Reason.FOREIGN_CLUSTER) {
         invite(append.address());
+      } else if (reason == Reason.OVERLOADED) {
+        core.overloaded(append);
       }
       if (timed.map(messages::end).orElse(true)) {
         lost.run();

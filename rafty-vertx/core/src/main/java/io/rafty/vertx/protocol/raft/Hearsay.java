@@ -26,7 +26,7 @@ public final class Hearsay {
     if (caughtUp) {
       return;
     }
-    committedIndex = Math.max(committedIndex, request.leaderCommit());
+    committedIndex = request.leaderCommit();
     if (request.prevLogIndex() <= request.leaderCommit()) {
       committedTerm = Math.max(committedTerm, request.prevLogTerm());
     }

@@ -35,6 +35,7 @@ public final class Progress {
   private long matchIndex;
   private long matchedAt = NEVER;
   private long receivedIndex;
+  private long waitingSince = Long.MAX_VALUE;
   private long toldCommit;
   private boolean probing;
   private boolean awaitingProbe;
@@ -147,6 +148,7 @@ public final class Progress {
     lastSent = inFlight.isEmpty() ? now : lastSent;
     inFlight.add(new Sent(upTo, entries.size(), bytes.sent(now, size)));
     nextIndex = upTo + 1;
+    waitingSince = upTo > receivedIndex ? Math.min(waitingSince, now) : waitingSince;
   }
 
   /** The last message lets the follower commit up to {@code index}. */
@@ -154,13 +156,22 @@ public final class Progress {
     toldCommit = index;
   }
 
-  /** The last entry that is known to have reached the follower, if not its disk. */
-  long receivedIndex() {
-    return Math.max(receivedIndex, matchIndex);
+  /** The entries up to {@code index} have reached the follower, if not its disk. */
+  void received(long index) {
+    if (index > receivedIndex) {
+      receivedIndex = index;
+      waitingSince = index < nextIndex - 1 ? lastHeard : Long.MAX_VALUE;
+    }
   }
 
-  void received(long index) {
-    receivedIndex = Math.max(receivedIndex, index);
+  /** True if entries were sent before that time, and none has arrived since. */
+  boolean waitsSince(long time) {
+    return waitingSince < time && !installing;
+  }
+
+  /** The follower is silent or overloaded: what it does not take meanwhile says nothing about the way there. */
+  public void stopWaiting() {
+    waitingSince = Long.MAX_VALUE;
   }
 
   /** True if the follower has committed entries without knowing it, and no entries are on their way. */
@@ -267,6 +278,7 @@ public final class Progress {
     matchedAt = index > matchIndex ? lastHeard : matchedAt;
     matchIndex = Math.max(matchIndex, index);
     nextIndex = Math.max(nextIndex, matchIndex + 1);
+    received(index);
     while (!inFlight.isEmpty() && inFlight.peek().upTo() <= matchIndex) {
       Window.Flight arrived = inFlight.remove().flight();
       bytes.arrived(lastHeard, arrived);
@@ -285,6 +297,7 @@ public final class Progress {
   /** The follower has lost entries, so nothing is known of its log. The search begins before {@code index}. */
   void forget(long index) {
     matchIndex = 0;
+    receivedIndex = 0;
     levelAt = NEVER;
     goBackTo(index);
   }

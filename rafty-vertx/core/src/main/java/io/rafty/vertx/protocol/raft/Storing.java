@@ -37,8 +37,6 @@ public final class Storing {
   private long overdue;
   private long longOverdue;
   private Sample longSample;
-  private long received;
-  private long stuckSince = Long.MAX_VALUE;
   private long proof;
   private long proofAskedAt = Progress.NEVER;
 
@@ -51,7 +49,8 @@ public final class Storing {
   /** Called at every tick of the leader. */
   void tick() {
     long timeout = replica.options().getMaxElectionTimeout();
-    noteArrivals();
+    leader.followers().voters().stream().filter(voter -> !leader.heardRecently(voter.id()))
+      .forEach(voter -> leader.followers().of(voter).stopWaiting());
     lost.entrySet().removeIf(member -> !lacks(member.getKey(), member.getValue()));
     if (samples.isEmpty() || replica.now() - samples.getLast().at() >= timeout / SAMPLES) {
       samples.add(new Sample(replica.now(), replica.commitIndex()));
@@ -65,21 +64,15 @@ public final class Storing {
     }
   }
 
-  private void noteArrivals() {
-    long last = replica.log().lastIndex();
-    long arrived = Quorum.reached(replica.membership().electorate(),
-      id -> leader.progress(id).filter(each -> !each.installing()).map(Progress::receivedIndex).orElse(last));
-    boolean stuck = arrived == received && arrived < last && replica.commitIndex() < last;
-    stuckSince = stuck ? Math.min(stuckSince, replica.now()) : Long.MAX_VALUE;
-    received = arrived;
-  }
-
   /**
    * True if no entry has reached a quorum for long. A network that drops large packets still carries heartbeats, so
    * nobody else would notice that this leader can commit nothing.
    */
   public boolean reachesNobody() {
-    return replica.now() - ARRIVES_WITHIN * replica.options().getMaxElectionTimeout() > stuckSince;
+    long since = replica.now() - Math.max(ARRIVES_WITHIN * replica.options().getMaxElectionTimeout(),
+      2 * replica.options().getRequestTimeout());
+    return !Quorum.of(replica.membership().electorate(), id -> id.equals(replica.selfId())
+      || (leader.mayBeAlive(id) && leader.progress(id).filter(follower -> follower.waitsSince(since)).isEmpty()));
   }
 
   /** True if a member has not stored what was committed an election timeout ago, or has lost entries. */

@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.protocol.CoreBench;
 import io.vertx.core.buffer.Buffer;
@@ -42,5 +43,38 @@ class StoringTest {
   void aLeaderWhoseEntriesWaitForOtherDisksGoesOnAnsweringReads() {
     answerHeartbeats(40_000, heartbeat -> leader.stored(heartbeat, stored));
     assertTrue(leader.core().isLeader());
+  }
+
+  @Test
+  void soDoesOneWithMoreEntriesThanItMaySend() {
+    for (int i = 0; i < 10; i++) {
+      leader.propose(Buffer.buffer("more"));
+      answerHeartbeats(50, heartbeat -> leader.stored(heartbeat, stored));
+    }
+    answerHeartbeats(40_000, heartbeat -> leader.stored(heartbeat, stored));
+    assertTrue(leader.core().isLeader());
+  }
+
+  @Test
+  void aLeaderGoesOnWhileItsOnlyLiveFollowerCatchesUp() {
+    for (int i = 0; i < 100; i++) {
+      leader.propose(Buffer.buffer("more"));
+    }
+    long hundred = stored + 101;
+    leader.sync().taken().stream().filter(Ready.SendAppend.class::isInstance).map(Ready.SendAppend.class::cast)
+      .filter(each -> each.to().equals("b")).forEach(each -> leader.stored(each, hundred));
+    leader.propose(Buffer.buffer("after b has died"));
+    for (int second = 1; second < 30; second++) {
+      long has = stored + second;
+      answerHeartbeats(1_000, beat -> {
+        if (beat.to().equals("c")) {
+          AppendEntries m = beat.message();
+          leader.answer(new Ready.SendAppend(beat.round(), beat.address(), new AppendEntries(
+            m.clusterId(), m.to(), m.term(), m.leaderId(), has, m.term(), List.of(), m.leaderCommit(), false, 1)),
+            new AppendEntriesResponse(m.term(), true, has, 0, 0));
+        }
+      });
+      assertTrue(leader.core().isLeader(), "second " + second);
+    }
   }
 }
