@@ -56,7 +56,8 @@ record Hunt(String table, int seeds, List<Mutation> all) {
   /** A failed expectation of a scenario is not enough: an invariant must catch the bug, which may need another seed. */
   private Finding hunt(Mutation mutation, MutationTable known) {
     Supplier<Plant> plants = mutation.prepare().get();
-    for (int seed : known.seeds(mutation, seeds)) {
+    int[] order = known.seeds(mutation, seeds);
+    for (int seed : order) {
       try {
         mutation.trial().run(seed, plants.get());
       } catch (Violation caught) {
@@ -65,6 +66,9 @@ record Hunt(String table, int seeds, List<Mutation> all) {
         }
         if (!WORDS.isEmpty() && mutation.trial() == Mutation.CHAOS) {
           System.out.println(new SeedReport(seed, plants, Selection.ALL).write(Path.of("target", "sim")));
+        }
+        if (seed != order[0] && !MutationTable.REGENERATE) {
+          System.out.println("To save time, write " + (seed + 1) + " seeds into " + table + " for: " + mutation.name());
         }
         return new Finding(mutation, seed + 1, caught.invariant(), caught.getMessage());
       }

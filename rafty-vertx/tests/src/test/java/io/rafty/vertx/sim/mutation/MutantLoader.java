@@ -7,11 +7,13 @@ import io.rafty.vertx.sim.PlainNodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Loads the packages node, protocol, log and those above them again, with some classes mutated. */
+/** Loads mutated classes, with their packages and those that use these. All other classes stay warm. */
 final class MutantLoader extends ClassLoader {
 
   /** The types that clients of shared data use: only interfaces, records, options and exceptions. */
@@ -19,22 +21,25 @@ final class MutantLoader extends ClassLoader {
     + "|FencedLock|MapChange|MapState|RaftMap|RaftSemaphore|Registration|Service(Instance|Registry)"
     + "|SharedData(Options|Exception)|Watch)(\\$.*)?");
 
-  private static final String ON_TOP = "io.rafty.vertx.shared.";
+  private static final String ROOT = "io.rafty.vertx.";
 
-  /** The cluster manager is loaded again together with its simulation, and with nothing else. */
-  private static final String MANAGER = "io.rafty.vertx.cluster.";
+  /** For each package, the others that use it. The cluster manager's package also holds its simulation. */
+  private static final Map<String, List<String>> USERS = Map.of("quorum", List.of("protocol", "node", "explore"),
+    "protocol", List.of("node", "explore"), "session", List.of("node"));
+
+  private static final List<String> WHOLE_NODE = List.of("quorum", "session", "log", "shared");
 
   private final Map<String, byte[]> mutated;
-  /**
-   * No lower package depends on the top one. If only that one is mutated, the others are not loaded again, and stay
-   * warm.
-   */
-  private final boolean onTop;
+  private final List<String> ownPackages;
 
+  /** Without a mutated class, it loads the whole node again. */
   MutantLoader(Map<String, byte[]> mutated) {
     super(MutantLoader.class.getClassLoader());
     this.mutated = mutated;
-    this.onTop = !mutated.isEmpty() && mutated.keySet().stream().allMatch(name -> name.startsWith(ON_TOP));
+    this.ownPackages = (mutated.isEmpty() ? WHOLE_NODE.stream()
+      : mutated.keySet().stream().map(name -> name.substring(ROOT.length()).split("\\.")[0]))
+      .flatMap(changed -> Stream.concat(Stream.of(changed), USERS.getOrDefault(changed, List.of()).stream()))
+      .distinct().map(name -> ROOT + name + ".").toList();
   }
 
   /** Nodes made of the mutated code. */
@@ -57,14 +62,10 @@ final class MutantLoader extends ClassLoader {
 
   /** Types that both class loaders use must be loaded only once. */
   private boolean isOwn(String name) {
-    if (mutated.keySet().stream().anyMatch(changed -> changed.startsWith(MANAGER))) {
-      return name.startsWith(MANAGER);
-    }
     boolean shared = name.startsWith(Env.class.getName()) || name.startsWith(Disk.class.getName())
       || SEEN_BY_CLIENTS.matcher(name).matches();
     return name.startsWith(PlainNodes.class.getName())
-      || (!shared && (name.startsWith(ON_TOP)
-      || !onTop && name.matches("io\\.rafty\\.vertx\\.(node|protocol|quorum|log|session|explore)\\..*")));
+      || (!shared && ownPackages.stream().anyMatch(name::startsWith));
   }
 
   static byte[] original(String name) throws ClassNotFoundException {
