@@ -40,8 +40,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Shared data of three real nodes in one process, each on its own event loop. */
+@Execution(ExecutionMode.CONCURRENT)
 class RaftSharedDataTest {
 
   private static final List<String> IDS = List.of("a", "b", "c");

@@ -16,14 +16,17 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs five servers for a minute of virtual time under faults, with one seed after another, for {@code
+ * Runs five servers for a minute of virtual time under faults, with one seed after another: at least 64, for {@code
  * -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.sim.seeds=N} runs N seeds instead;
  * {@code -Drafty.sim.from=S} begins with seed S. {@code -Drafty.sim.seed=S} runs a single seed, prints its story and
  * writes its page.
  */
 class SimulatorTest {
 
-  private static final long SECONDS = Long.getLong("rafty.sim.seconds", 15);
+  private static final long SECONDS = Long.getLong("rafty.sim.seconds", 0);
+
+  /** A number, not a time, so that a busy machine tests as much as an idle one. */
+  private static final long FEWEST = 64;
 
   /**
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
@@ -78,7 +81,7 @@ class SimulatorTest {
     Long seeds = Long.getLong("rafty.sim.seeds");
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     Batch batch = seeds != null ? new Batch(from, seeds, () -> Plant.NONE)
-      : new Batch(RICHEST, from, run -> System.nanoTime() >= end
+      : new Batch(RICHEST, from, run -> run.done() >= FEWEST && System.nanoTime() >= end
         && (run.missed(MUST_HAPPEN).isEmpty() || run.done() >= NEVER), () -> Plant.NONE);
     Coverage coverage = batch.run();
     if (!batch.failures().isEmpty()) {
