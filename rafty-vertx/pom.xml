@@ -30,6 +30,15 @@
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
+  <dependencies>
+    <!-- @DataObject, for applications that generate code with our options as a type; not needed to run -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-codegen-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
+
   <build>
     <testResources>
       <testResource>

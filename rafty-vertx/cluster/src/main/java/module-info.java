@@ -3,6 +3,7 @@ module io.rafty.vertx.cluster {
   requires transitive io.rafty.vertx.shared;
   requires io.netty.common;
   requires io.netty.transport;
+  requires static io.vertx.codegen.api;
   requires static org.jspecify;
 
   exports io.rafty.vertx.cluster;

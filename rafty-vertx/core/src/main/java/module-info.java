@@ -16,6 +16,7 @@ module io.rafty.vertx {
   requires io.vertx.core.logging;
   requires java.logging;
   requires java.management;
+  requires static io.vertx.codegen.api;
   requires static org.jspecify;
 
   exports io.rafty.vertx;

@@ -6,11 +6,13 @@ import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.options.OptionKind;
 import io.rafty.vertx.options.OptionTable;
+import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 
 /** The options of a node, also from and to JSON. Set them in any order: only {@link #validate()} checks them. */
+@DataObject
 public final class RaftOptions {
   /** Of {@link #getHost()}. */ public static final String DEFAULT_HOST = "localhost";
   /** Of {@link #getPort()}. */ public static final int DEFAULT_PORT = 8080;

@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.options.OptionTable;
+import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.SSLOptions;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * <p>A file whose name ends with {@code .p12} or {@code .pfx} is a PKCS #12 store, {@code .jks} a Java key store, and
  * any other file is PEM.
  */
+@DataObject
 public final class SecurityOptions {
 
   /** Value of {@link #getClientPort()}: servers and clients use the same port. */

@@ -1,9 +1,11 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.options.OptionTable;
+import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 
 /** When snapshots are taken, and how they are sent. Part of {@link RaftOptions}. */
+@DataObject
 public final class SnapshotOptions {
 
   /** Default of {@link #getLogBytes()}. */

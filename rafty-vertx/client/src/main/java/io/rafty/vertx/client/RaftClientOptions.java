@@ -5,6 +5,7 @@ import static io.rafty.vertx.options.OptionBounds.require;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.OptionTable;
+import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Objects;
  * The options of a {@link RaftClient}. Times are in milliseconds. Nothing is checked until {@link #validate()}, which
  * {@link RaftClient#create} calls: so the order of the setters does not matter.
  */
+@DataObject
 public final class RaftClientOptions {
 
   /** Default of {@link #getRequestTimeout()}. */

@@ -8,12 +8,14 @@ import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.options.OptionTable;
 import io.rafty.vertx.shared.SharedDataOptions;
+import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 
 /** The options of a {@link RaftClusterManager}. With the defaults, the nodes on this machine form a cluster. */
+@DataObject
 public final class RaftClusterOptions {
 
   /** Default of {@link #getClusterName()}. */

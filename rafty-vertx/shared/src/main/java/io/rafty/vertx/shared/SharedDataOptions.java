@@ -3,10 +3,12 @@ package io.rafty.vertx.shared;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.options.OptionTable;
+import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
 
 /** The options of a {@link RaftSharedData}. They may differ between the servers of a cluster. */
+@DataObject
 public final class SharedDataOptions {
 
   /** Default of {@link #getLeaseMillis()}. */

@@ -84,7 +84,8 @@ final class Layers {
     // only these may need the optional module of the cluster manager
     new Row("..ClusterManager(Health|Meters|Page)", ".cluster.* .node.Env"));
 
-  private static final Predicate<String> ALWAYS = names("java.lang.* org.jspecify.annotations.Nullable");
+  private static final Predicate<String> ALWAYS = names("java.lang.* org.jspecify.annotations.Nullable "
+    + "io.vertx.codegen.annotations.DataObject");
   private static final Predicate<String> INTERNALS = names("io.vertx..(impl|internal)..");
 
   private Layers() {
