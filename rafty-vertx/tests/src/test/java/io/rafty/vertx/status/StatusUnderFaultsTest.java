@@ -16,6 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +65,8 @@ class StatusUnderFaultsTest {
   }
 
   @Test
-  void aServerWhoseFolderIsGoneIsNamedAndDoesNotCount() {
+  void aServerWhoseFolderIsGoneIsNamedAndDoesNotCountUntilItIsBack() {
+    AtomicBoolean gone = new AtomicBoolean(true);
     cluster.server("c").kill();
     cluster.plant(new Plant() {
       @Override
@@ -72,13 +74,17 @@ class StatusUnderFaultsTest {
         return new ForwardingLog(log) {
           @Override
           public Future<Optional<DiskUsage>> usage() {
-            return Future.failedFuture(new LogUnavailableException("the folder was deleted"));
+            return gone.get() ? Future.failedFuture(new LogUnavailableException("the folder was moved"))
+              : log.usage();
           }
         };
       }
     }).server("c").start();
     assertEquals("Works; the next loss stops it", laterAt("b"));
     assertEquals("c has lost its data folder", cluster.await(ClusterStatus.of(node("b"))).servers().get(2).summary());
+
+    gone.set(false);
+    assertEquals("Works; can lose 1 more", laterAt("b"));
   }
 
   @Test

@@ -50,7 +50,6 @@ public final class Inspection {
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
   private final Traffic traffic;
   private Consumer<JsonObject> additions = report -> { };
-  private volatile boolean folderLost;
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -140,17 +139,15 @@ public final class Inspection {
     if (measuring) {
       snapshots = NodeContext.safely(context.store()::usage).otherwise(Optional.empty());
     }
-    Future<Optional<DiskUsage>> log = NodeContext.safely(context.log()::usage).otherwise(failure -> {
-      folderLost = failure instanceof LogUnavailableException;
-      return Optional.empty();
-    });
+    Future<Optional<DiskUsage>> log = NodeContext.safely(context.log()::usage);
     Future<JsonArray> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
         promise.complete(report.put("disk", disk(log)).put("tail", tail.succeeded() ? tail.result() : new JsonArray()));
       }
     };
-    boolean withoutFiles = log.isComplete() && log.result().isEmpty() && snapshots.isComplete() && tail.isComplete();
+    boolean unmeasured = log.failed() || (log.succeeded() && log.result().isEmpty());
+    boolean withoutFiles = unmeasured && snapshots.isComplete() && tail.isComplete();
     Env.Timer patience = withoutFiles ? () -> { } : env.schedule(vitals.maxElectionTimeout() / 4, answer);
     // not with the context, which drops answers once the node has stopped: the caller must get this one
     Future.join(log, tail).onComplete(read -> env.execute(() -> {
@@ -178,8 +175,7 @@ public final class Inspection {
     if (log.succeeded()) {
       log.result().ifPresent(usage -> json.put("logBytes", usage.bytes()).put("freeBytes", usage.freeBytes())
         .put("totalBytes", usage.totalBytes()));
-    }
-    if (folderLost) {
+    } else if (log.cause() instanceof LogUnavailableException) {
       json.put("lost", true);
     }
     if (snapshots.succeeded()) {
