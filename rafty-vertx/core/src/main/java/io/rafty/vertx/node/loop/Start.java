@@ -8,7 +8,6 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.snapshots.Restore;
-import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -46,26 +45,34 @@ final class Start {
 
   /** The steps do not wait for the warm-up; only their success does. */
   void run(Future<Void> warmUp, Consumer<Beginning> success, Consumer<Throwable> failure) {
-    open(beginning -> context.back(warmUp, warm -> success.accept(beginning), failure), failure);
+    Future<Beginning> steps = openLog().compose(recovered -> step(context.store()::open).compose(snapshot -> {
+      checkTogether(recovered, snapshot);
+      return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
+    }));
+    context.back(steps.compose(beginning -> step(() -> warmUp).map(beginning)), success, failure);
   }
 
-  private void open(Consumer<Beginning> success, Consumer<Throwable> failure) {
-    context.ask(() -> {
+  /** What follows a step runs on the node's thread, and not at all if the node has stopped meanwhile. */
+  private <T> Future<T> step(Supplier<Future<T>> work) {
+    return Future.future(done -> context.ask(work, done::succeed, done::fail));
+  }
+
+  private Future<RecoveredLog> openLog() {
+    return step(() -> {
       provider.check(context.options().getAddress());
       return context.log().open();
-    }, recovered -> {
-      String owner = recovered.hardState().server().name();
-      String id = context.options().getNodeId();
-      Optional<Throwable> mistake = mistakeInId().filter(found -> !owner.equals(id));
-      if (mistake.isPresent()) {
-        failure.accept(mistake.get());
-      } else if (owner.isEmpty() || owner.equals(id)) {
-        snapshot(recovered, success, failure);
-      } else {
-        failure.accept(new LogUnavailableException("the log belongs to server '" + owner + "', not to '"
-          + context.options().getNodeId() + "': start this server with its own data folder"));
-      }
-    }, cause -> failure.accept(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
+    }).compose(this::ifOwn,
+      cause -> Future.failedFuture(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
+  }
+
+  private Future<RecoveredLog> ifOwn(RecoveredLog recovered) {
+    String owner = recovered.hardState().server().name();
+    String id = context.options().getNodeId();
+    if (owner.equals(id) || (owner.isEmpty() && mistakeInId().isEmpty())) {
+      return Future.succeededFuture(recovered);
+    }
+    return Future.failedFuture(mistakeInId().orElseGet(() -> new LogUnavailableException("the log belongs to server '"
+      + owner + "', not to '" + id + "': start this server with its own data folder")));
   }
 
   /** A server that has such an id already keeps it. The name of its folder is often made of it, too. */
@@ -83,23 +90,31 @@ final class Start {
       : Optional.empty();
   }
 
-  private void snapshot(RecoveredLog recovered, Consumer<Beginning> success, Consumer<Throwable> failure) {
-    context.ask(context.store()::open, snapshot -> {
-      String cluster = snapshot.map(meta -> meta.configuration().clusterId()).orElse(recovered.hardState().clusterId());
-      if (!cluster.equals(recovered.hardState().clusterId())) {
-        failure.accept(new LogUnavailableException("the newest snapshot is of cluster " + cluster + ", but the log "
-          + (recovered.hardState().fresh() ? "is empty" : "belongs to cluster " + recovered.hardState().clusterId())
-          + ": restore the log that belongs to the snapshot" + OR_REJOIN));
-      } else if (recovered.baseIndex() > snapshot.map(SnapshotMeta::lastIncludedIndex).orElse(0L)) {
-        failure.accept(new LogUnavailableException("the log begins after entry " + recovered.baseIndex() + ", but "
-          + snapshot.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
-            .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log" + OR_REJOIN));
-      } else if (recovered.hardState().fresh() || recovered.lastIndex() == 0 && snapshot.isEmpty()) {
-        restore(recovered, snapshot, success, failure);
-      } else {
-        checkCluster(recovered.hardState(), () -> restore(recovered, snapshot, success, failure), failure);
-      }
-    }, failure);
+  private static void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
+    String cluster = snapshot.map(meta -> meta.configuration().clusterId()).orElse(recovered.hardState().clusterId());
+    if (!cluster.equals(recovered.hardState().clusterId())) {
+      throw new LogUnavailableException("the newest snapshot is of cluster " + cluster + ", but the log "
+        + (recovered.hardState().fresh() ? "is empty" : "belongs to cluster " + recovered.hardState().clusterId())
+        + ": restore the log that belongs to the snapshot" + OR_REJOIN);
+    }
+    if (recovered.baseIndex() > snapshot.map(SnapshotMeta::lastIncludedIndex).orElse(0L)) {
+      throw new LogUnavailableException("the log begins after entry " + recovered.baseIndex() + ", but "
+        + snapshot.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
+          .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log" + OR_REJOIN);
+    }
+  }
+
+  private Future<Void> checkCluster(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
+    if (recovered.hardState().fresh() || (recovered.lastIndex() == 0 && snapshot.isEmpty())) {
+      return Future.succeededFuture();
+    }
+    Promise<List<String>> addresses = context.env().promise();
+    Env.Timer patience = context.env().schedule(PATIENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout(),
+      () -> addresses.tryComplete(List.of()));
+    context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
+      unknown -> addresses.tryComplete(List.of()));
+    return step(() -> addresses.future().onComplete(known -> patience.cancel()))
+      .compose(known -> step(() -> ClusterCheck.run(context, peerCache, recovered.hardState(), known)));
   }
 
   /**
@@ -118,33 +133,19 @@ final class Start {
       meta.lastIncludedIndex(), List.of(), List.of());
   }
 
-  private void restore(RecoveredLog found, Optional<SnapshotMeta> snapshot, Consumer<Beginning> success,
-                       Consumer<Throwable> failure) {
+  private Future<Beginning> restore(RecoveredLog found, Optional<SnapshotMeta> snapshot) {
     Optional<SnapshotMeta> newer = snapshot.filter(meta -> replaces(meta, found));
     RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
       : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
-    context.ask(context.machine()::lastApplied, lastApplied -> {
+    return step(context.machine()::lastApplied).compose(lastApplied -> {
       if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
-        failure.accept(new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
+        throw new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
           + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together. Put back"
-          + " the data folder of this database, or, after 'rafty restore' or to join again, move the database aside"));
-      } else if (snapshot.isPresent()) {
-        Restore.run(context, index ->
-          context.ask(replaceLog, done -> success.accept(new Beginning(recovered, snapshot, index)), failure), failure);
-      } else {
-        success.accept(new Beginning(recovered, snapshot, 0));
+          + " the data folder of this database, or, after 'rafty restore' or to join again, move the database aside");
       }
-    }, failure);
-  }
-
-  private void checkCluster(HardState hardState, Runnable success, Consumer<Throwable> failure) {
-    Promise<List<String>> addresses = context.env().promise();
-    Env.Timer patience = context.env().schedule(PATIENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout(),
-      () -> addresses.tryComplete(List.of()));
-    context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
-      unknown -> addresses.tryComplete(List.of()));
-    context.back(addresses.future().onComplete(known -> patience.cancel()), known -> context.back(
-      ClusterCheck.run(context, peerCache, hardState, known), nothing -> success.run(), failure), failure);
+      return snapshot.isEmpty() ? Future.succeededFuture(0L)
+        : Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
+    }).compose(index -> step(replaceLog).map(new Beginning(recovered, snapshot, index)));
   }
 }
