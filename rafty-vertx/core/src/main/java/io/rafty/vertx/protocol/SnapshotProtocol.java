@@ -89,7 +89,7 @@ public final class SnapshotProtocol {
       replyInstalled(call, request.snapshot());
       return false;
     }
-    replica.storing(true);
+    replica.storingChunk(true);
     return true;
   }
 
@@ -105,13 +105,13 @@ public final class SnapshotProtocol {
 
   /** The chunk was stored, or was not the expected one: the next one should begin at {@code offset}. */
   public void kept(long call, long offset) {
-    replica.storing(false);
+    replica.storingChunk(false);
     reply(call, false, offset);
   }
 
   /** Rejects a chunk; the leader will try again. */
   public void refuse(long call, String why) {
-    replica.storing(false);
+    replica.storingChunk(false);
     replica.refuse(call, RejectedException.Reason.OVERLOADED, why);
   }
 
@@ -129,7 +129,7 @@ public final class SnapshotProtocol {
    * next write contains it; after that write the state machine must be restored before anything else is applied.
    */
   public void installed(long call, SnapshotMeta meta) {
-    replica.storing(false);
+    replica.storingChunk(false);
     stored = meta.lastIncludedIndex();
     if (!covers(meta)) {
       if (replica.log().contains(meta.lastIncludedIndex(), meta.lastIncludedTerm())) {

@@ -21,7 +21,6 @@ final class ChangeRules {
 
   private final Replica replica;
   private final Seats seats;
-  private boolean reserved;
 
   ChangeRules(Replica replica, Seats seats) {
     this.replica = replica;
@@ -62,20 +61,6 @@ final class ChangeRules {
         + " and the others do not form a quorum: let them catch up, check their disks, or remove them first",
         replica.selfId());
     }
-  }
-
-  /** Reserves the configuration while a change of several members is prepared: no other change may come between. */
-  void reserve(boolean now) {
-    reserved = now;
-  }
-
-  boolean reserved() {
-    return reserved;
-  }
-
-  /** True while a change is in progress or being prepared. */
-  boolean busy(Leadership leadership) {
-    return reserved || leadership.changePending();
   }
 
   /** Takes one step if any two majorities share a server (dissertation, section 4.1), and otherwise two. */

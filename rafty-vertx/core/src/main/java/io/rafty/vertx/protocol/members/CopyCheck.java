@@ -55,7 +55,7 @@ final class CopyCheck {
 
   /** True if the admission of this server may have been truncated. Any other server that is not listed was removed. */
   private boolean onProbation() {
-    return !met() && replica.membership().neverVoted(replica.self())
+    return !isCopy() && replica.membership().neverVoted(replica.self())
       && replica.committed().member(replica.self()).isEmpty() && !leaving.removed();
   }
 
@@ -70,7 +70,7 @@ final class CopyCheck {
 
   /** When the next question is due. */
   long deadline() {
-    return met() || claimed.isEmpty() && isHere(replica.loggedAddress()) ? Long.MAX_VALUE : nextQuestion;
+    return isCopy() || claimed.isEmpty() && isHere(replica.loggedAddress()) ? Long.MAX_VALUE : nextQuestion;
   }
 
   /** Asks at the addresses in question. They need not answer: the server may have moved here from one of them. */
@@ -120,7 +120,7 @@ final class CopyCheck {
   }
 
   /** True if another process was found to have this identity, at an address where the others expect it. */
-  boolean met() {
+  boolean isCopy() {
     return replica.self().incarnation() == COPY;
   }
 }

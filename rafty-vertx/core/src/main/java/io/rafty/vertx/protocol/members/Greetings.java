@@ -1,7 +1,6 @@
 package io.rafty.vertx.protocol.members;
 
 import io.rafty.vertx.Member;
-import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
@@ -12,7 +11,6 @@ import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -125,12 +123,11 @@ public final class Greetings {
     }
   }
 
-  /** Higher priorities are first, witnesses last. The cluster's id orders equals, to spread the leaders of groups. */
+  /** How many voters campaign first. The cluster's id orders equals, to spread the leaders of groups. */
   private long place() {
     List<Member> members = new ArrayList<>(replica.configuration().members());
     Collections.rotate(members, replica.clusterId().hashCode());
-    members.sort(Comparator.comparing((Member member) -> member.role() == MemberRole.WITNESS)
-      .thenComparing(Member::priority, Comparator.reverseOrder()));
+    members.sort(ElectionTimer.IN_TURN);
     return members.stream().takeWhile(member -> !member.id().equals(replica.selfId()))
       .filter(member -> member.role().votes()).count();
   }

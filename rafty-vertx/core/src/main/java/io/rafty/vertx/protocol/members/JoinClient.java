@@ -87,7 +87,7 @@ final class JoinClient {
 
   /** What this server waits for, in one sentence for the operator; empty if it waits for nothing. */
   String note() {
-    if (copyCheck.met()) {
+    if (copyCheck.isCopy()) {
       return copied();
     }
     if (!replica.retirement().isEmpty()) {

@@ -64,7 +64,7 @@ public final class MemberManager {
     this.departures = new Departures(replica, seats, leaving);
     this.promotion = new Promotion(replica, rules);
     this.reconfiguration = new Reconfiguration(replica, rules, seats);
-    this.skipping = new Skipping(replica, rules, preference);
+    this.skipping = new Skipping(replica, rules, reconfiguration, preference);
   }
 
   /** The log with which a server begins: see {@link Founding#freshWithoutEntries}. */
@@ -129,7 +129,7 @@ public final class MemberManager {
 
   /** True if another process was found to have this server's identity. */
   public boolean isCopy() {
-    return copyCheck.met();
+    return copyCheck.isCopy();
   }
 
   /** What this server waits for, in one sentence for the operator; empty if it waits for nothing. */
@@ -153,7 +153,7 @@ public final class MemberManager {
   public void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
     restingIn = null;
     news |= admission.hasApplicants();
-    leaving.answered(response, copyCheck.met());
+    leaving.answered(response, copyCheck.isCopy());
     copyCheck.answered(address, response);
     admission.answered(address, response, leadership);
     joinClient.answered(address, response);
@@ -221,7 +221,7 @@ public final class MemberManager {
   public void tend(Leadership leader) {
     restingIn = null;
     news = true;
-    if (!rules.busy(leader) && !departures.any()) {
+    if (!reconfiguration.busy(leader) && !departures.any()) {
       admission.withLeaderMoved(leader).or(() -> seats.managed() ? Optional.empty() : promotion.next(leader))
         .ifPresent(next -> rules.change(leader, next));
     }
@@ -256,7 +256,7 @@ public final class MemberManager {
       return;
     }
     Optional<List<Member>> next = departures.any() ? departures.remaining(leader)
-      : seats.managed() && !rules.reserved() ? seats.improved(leader) : Optional.empty();
+      : seats.managed() && reconfiguration.idle() ? seats.improved(leader) : Optional.empty();
     next.ifPresentOrElse(members -> rules.changeTo(members, leader), () -> admission.admit(leader));
   }
 
@@ -267,7 +267,7 @@ public final class MemberManager {
 
   private boolean idle() {
     return replica.membership().index() <= replica.commitIndex() && !replica.configuration().joint() && !news
-      && !leaving.removed() && !departures.any() && !admission.hasApplicants() && !rules.reserved() && !seats.calling()
-      && skipping.idle() && joinClient.idle() && greetings.idle();
+      && !leaving.removed() && !departures.any() && !admission.hasApplicants() && reconfiguration.idle()
+      && !seats.calling() && skipping.idle() && joinClient.idle() && greetings.idle();
   }
 }

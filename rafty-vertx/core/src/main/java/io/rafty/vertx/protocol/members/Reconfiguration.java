@@ -58,6 +58,15 @@ final class Reconfiguration {
     this.seats = seats;
   }
 
+  boolean idle() {
+    return plan.isEmpty();
+  }
+
+  /** True while any change is in progress, or an operator's is being prepared: no other change may come between. */
+  boolean busy(Leadership leader) {
+    return plan.isPresent() || leader.changePending();
+  }
+
   /** Begins a change, which waits for a smaller one in progress. Throws if it is not possible. */
   void begin(long call, MembershipChange change, Leadership leader) {
     if (plan.isPresent() || leader.transferring() || !leader.established()) {
@@ -67,7 +76,6 @@ final class Reconfiguration {
     checkAddresses(change, leader);
     rules.check(target(change, leader), change.force(), change.add().keySet(), leader);
     plan = Optional.of(new Plan(call, change, replica.term(), replica.operationDeadline()));
-    rules.reserve(true);
     leader.storing().forgetProof();
   }
 
@@ -75,7 +83,7 @@ final class Reconfiguration {
   private void checkMembers(MembershipChange change, Leadership leader) {
     if (change.add().isEmpty() && !change.remove().isEmpty()
       && change.remove().stream().allMatch(id -> replica.configuration().member(id).isEmpty())) {
-      if (rules.busy(leader)) {
+      if (busy(leader)) {
         throw replica.changeInProgress();
       }
       throw replica.invalid("'" + String.join("', '", change.remove())
@@ -161,7 +169,6 @@ final class Reconfiguration {
 
   private void over(Ready.Reply reply) {
     plan = Optional.empty();
-    rules.reserve(false);
     replica.reply(reply);
   }
 

@@ -27,13 +27,15 @@ final class Skipping {
   private final Replica replica;
   private final AppliedState applied;
   private final ChangeRules rules;
+  private final Reconfiguration reconfiguration;
   private final LeaderPreference preference;
   private Optional<Wish> wish = Optional.empty();
 
-  Skipping(Replica replica, ChangeRules rules, LeaderPreference preference) {
+  Skipping(Replica replica, ChangeRules rules, Reconfiguration reconfiguration, LeaderPreference preference) {
     this.replica = replica;
     this.applied = replica.applied();
     this.rules = rules;
+    this.reconfiguration = reconfiguration;
     this.preference = preference;
   }
 
@@ -83,7 +85,8 @@ final class Skipping {
           : new Ready.Refusal(pending.call(), new RejectedException(Reason.CHANGE_NOT_MADE, "entry "
             + pending.index() + " was not skipped: another server may be able to apply it, or another change is in"
             + " progress. Try again", replica.leaderId())));
-      } else if (!pending.begun() && !rules.busy(leadership.get()) && !preference.mayBeRelieved(leadership.get())) {
+      } else if (!pending.begun() && !reconfiguration.busy(leadership.get())
+        && !preference.mayBeRelieved(leadership.get())) {
         Configuration next = replica.configuration().skipping(List.of(pending.index()));
         wish = Optional.of(new Wish(pending.call(), pending.index(), pending.term(), pending.deadline(), true));
         rules.change(leadership.get(), next);

@@ -9,6 +9,11 @@ import java.util.List;
 /** The election timeout, and whether this server has heard from a leader recently (Raft paper, section 5.2). */
 public final class ElectionTimer {
 
+  /** The order in which voters campaign: higher priorities are first, witnesses last. */
+  public static final Comparator<Member> IN_TURN = Comparator
+    .comparing((Member member) -> member.role() == MemberRole.WITNESS)
+    .thenComparing(Member::priority, Comparator.reverseOrder());
+
   private static final int LONELY_TIMEOUTS = 4;
 
   /** After how many election timeouts a follower prepares its connections to the other voters again. */
@@ -127,7 +132,7 @@ public final class ElectionTimer {
     electionDeadline = Math.min(electionDeadline, replica.now() + turn() * successors().size());
   }
 
-  /** The number of voters that campaign before this one: higher priorities are first, witnesses last. */
+  /** The number of voters that campaign before this one. */
   private int place(String id) {
     List<String> successors = successors();
     int place = successors.indexOf(id);
@@ -137,9 +142,7 @@ public final class ElectionTimer {
   private List<String> successors() {
     return replica.configuration().members().stream()
       .filter(member -> member.role().votes() && !member.id().equals(replica.leaderId()))
-      .sorted(Comparator.comparing((Member member) -> member.role() == MemberRole.WITNESS)
-        .thenComparing(Member::priority, Comparator.reverseOrder()))
-      .map(Member::id).toList();
+      .sorted(IN_TURN).map(Member::id).toList();
   }
 
   private long turn() {

@@ -35,7 +35,7 @@ public final class Replica {
   private final List<Ready.Install> installs = new ArrayList<>();
   private long now;
   private long commitIndex;
-  private boolean storing;
+  private boolean storingChunk;
   private boolean identityChecked;
   private String retirement = "";
   private String leaderId = Member.NO_ID;
@@ -201,14 +201,14 @@ public final class Replica {
    * a snapshot is being stored, since the complete snapshot could then belong to another cluster.
    */
   public void leaveCluster() {
-    if (log.lastIndex() == 0 && !storing) {
+    if (log.lastIndex() == 0 && !storingChunk) {
       writes.change(new HardState(self(), Configuration.NO_CLUSTER, term(), votedFor()));
     }
   }
 
   /** Sets whether a chunk of a leader's snapshot is being stored. */
-  public void storing(boolean now) {
-    storing = now;
+  public void storingChunk(boolean now) {
+    storingChunk = now;
   }
 
   boolean mayVote() {
