@@ -3,6 +3,7 @@ package io.rafty.vertx;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A state machine that takes all waiting commands at once, so that they share one change of thread and one transaction.
@@ -28,7 +29,7 @@ public interface BatchStateMachine extends StateMachine {
   /** Applies a batch of one command. The node calls this only for commands that were migrated from af37554. */
   @Override
   default Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
-    SingleCommand only = new SingleCommand(index, clusterMillis, command);
+    SingleCommand only = new SingleCommand(index, clusterMillis, command, new AtomicReference<>());
     return apply(CommandBatch.of(List.of(only))).compose(applied -> only.outcome());
   }
 }

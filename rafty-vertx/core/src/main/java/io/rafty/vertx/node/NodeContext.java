@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -62,6 +63,10 @@ public final class NodeContext {
 
   public SessionMachine machine() {
     return machine;
+  }
+
+  public Machines machines() {
+    return machine.machines();
   }
 
   public LogLines lines() {

@@ -5,7 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.session.SessionMachine;
+import io.rafty.vertx.session.Machines;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BooleanSupplier;
@@ -22,7 +22,7 @@ public final class RequestLimits {
   public static final int URGENT_BYTES = 1024;
 
   private final RaftOptions options;
-  private final SessionMachine machine;
+  private final Machines machines;
   private final RaftCore core;
   private final IntSupplier lingering;
   private int open;
@@ -31,7 +31,7 @@ public final class RequestLimits {
   /** {@code lingering} counts the requests that are still open, although their callers may have given up. */
   public RequestLimits(NodeContext context, RaftCore core, IntSupplier lingering) {
     this.options = context.options();
-    this.machine = context.machine();
+    this.machines = context.machines();
     this.core = core;
     this.lingering = lingering;
   }
@@ -45,7 +45,7 @@ public final class RequestLimits {
 
   /** Admits a request that needs a working state machine. */
   public void admit(String name, Buffer body, BooleanSupplier urgent) {
-    if (!machine.has(name)) {
+    if (!machines.has(name)) {
       throw unknownMachine(name);
     }
     if (core.appliedState().failedAt() > 0) {

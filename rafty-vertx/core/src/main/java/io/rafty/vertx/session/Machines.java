@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
-final class Machines {
+public final class Machines {
 
   private final SortedMap<String, Slot> byName = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
@@ -54,36 +54,38 @@ final class Machines {
     return found;
   }
 
-  List<String> names() {
+  /** The state machine of that name. It may be queried, but must not be changed. */
+  public StateMachine named(String name) {
+    return get(name).machine();
+  }
+
+  public List<String> names() {
     return List.copyOf(byName.keySet());
   }
 
-  boolean has(String name) {
+  /** The name is empty for the state machine without a name. */
+  public boolean has(String name) {
     return name.isEmpty() || byName.containsKey(name);
   }
 
-  /** Whether a command for the state machine of that name can be applied here. */
-  boolean canApply(String name) {
+  /** Whether a command for the state machine of that name can be applied here, or this server would stop at it. */
+  public boolean canApply(String name) {
     return stateless || has(name);
   }
 
   /** Whether any state machine takes batches. */
-  boolean batches() {
+  public boolean batches() {
     return batches;
   }
 
-  /** Whether any state machine can make its state durable itself. */
-  boolean syncs() {
+  /** Whether any state machine can make its state durable itself, so that a snapshot need not contain it. */
+  public boolean syncs() {
     return syncs;
   }
 
-  long furthest() {
+  /** The last entry that any state machine had applied before the node started. */
+  public long furthest() {
     return furthest;
-  }
-
-  /** Whether a state is known to outlive a restart. */
-  boolean outliveRestarts() {
-    return syncs || furthest > 0;
   }
 
   /** The last entry in the state of any state machine that stores its state itself. */
@@ -98,7 +100,7 @@ final class Machines {
   }
 
   /** True while a state machine contains more than was applied from the log: a snapshot would then contain it twice. */
-  boolean isAheadOf(long index) {
+  public boolean isAheadOf(long index) {
     return furthest > index;
   }
 

@@ -88,9 +88,9 @@ public final class SessionMachine implements StateMachine {
     skipped = decided;
   }
 
-  /** True while the state contains more than was applied from the log here: a snapshot would then contain it twice. */
-  public boolean isAheadOf(long index) {
-    return machines.isAheadOf(index);
+  /** The application's state machines. */
+  public Machines machines() {
+    return machines;
   }
 
   /** Sets whether a checksum of all outcomes is computed. Called before the node starts. */
@@ -117,11 +117,6 @@ public final class SessionMachine implements StateMachine {
   /** The cluster's time in an envelope. */
   public long timeOf(Buffer data) {
     return head.of(data).valid() ? head.time() : 0;
-  }
-
-  /** Whether any state machine takes batches. */
-  public boolean batches() {
-    return machines.batches();
   }
 
   /**
@@ -245,30 +240,10 @@ public final class SessionMachine implements StateMachine {
   /** Whether a command for the state machine {@code name} is urgent. One that cannot be read must not stop the node. */
   public boolean isUrgent(String name, Buffer command) {
     try {
-      return named(name).isUrgent(command);
+      return machines.named(name).isUrgent(command);
     } catch (RuntimeException e) {
       return false;
     }
-  }
-
-  /** The names of all state machines. */
-  public List<String> names() {
-    return machines.names();
-  }
-
-  /** Whether there is a state machine of that name; the name is empty for the one without a name. */
-  public boolean has(String name) {
-    return machines.has(name);
-  }
-
-  /** Whether the command in an envelope can be applied here. Otherwise this server could not continue after it. */
-  public boolean canApply(Buffer data) {
-    return machines.canApply(Envelope.machine(data));
-  }
-
-  /** The state machine of that name. It may be queried, but must not be changed. */
-  public StateMachine named(String name) {
-    return machines.get(name).machine();
   }
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
@@ -343,19 +318,9 @@ public final class SessionMachine implements StateMachine {
     return machines.lastApplied();
   }
 
-  /** Whether any state machine can make its state durable itself, so that a snapshot need not contain it. */
-  public boolean syncs() {
-    return machines.syncs();
-  }
-
-  /** The last entry that any state machine had applied before the node started. */
-  public long furthest() {
-    return machines.furthest();
-  }
-
   /** Whether a state is known to outlive a restart without being applied again. */
   public boolean outlivesRestarts() {
-    return machines.outliveRestarts();
+    return machines.syncs() || machines.furthest() > 0;
   }
 
   /** A snapshot of that size has been restored. Called on the node's thread. */

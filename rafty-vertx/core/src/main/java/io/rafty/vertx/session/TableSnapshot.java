@@ -36,11 +36,6 @@ final class TableSnapshot {
   private TableSnapshot() {
   }
 
-  /** Writes the current sessions. */
-  static ChunkSource of(SessionTable table) {
-    return of(table, new Notes(0), true);
-  }
-
   /** The same with notes, which may be added until the first chunk is read. */
   static ChunkSource of(SessionTable table, Notes notes, boolean whole) {
     return new Writer(table, notes, whole);

@@ -89,7 +89,7 @@ class MachinesTest {
     assertEquals(List.of("one", "two"), own.commands);
     assertEquals(List.of("put"), store.commands);
     assertEquals(List.of("lock", "unlock"), locks.commands);
-    assertEquals("[put]", machine.named("store").query(Buffer.buffer()).result().toString());
+    assertEquals("[put]", machine.machines().named("store").query(Buffer.buffer()).result().toString());
   }
 
   /** However the snapshot is divided during its transfer. */
@@ -184,7 +184,7 @@ class MachinesTest {
     SessionMachine witness = SessionMachine.ofWitness(StateMachines.of(own), new Journal(1));
     assertTrue(witness.apply(1, new Envelope.Writer("store").plain(Buffer.buffer("put"))).succeeded());
     assertTrue(witness.restore(index, machine.snapshot().result().orElseThrow()).succeeded());
-    assertFalse(witness.has("store"), "it was created without that name");
+    assertFalse(witness.machines().has("store"), "it was created without that name");
   }
 
   /** One machine has its state in a database, the others in memory. */
@@ -192,7 +192,7 @@ class MachinesTest {
   void aMachineThatStoresItsStateDoesNotGetOldCommandsAgain() {
     store.durableIndex = 2;
     assertEquals(2, machine.lastApplied().result());
-    assertTrue(machine.isAheadOf(1));
+    assertTrue(machine.machines().isAheadOf(1));
     applyCommands();
     assertEquals(List.of(), store.commands);
     assertEquals(List.of("one", "two"), own.commands);
@@ -203,7 +203,7 @@ class MachinesTest {
   void aServerThatLacksAStateMachineFailsAtItsFirstCommand() {
     SessionMachine older = SessionMachine.of(StateMachines.of(own));
     Buffer command = new Envelope.Writer("store").plain(Buffer.buffer("put"));
-    assertFalse(older.has("store"));
+    assertFalse(older.machines().has("store"));
     String why = assertThrows(IllegalStateException.class, () -> older.apply(1, command)).getMessage();
     assertTrue(why.contains("'store'"), why);
     applyCommands();

@@ -98,7 +98,7 @@ public final class Commands implements Feature, RequestTable.Performer {
       throw new RejectedException(Reason.MALFORMED, "a forwarded command cannot be read: run the same version on all"
         + " servers of the cluster", core.leaderId());
     }
-    if (command && !machine.canApply(request.body())) {
+    if (command && !context.machines().canApply(Envelope.machine(request.body()))) {
       throw limits.unknownMachine(Envelope.machine(request.body()));
     }
     limits.admit(request.body(), command ? Envelope.MAX_OVERHEAD : 0,

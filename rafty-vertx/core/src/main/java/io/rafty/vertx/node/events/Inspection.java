@@ -106,7 +106,7 @@ public final class Inspection {
 
   private JsonObject machineVersions() {
     JsonObject versions = new JsonObject();
-    context.machine().names().forEach(name -> versions.put(name, context.machine().named(name).machineVersion()));
+    context.machines().names().forEach(name -> versions.put(name, context.machines().named(name).machineVersion()));
     return versions;
   }
 

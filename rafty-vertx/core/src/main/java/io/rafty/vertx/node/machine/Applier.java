@@ -150,7 +150,7 @@ public final class Applier implements Feature {
 
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
-    if (context.machine().isAheadOf(core.lastApplied())
+    if (context.machines().isAheadOf(core.lastApplied())
       || !pausesFor(snapshots.consider(appliedBytes), this::applyBatch)) {
       pausesFor(digests.takeIfIdle(appliedTo), this::applyBatch);
     }
@@ -257,7 +257,7 @@ public final class Applier implements Feature {
           return () -> context.back(taken, done -> continueBatch(), never -> continueBatch());
         }
       }
-      Optional<Batch> together = !context.machine().batches() ? Optional.empty()
+      Optional<Batch> together = !context.machines().batches() ? Optional.empty()
         : context.machine().collect(batch.subList(next, batch.size()), digests::dueBefore);
       if (together.isPresent()) {
         return applyTogether(together.get());

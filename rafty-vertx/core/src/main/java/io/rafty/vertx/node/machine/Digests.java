@@ -2,6 +2,7 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.divergence.Fingerprint.DigestKey;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -26,6 +27,7 @@ final class Digests {
 
   private final NodeContext context;
   private final SessionMachine machine;
+  private final Machines machines;
   /** The state machines that may have a digest. */
   private final List<String> names;
   private final Map<DigestKey, Long> recent = new LinkedHashMap<>();
@@ -40,7 +42,8 @@ final class Digests {
   Digests(NodeContext context) {
     this.context = context;
     this.machine = context.machine();
-    this.names = new ArrayList<>(machine.checksum().isPresent() ? machine.names() : List.of());
+    this.machines = context.machines();
+    this.names = new ArrayList<>(machine.checksum().isPresent() ? machines.names() : List.of());
   }
 
   /** Whether the state must be digested before this entry is applied. A replay of the log leaves most seconds out. */
@@ -51,7 +54,7 @@ final class Digests {
   }
 
   private boolean possibleAt(long index) {
-    return index > lastIndex && !machine.isAheadOf(index);
+    return index > lastIndex && !machines.isAheadOf(index);
   }
 
   /** Takes the digest that {@link #dueBefore} has asked for. Never fails. */
@@ -91,11 +94,11 @@ final class Digests {
   private Future<Void> take(long index) {
     long began = context.env().now();
     Map<String, Future<OptionalLong>> asked = new LinkedHashMap<>();
-    names.forEach(name -> asked.put(name, NodeContext.safely(machine.named(name)::stateDigest)));
+    names.forEach(name -> asked.put(name, NodeContext.safely(machines.named(name)::stateDigest)));
     Promise<Void> taken = context.env().promise();
     Runnable end = () -> {
       lastIndex = index;
-      asked.forEach((name, digest) -> keep(new DigestKey(index, name, machine.named(name).machineVersion()), digest));
+      asked.forEach((name, digest) -> keep(new DigestKey(index, name, machines.named(name).machineVersion()), digest));
       period = SECOND * Long.highestOneBit(2 * (PERIODS_PER_DIGEST * (context.env().now() - began) / SECOND) + 1);
       taken.complete();
     };

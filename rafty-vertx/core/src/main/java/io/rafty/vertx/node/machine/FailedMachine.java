@@ -109,7 +109,7 @@ final class FailedMachine {
    * A restart would not help, and would hide it.
    */
   private boolean isStored(long skipped) {
-    long furthest = context.machine().furthest();
+    long furthest = context.machines().furthest();
     return skipped == furthest || (skipped < furthest && !skippedAtStart.contains(skipped))
       || (context.machine().outlivesRestarts() && state.appliedThoughPassedOver().equals(Optional.of(skipped)));
   }

@@ -125,7 +125,7 @@ public final class Reads implements Feature {
         + "' is a witness and keeps no state: ask another server", core.leaderId());
     }
     limits.admit(name, query, () -> false);
-    return context.machine().named(name);
+    return context.machines().named(name);
   }
 
   /** The number of reads that are not answered yet. */

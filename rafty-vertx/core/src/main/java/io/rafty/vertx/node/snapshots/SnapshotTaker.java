@@ -109,7 +109,7 @@ final class SnapshotTaker {
       refuse(appliedBytes);
     } else if (!busy && (spacing.due(appliedBytes) || requested())) {
       busy = true;
-      whole = requested() || !context.machine().syncs()
+      whole = requested() || !context.machines().syncs()
         || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty();
       replaces = again;
       size = 0;
@@ -161,7 +161,7 @@ final class SnapshotTaker {
     if (isWhole) {
       copies.stored(bytes);
     }
-    if (!isWhole || !context.machine().syncs()) {
+    if (!isWhole || !context.machines().syncs()) {
       spacing.stored(bytes);
     }
   }

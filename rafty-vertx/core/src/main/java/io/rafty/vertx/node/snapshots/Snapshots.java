@@ -53,7 +53,7 @@ public final class Snapshots implements Feature {
       if (wholeAt == 0) {
         // A whole snapshot needs the log to be applied as far as the databases are. To wait for the next commit could
         // be for ever, because the follower that needs the snapshot may be needed for that commit.
-        core.appliedState().wasCommitted(context.machine().furthest());
+        core.appliedState().wasCommitted(context.machines().furthest());
       }
     }
   }
@@ -94,7 +94,7 @@ public final class Snapshots implements Feature {
   }
 
   private boolean isWhole(long index) {
-    return index == wholeAt || (!context.machine().syncs() && context.machine().restoredWhole());
+    return index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole());
   }
 
   /**

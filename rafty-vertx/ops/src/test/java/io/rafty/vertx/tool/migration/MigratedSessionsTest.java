@@ -128,7 +128,7 @@ class MigratedSessionsTest {
   @Test
   void nobodyElseCanSendAMigratedCommand() {
     Buffer envelope = new MigratedCommand(Optional.empty(), Optional.of(Buffer.buffer("x"))).envelope(1);
-    assertFalse(server.canApply(envelope), "a leader takes it from another server");
+    assertFalse(server.machines().canApply(Envelope.machine(envelope)), "a leader takes it from another server");
     assertThrows(IllegalArgumentException.class,
       () -> StateMachines.of(new Checksum()).with(Envelope.machine(envelope), new Checksum()));
   }
