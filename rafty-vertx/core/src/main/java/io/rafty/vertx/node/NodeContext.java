@@ -49,6 +49,10 @@ public final class NodeContext {
     return env;
   }
 
+  public long now() {
+    return env.now();
+  }
+
   public RaftOptions options() {
     return options;
   }
@@ -112,6 +116,15 @@ public final class NodeContext {
       return Objects.requireNonNull(question.get(), "null was returned instead of a Future");
     } catch (RuntimeException | Error e) {
       return Future.failedFuture(e);
+    }
+  }
+
+  /** Calls code of the application on which nothing depends, and ignores its exceptions. */
+  public static void quietly(Runnable call) {
+    try {
+      call.run();
+    } catch (RuntimeException | Error e) {
+      // a hint, or the tidying up of a node that stops
     }
   }
 

@@ -47,20 +47,20 @@ public final class PendingReplies implements Feature {
   }
 
   public Future<AppendEntriesResponse> append(AppendEntries request) {
-    return number(reply -> ((Ready.AppendReply) reply).response(), call -> core.receive(now(), call, request));
+    return number(reply -> ((Ready.AppendReply) reply).response(), call -> core.receive(context.now(), call, request));
   }
 
   public Future<RequestVoteResponse> vote(RequestVote request) {
-    return number(reply -> ((Ready.VoteReply) reply).response(), call -> core.receive(now(), call, request));
+    return number(reply -> ((Ready.VoteReply) reply).response(), call -> core.receive(context.now(), call, request));
   }
 
   public Future<JoinResponse> join(JoinRequest request) {
-    return number(reply -> ((Ready.JoinReply) reply).response(), call -> core.receive(now(), call, request));
+    return number(reply -> ((Ready.JoinReply) reply).response(), call -> core.receive(context.now(), call, request));
   }
 
   /** Asks for the read index, on behalf of this server or of another one. */
   public Future<Long> readIndex() {
-    return number(reply -> ((Ready.ReadReply) reply).index(), call -> core.readIndex(now(), call));
+    return number(reply -> ((Ready.ReadReply) reply).index(), call -> core.readIndex(context.now(), call));
   }
 
   public Future<InstallSnapshotResponse> snapshot(LongConsumer input) {
@@ -69,7 +69,8 @@ public final class PendingReplies implements Feature {
 
   /** A request of an operator. */
   public Future<Buffer> operation(CommandRequest.Kind kind, Buffer body) {
-    return number(reply -> ((Ready.OperationReply) reply).result(), call -> core.receive(now(), call, kind, body));
+    return number(reply -> ((Ready.OperationReply) reply).result(),
+      call -> core.receive(context.now(), call, kind, body));
   }
 
   private <T> Future<T> number(Function<Ready.Reply, T> answer, LongConsumer input) {
@@ -79,10 +80,6 @@ public final class PendingReplies implements Feature {
     input.accept(number);
     context.wake();
     return promise.future();
-  }
-
-  private long now() {
-    return context.env().now();
   }
 
   @Override

@@ -105,7 +105,7 @@ public final class Commands implements Feature, RequestTable.Performer {
       () -> command && machine.isUrgent(request.body()));
     // The leader writes the time into the command, so it needs a copy of its own.
     Promise<Buffer> outcome = context.env().promise();
-    perform(context.env().now(), request.kind(), command ? request.body().copy() : request.body(), request.hops(),
+    perform(context.now(), request.kind(), command ? request.body().copy() : request.body(), request.hops(),
       outcome);
     return limits.hold(request.body(), outcome.future());
   }

@@ -67,7 +67,7 @@ public final class Events implements Feature {
     this.causes = causes;
     this.id = context.options().getNodeId();
     this.timeout = context.options().getMaxElectionTimeout();
-    this.catchUp = new CatchUpTracker(context.env().now(), timeout);
+    this.catchUp = new CatchUpTracker(context.now(), timeout);
   }
 
   @Override
@@ -104,11 +104,11 @@ public final class Events implements Feature {
       return;
     }
     boolean leaderless = state.leaderId().isEmpty() && !state.configuration().members().isEmpty();
-    isolatedFrom = leaderless ? Math.min(isolatedFrom, context.env().now() + timeout) : Long.MAX_VALUE;
+    isolatedFrom = leaderless ? Math.min(isolatedFrom, context.now() + timeout) : Long.MAX_VALUE;
     if (core.members().removed()) {
       removed = true;
       report(new Removed(id));
-    } else if (isolated != (leaderless && context.env().now() >= isolatedFrom)) {
+    } else if (isolated != (leaderless && context.now() >= isolatedFrom)) {
       isolated = !isolated;
       report(new Isolated(id, isolated));
     }
@@ -148,7 +148,7 @@ public final class Events implements Feature {
   /** The health of the node, with the figures of the other features. */
   public NodeVitals vitals(RequestLimits requests, long appliedEntries, List<NodeVitals.SnapshotTransfer> transfers) {
     NodeState state = announcer.latest();
-    long now = context.env().now();
+    long now = context.now();
     catchUp.see(now, state);
     return new NodeVitals(state, catchUp.leaderlessMillis(now, state), timeout, catchUp.caughtUp(),
       catchUp.leaderCommit(state), core.diskStalled(), core.appliedState().failedAt(), snapshotTrouble, requests.open(),

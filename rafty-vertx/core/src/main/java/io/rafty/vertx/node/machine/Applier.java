@@ -80,9 +80,8 @@ public final class Applier implements Feature {
     this.failedMachine = new FailedMachine(context, core.appliedState(), core.state().lastIndex(),
       core.state().configuration().skipped(), this::machineFailed);
     this.digests = new Digests(context);
-    this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots,
-      commands::handOver);
-    this.blocked = new BlockedApply(context, context.lines()::advise);
+    this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots, commands);
+    this.blocked = new BlockedApply(context);
     this.appliedTo = core.lastApplied();
     this.apply = () -> context.machine().apply(applying.index(), applying.data());
   }
@@ -106,7 +105,7 @@ public final class Applier implements Feature {
 
   @Override
   public void tick(long now) {
-    check.tick(now, core.followers());
+    check.tick(now);
   }
 
   /** Answers the leader, which compares the replicas. */

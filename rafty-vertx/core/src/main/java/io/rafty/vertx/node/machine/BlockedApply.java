@@ -1,8 +1,6 @@
 package io.rafty.vertx.node.machine;
 
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
-import java.util.function.Consumer;
 
 /**
  * Warns of an {@code apply} that holds the node's thread for so long that it may cause an election. Reading the clock
@@ -14,9 +12,8 @@ final class BlockedApply {
   private static final long LEAST_MILLIS = 250;
   private static final long QUIET_MILLIS = 10_000;
 
-  private final Env env;
+  private final NodeContext context;
   private final long limit;
-  private final Consumer<String> advise;
   private boolean suspicious;
   private boolean timesEach;
   private long runBegan;
@@ -24,22 +21,21 @@ final class BlockedApply {
   private long first;
   private long quietUntil = Long.MIN_VALUE;
 
-  BlockedApply(NodeContext context, Consumer<String> advise) {
-    this.env = context.env();
+  BlockedApply(NodeContext context) {
+    this.context = context;
     this.limit = Math.max(LEAST_MILLIS, context.options().getMinElectionTimeout() / 2);
-    this.advise = advise;
   }
 
   /** So many entries, from {@code index} on, are about to be applied without a pause. */
   void runBegins(long index, int entries) {
     timesEach = suspicious || entries <= SHORT_RUN;
     first = index;
-    runBegan = timesEach ? 0 : env.now();
+    runBegan = timesEach ? 0 : context.now();
   }
 
   void callBegins() {
     if (timesEach) {
-      callBegan = env.now();
+      callBegan = context.now();
     }
   }
 
@@ -56,13 +52,13 @@ final class BlockedApply {
   }
 
   private void check(long began, long from, long to) {
-    long now = env.now();
+    long now = context.now();
     if (now - began >= limit && now >= quietUntil) {
       suspicious = true;
       quietUntil = timesEach ? now + QUIET_MILLIS : now;
-      advise.accept("apply of " + (from >= to ? "entry " + from : "entries " + from + " to " + to) + " blocked the"
-        + " event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: move slow work"
-        + " to executeBlocking, unless the whole process was paused");
+      context.lines().advise("apply of " + (from >= to ? "entry " + from : "entries " + from + " to " + to)
+        + " blocked the event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: move"
+        + " slow work to executeBlocking, unless the whole process was paused");
     }
   }
 }

@@ -50,7 +50,7 @@ final class Digests {
   boolean dueBefore(LogEntry entry) {
     return !names.isEmpty() && entry.type() == EntryType.COMMAND
       && machine.timeOf(entry.data()) / period > machine.time() / period && possibleAt(entry.index() - 1)
-      && context.env().now() >= nextInLog;
+      && context.now() >= nextInLog;
   }
 
   private boolean possibleAt(long index) {
@@ -59,13 +59,13 @@ final class Digests {
 
   /** Takes the digest that {@link #dueBefore} has asked for. Never fails. */
   Future<Void> takeBefore(LogEntry entry) {
-    nextInLog = context.env().now() + period / 2;
+    nextInLog = context.now() + period / 2;
     return take(entry.index() - 1);
   }
 
   /** The recent digests. A second call at the same entry shows that the cluster is idle. */
   Map<DigestKey, Long> recent(long lastApplied) {
-    wanted = askedAt == lastApplied && !isSettled(lastApplied) && context.env().now() >= nextWhenIdle;
+    wanted = askedAt == lastApplied && !isSettled(lastApplied) && context.now() >= nextWhenIdle;
     askedAt = lastApplied;
     return new LinkedHashMap<>(recent);
   }
@@ -87,19 +87,19 @@ final class Digests {
     if (!due) {
       return Future.succeededFuture();
     }
-    nextWhenIdle = context.env().now() + period;
+    nextWhenIdle = context.now() + period;
     return take(lastApplied);
   }
 
   private Future<Void> take(long index) {
-    long began = context.env().now();
+    long began = context.now();
     Map<String, Future<OptionalLong>> asked = new LinkedHashMap<>();
     names.forEach(name -> asked.put(name, NodeContext.safely(machines.named(name)::stateDigest)));
     Promise<Void> taken = context.env().promise();
     Runnable end = () -> {
       lastIndex = index;
       asked.forEach((name, digest) -> keep(new DigestKey(index, name, machines.named(name).machineVersion()), digest));
-      period = SECOND * Long.highestOneBit(2 * (PERIODS_PER_DIGEST * (context.env().now() - began) / SECOND) + 1);
+      period = SECOND * Long.highestOneBit(2 * (PERIODS_PER_DIGEST * (context.now() - began) / SECOND) + 1);
       taken.complete();
     };
     if (asked.values().stream().allMatch(Future::isComplete)) {

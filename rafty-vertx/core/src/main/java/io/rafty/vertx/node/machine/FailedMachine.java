@@ -44,7 +44,7 @@ final class FailedMachine {
    * the node stops, so that a new process can try again, but only once for each command.
    */
   void begin(long index, Throwable failure) {
-    state.fail(context.env().now(), index, failure.toString());
+    state.fail(context.now(), index, failure.toString());
     if (OutdatedException.causes(failure)) {
       state.failAt(index, "the state machine has failed at entry " + index + " (" + failure.getMessage()
         + "): upgrade this server", Cure.UPGRADE);

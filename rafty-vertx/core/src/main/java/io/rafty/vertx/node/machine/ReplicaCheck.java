@@ -1,11 +1,12 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.NodeVitals.Follower;
 import io.rafty.vertx.divergence.Comparison;
 import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.divergence.RunningChecksum;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.Commands;
 import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.snapshots.Snapshots;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
@@ -46,7 +46,7 @@ final class ReplicaCheck {
   private final Events events;
   private final FailedMachine failedMachine;
   private final Snapshots snapshots;
-  private final Consumer<String> handOver;
+  private final Commands commands;
   /** The latest fingerprints of the other members, as long as any server differs. */
   private Map<String, Fingerprint> others = new HashMap<>();
   private List<String> live = List.of();
@@ -59,7 +59,7 @@ final class ReplicaCheck {
   private boolean told;
 
   ReplicaCheck(NodeContext context, RaftCore core, Digests digests, Inspection inspection, Events events,
-               FailedMachine failedMachine, Snapshots snapshots, Consumer<String> handOver) {
+               FailedMachine failedMachine, Snapshots snapshots, Commands commands) {
     this.context = context;
     this.core = core;
     this.checksum = context.machine().checksum();
@@ -68,7 +68,7 @@ final class ReplicaCheck {
     this.events = events;
     this.failedMachine = failedMachine;
     this.snapshots = snapshots;
-    this.handOver = handOver;
+    this.commands = commands;
     inspection.show(this::describe);
   }
 
@@ -133,10 +133,10 @@ final class ReplicaCheck {
 
   /** A leader that differs would answer most callers, and pass its state on to new servers and into backups. */
   private void yieldTo(SortedMap<String, Long> diverged) {
-    if (context.env().now() >= nextHandOver) {
-      nextHandOver = context.env().now() + HAND_OVER_PAUSE * context.options().getMaxElectionTimeout();
+    if (context.now() >= nextHandOver) {
+      nextHandOver = context.now() + HAND_OVER_PAUSE * context.options().getMaxElectionTimeout();
       live.stream().filter(id -> others.containsKey(id) && !diverged.containsKey(id))
-        .filter(core.state().configuration()::isVoter).findFirst().ifPresent(handOver);
+        .filter(core.state().configuration()::isVoter).findFirst().ifPresent(commands::handOver);
     }
   }
 
@@ -155,8 +155,8 @@ final class ReplicaCheck {
     return due ? next : Long.MAX_VALUE;
   }
 
-  void tick(long now, List<NodeVitals.Follower> followers) {
-    List<String> alive = followers.stream().filter(NodeVitals.Follower::alive).map(NodeVitals.Follower::id).toList();
+  void tick(long now) {
+    List<String> alive = core.followers().stream().filter(Follower::alive).map(Follower::id).toList();
     if (!alive.equals(live)) {
       live = alive;
       agreedAt = 0;

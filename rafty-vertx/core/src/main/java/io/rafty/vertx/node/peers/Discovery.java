@@ -24,7 +24,7 @@ final class Discovery {
   Discovery(NodeContext context, PeersProvider provider, Consumer<List<String>> found) {
     this.context = context;
     this.provider = provider;
-    this.next = context.env().now();
+    this.next = context.now();
     this.patience = next;
     this.found = found;
   }

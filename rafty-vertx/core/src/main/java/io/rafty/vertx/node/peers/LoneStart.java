@@ -45,7 +45,7 @@ final class LoneStart {
     this.core = core;
     this.peerCache = peerCache;
     this.idleLeaders = idleLeaders.filter(any -> context.env().greets());
-    this.began = context.env().now();
+    this.began = context.now();
   }
 
   void begin() {
@@ -70,7 +70,7 @@ final class LoneStart {
   }
 
   private boolean mayBeCalled() {
-    long now = context.env().now();
+    long now = context.now();
     long heartbeats = (now - began) / options.getHeartbeatInterval();
     return heartbeats < HEARTBEATS || (asking && now - askedAt <= options.getMaxElectionTimeout())
       || (heartbeats < HEARTBEATS + options.getIdleSlowdown() && idleLeaders.orElseThrow().getAsBoolean());
@@ -79,7 +79,7 @@ final class LoneStart {
   /** Discovery has returned these addresses. */
   void discovered(List<String> addresses) {
     discovered = addresses;
-    core.seeds(context.env().now(), Stream.concat(discovered.stream(), learned.stream()).toList());
+    core.seeds(context.now(), Stream.concat(discovered.stream(), learned.stream()).toList());
   }
 
   /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
@@ -91,7 +91,7 @@ final class LoneStart {
 
   /** Only an introduction has its sender's address. It does not say whom it is for, so the sender is asked. */
   void introduced(JoinRequest request) {
-    long now = context.env().now();
+    long now = context.now();
     if (request.clusterId().equals(ClusterCheck.NO_SUCH_CLUSTER) || !isForeign(request.clusterId())
       || now - askedAt < options.getHeartbeatInterval()) {
       return;

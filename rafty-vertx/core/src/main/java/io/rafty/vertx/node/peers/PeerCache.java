@@ -2,10 +2,10 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +26,9 @@ public final class PeerCache {
       this.peer = peer;
     }
 
-    /** Closes the connection. Nothing depends on it any more, so exceptions and failures are ignored. */
+    /** Closes the connection. Nothing depends on it any more, so failures are ignored. */
     private Future<Void> close() {
-      try {
-        return peer.close();
-      } catch (RuntimeException | Error e) {
-        return Future.failedFuture(e);
-      }
+      return NodeContext.safely(peer::close);
     }
   }
 
@@ -76,13 +72,9 @@ public final class PeerCache {
       .map(each -> each.getKey() + ": " + each.getValue().trouble);
   }
 
-  /** Passes the hint on if there is a peer at this address. Its exceptions are ignored. */
+  /** Passes the hint on if there is a peer at this address. */
   void heardFrom(String address) {
-    try {
-      Optional.ofNullable(connections.get(address)).ifPresent(connection -> connection.peer.heardFrom());
-    } catch (RuntimeException | Error e) {
-      // the peer connects after its pause
-    }
+    Optional.ofNullable(connections.get(address)).ifPresent(known -> NodeContext.quietly(known.peer::heardFrom));
   }
 
   /** Closes connections that were not used since {@code time}. */
@@ -106,8 +98,7 @@ public final class PeerCache {
 
   /** Closes all connections. */
   public Future<Void> close() {
-    List<Future<Void>> closing = new ArrayList<>();
-    connections.values().forEach(connection -> closing.add(connection.close()));
+    List<Future<Void>> closing = connections.values().stream().map(Connection::close).toList();
     connections.clear();
     return Future.join(closing).<Void>mapEmpty().otherwiseEmpty();
   }

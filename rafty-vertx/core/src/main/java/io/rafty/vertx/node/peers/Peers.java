@@ -119,11 +119,7 @@ public final class Peers implements Feature {
       call(() -> peerCache.at(join.address(), env.now()).join(join.message().withApplication(application)),
         response -> core.answered(env.now(), join, response), () -> core.lost(env.now(), join));
     } else if (message instanceof Ready.WarmUp way) {
-      // opens a connection early; exceptions and failures are ignored
-      NodeContext.safely(() -> {
-        peerCache.at(way.address(), env.now()).warmUp();
-        return Future.succeededFuture();
-      });
+      NodeContext.quietly(() -> peerCache.at(way.address(), env.now()).warmUp());
     }
   }
 

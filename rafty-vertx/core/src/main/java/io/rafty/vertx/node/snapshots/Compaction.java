@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Decides how far the log is compacted after a snapshot. Entries between the last two snapshots are kept, so that a
@@ -31,7 +30,7 @@ final class Compaction {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final Supplier<Optional<SnapshotTransfer>> oldestUnderWay;
+  private final SnapshotSender sender;
   private final LongSupplier appliedBytes;
   private final Deque<Taken> snapshots = new ArrayDeque<>();
   /** How many entries the slowest follower lacked at the last snapshot, if it held the log back. */
@@ -42,11 +41,11 @@ final class Compaction {
   /** As measured after the previous snapshot. */
   private long freeBytes = Long.MAX_VALUE;
 
-  Compaction(NodeContext context, RaftCore core, Optional<SnapshotMeta> newest,
-             Supplier<Optional<SnapshotTransfer>> oldestUnderWay, LongSupplier appliedBytes) {
+  Compaction(NodeContext context, RaftCore core, Optional<SnapshotMeta> newest, SnapshotSender sender,
+             LongSupplier appliedBytes) {
     this.context = context;
     this.core = core;
-    this.oldestUnderWay = oldestUnderWay;
+    this.sender = sender;
     this.appliedBytes = appliedBytes;
     newest.ifPresent(this::add);
   }
@@ -80,7 +79,7 @@ final class Compaction {
     long last = newest();
     long growth = snapshots.isEmpty() ? 0 : appliedBytes.getAsLong() - snapshots.getLast().appliedBytes();
     add(meta);
-    Optional<SnapshotTransfer> underWay = oldestUnderWay.get();
+    Optional<SnapshotTransfer> underWay = sender.oldest();
     underWay.ifPresent(transfer -> sentBytes = transfer.ofBytes());
     long needed = Math.min(core.laggard(), underWay.map(SnapshotTransfer::index).orElse(Long.MAX_VALUE));
     long lacks = needed < last ? meta.lastIncludedIndex() - needed : Long.MAX_VALUE;

@@ -43,7 +43,6 @@ final class Delivery {
   private record Question(long sentAt, long had, long end, int attempt) {
   }
 
-  private final Env env;
   private final NodeContext context;
   private final RaftOptions options;
   private final SnapshotProtocol protocol;
@@ -78,7 +77,6 @@ final class Delivery {
    */
   Delivery(NodeContext context, SnapshotProtocol protocol, Peers peers, Ready.Install install,
            SnapshotStore.Reader reader, Runnable installed, Consumer<Delivery> ended) {
-    this.env = context.env();
     this.context = context;
     this.options = context.options();
     this.protocol = protocol;
@@ -88,7 +86,7 @@ final class Delivery {
     this.installed = installed;
     this.ended = ended;
     this.window = new Window(options);
-    this.began = env.now();
+    this.began = context.now();
     this.lastProgress = began;
   }
 
@@ -107,11 +105,11 @@ final class Delivery {
     }
     if (!protocol.wanted(install)) {
       end();
-    } else if (env.now() - lastProgress > PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout()) {
+    } else if (context.now() - lastProgress > PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout()) {
       giveUp();
     } else {
       timer = context.after(options.getHeartbeatInterval(), this::watch);
-      if (!agreed || window.asks(env.now()) || (next == reader.size() && inFlight.isEmpty())) {
+      if (!agreed || window.asks(context.now()) || (next == reader.size() && inFlight.isEmpty())) {
         send(Buffer.buffer());
       }
     }
@@ -122,7 +120,7 @@ final class Delivery {
       || inFlight.size() >= trust / TRUST || next - stored >= mostBytes() || !protocol.wanted(install)) {
       return;
     }
-    long early = began + sent * 1000 / options.getSnapshots().getMaxBytesPerSecond() - env.now();
+    long early = began + sent * 1000 / options.getSnapshots().getMaxBytesPerSecond() - context.now();
     if (early > 0) {
       pausing = true;
       context.after(early, () -> {
@@ -153,7 +151,7 @@ final class Delivery {
     if (over) {
       reader.close();
     } else if (agreed && offset == next) {
-      inFlight.add(new Chunk(offset + data.length(), window.sent(env.now(), data.length())));
+      inFlight.add(new Chunk(offset + data.length(), window.sent(context.now(), data.length())));
       send(data);
     }
     fill();
@@ -162,7 +160,7 @@ final class Delivery {
   private void send(Buffer data) {
     long offset = next;
     long end = offset + data.length();
-    Question question = new Question(env.now(), stored, end, attempt);
+    Question question = new Question(context.now(), stored, end, attempt);
     next = end;
     sent += data.length();
     peers.install(install, protocol.piece(install, reader.meta(), offset, data, agreed && end == reader.size()),
@@ -174,12 +172,12 @@ final class Delivery {
   }
 
   private void answered(InstallSnapshotResponse response, Question question) {
-    protocol.answered(env.now(), install, response);
+    protocol.answered(context.now(), install, response);
     if (over) {
       return;
     }
     if (response.installed()) {
-      protocol.delivered(env.now(), install, reader.meta());
+      protocol.delivered(context.now(), install, reader.meta());
       installed.run();
       end();
     } else if (response.offset() < question.had()) {
@@ -189,7 +187,7 @@ final class Delivery {
       advanceTo(Math.min(response.offset(), reader.size()));
       if (question.attempt() == attempt && !agreed) {
         agreed = true;
-        window.arrived(env.now(), window.sent(question.sentAt(), 0));
+        window.arrived(context.now(), window.sent(question.sentAt(), 0));
       } else if (question.attempt() == attempt && stored < question.end()) {
         dropped();
       }
@@ -201,10 +199,10 @@ final class Delivery {
     if (offset > stored) {
       stored = offset;
       next = Math.max(next, offset);
-      lastProgress = env.now();
+      lastProgress = context.now();
     }
     while (!inFlight.isEmpty() && inFlight.element().end() <= stored) {
-      window.arrived(env.now(), inFlight.remove().flight());
+      window.arrived(context.now(), inFlight.remove().flight());
       trust = Math.min(trust + 1, MOST_CHUNKS * TRUST);
     }
   }
@@ -228,7 +226,7 @@ final class Delivery {
   }
 
   private void giveUp() {
-    protocol.undelivered(env.now(), install);
+    protocol.undelivered(context.now(), install);
     end();
   }
 

@@ -2,7 +2,6 @@ package io.rafty.vertx.node.snapshots;
 
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.message.InstallSnapshot;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.SessionMachine;
@@ -36,7 +35,6 @@ final class SnapshotReceiver {
   private record Waiting(long call, InstallSnapshot piece) {
   }
 
-  private final Env env;
   private final NodeContext context;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private final RaftCore core;
@@ -51,7 +49,6 @@ final class SnapshotReceiver {
 
   SnapshotReceiver(NodeContext context, RaftCore core, SnapshotTaker taker, Snapshots owner) {
     this.context = context;
-    this.env = context.env();
     this.store = context.store();
     this.core = core;
     this.taker = taker;
@@ -62,8 +59,8 @@ final class SnapshotReceiver {
   void receive(long call, InstallSnapshot piece) {
     if (busy && waiting.size() < Delivery.MOST_CHUNKS) {
       waiting.add(new Waiting(call, piece));
-    } else if (core.snapshots().receive(env.now(), call, piece)) {
-      accept(env.now(), call, piece);
+    } else if (core.snapshots().receive(context.now(), call, piece)) {
+      accept(call, piece);
     }
   }
 
@@ -75,12 +72,12 @@ final class SnapshotReceiver {
     context.wake();
   }
 
-  private void accept(long now, long call, InstallSnapshot piece) {
+  private void accept(long call, InstallSnapshot piece) {
     if (unable) {
       core.snapshots().refuse(call, "this server could not store the snapshot: retry later");
       return;
     }
-    lastPiece = now;
+    lastPiece = context.now();
     boolean same = incoming.filter(begun -> begun.continuedBy(piece)).isPresent();
     if (store == SnapshotStore.none()) {
       core.snapshots().refuse(call, "this server has no snapshot store");

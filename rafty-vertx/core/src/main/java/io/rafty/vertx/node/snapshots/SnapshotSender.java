@@ -3,7 +3,6 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.protocol.RaftCore;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -26,27 +24,20 @@ import java.util.stream.Stream;
 final class SnapshotSender {
 
   private final NodeContext context;
-  private final Env env;
   private final RaftOptions options;
   private final RaftCore core;
   private final SnapshotStore store;
   private final Peers peers;
   private final SnapshotTaker taker;
-  private final LongPredicate whole;
+  private final Snapshots owner;
   private final List<Delivery> deliveries = new ArrayList<>();
   private final List<Delivery> copies = new ArrayList<>();
   private final Map<ServerId, Long> copiedAt = new HashMap<>();
 
-  /**
-   * Creates a sender.
-   *
-   * @param whole tells whether the snapshot up to an entry contains all states
-   */
-  SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, LongPredicate whole) {
+  SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, Snapshots owner) {
     this.context = context;
     this.taker = taker;
-    this.whole = whole;
-    this.env = context.env();
+    this.owner = owner;
     this.options = context.options();
     this.store = context.store();
     this.core = core;
@@ -81,7 +72,7 @@ final class SnapshotSender {
         throw new IllegalStateException("the log begins after entry " + core.snapshots().baseIndex()
           + ", but there is no snapshot");
       }
-      if (whole.test(found.get().meta().lastIncludedIndex())) {
+      if (owner.isWhole(found.get().meta().lastIncludedIndex())) {
         deliver(deliveries, install, found.get(), () -> { });
       } else {
         found.get().close();
@@ -102,7 +93,7 @@ final class SnapshotSender {
     Future<SnapshotStore.Reader> taken = taker.request();
     context.back(taken, reader -> deliver(deliveries, install, reader, () -> { }), failed ->
       context.after(Delivery.PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout(), () -> {
-        core.snapshots().undelivered(env.now(), install);
+        core.snapshots().undelivered(context.now(), install);
         context.wake();
       }));
   }

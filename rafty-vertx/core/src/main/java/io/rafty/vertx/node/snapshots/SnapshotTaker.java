@@ -13,8 +13,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Takes snapshots of the state machine, one at a time and chunk by chunk, while commands go on (Raft paper, section 7;
@@ -187,9 +185,8 @@ final class SnapshotTaker {
 
   private void copy(SnapshotMeta meta, ChunkSource chunks, SnapshotStore.Writer writer) {
     if (yielding.isPresent()) {
-      close();
       waiting.addAll(take(served));
-      ask(writer::abort, aborted -> end());
+      abort(writer, this::end);
       return;
     }
     Future<Optional<Buffer>> next = NodeContext.safely(chunks::next);
@@ -200,10 +197,7 @@ final class SnapshotTaker {
         // commands and heartbeats get their turn between two chunks
         context.ask(() -> writer.write(chunk.get()),
           written -> context.later(() -> copy(meta, chunks, writer)),
-          cause -> {
-            close();
-            ask(writer::abort, aborted -> giveUp(cause));
-          });
+          cause -> abort(writer, () -> giveUp(cause)));
       } else {
         close();
         context.ask(writer::commit, durable -> {
@@ -211,12 +205,9 @@ final class SnapshotTaker {
           owner.taken(meta);
           end();
           take(served).forEach(this::give);
-        }, cause -> ask(writer::abort, aborted -> giveUp(cause)));
+        }, cause -> abort(writer, () -> giveUp(cause)));
       }
-    }, cause -> {
-      close();
-      ask(writer::abort, aborted -> machineFailed(cause));
-    });
+    }, cause -> abort(writer, () -> machineFailed(cause)));
   }
 
   /** Closes the chunks: at the end, after a failure, or because the node stops. */
@@ -254,8 +245,9 @@ final class SnapshotTaker {
     end();
   }
 
-  private <T> void ask(Supplier<Future<T>> question, Consumer<T> answer) {
-    context.demand(question, answer, "a snapshot could not be taken");
+  private void abort(SnapshotStore.Writer writer, Runnable then) {
+    close();
+    context.demand(writer::abort, aborted -> then.run(), "a snapshot could not be taken");
   }
 
   /** Runs {@code work}, which writes a leader's snapshot, once no other one is being written. */

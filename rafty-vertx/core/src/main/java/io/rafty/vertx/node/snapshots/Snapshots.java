@@ -44,9 +44,9 @@ public final class Snapshots implements Feature {
     this.replies = replies;
     this.events = events;
     this.taker = new SnapshotTaker(context, core, this);
-    this.sender = new SnapshotSender(context, core, peers, taker, this::isWhole);
+    this.sender = new SnapshotSender(context, core, peers, taker, this);
     this.receiver = new SnapshotReceiver(context, core, taker, this);
-    this.compaction = new Compaction(context, core, newest, sender::oldest, () -> appliedBytes);
+    this.compaction = new Compaction(context, core, newest, sender, () -> appliedBytes);
     if (newest.isPresent()) {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
       taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
@@ -93,7 +93,8 @@ public final class Snapshots implements Feature {
     events.snapshotsFail(what + ", so the log keeps growing: " + why);
   }
 
-  private boolean isWhole(long index) {
+  /** Whether the snapshot up to an entry contains all states. */
+  boolean isWhole(long index) {
     return index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole());
   }
 
@@ -143,10 +144,7 @@ public final class Snapshots implements Feature {
   @Override
   public void abandon(String why) {
     failRequests(new RejectedException(RejectedException.Reason.STOPPED, why));
-    NodeContext.safely(() -> {
-      taker.close();
-      return Future.succeededFuture();
-    });
+    NodeContext.quietly(taker::close);
   }
 
   /** Snapshots that this server is sending or receiving. */

@@ -55,7 +55,7 @@ final class SnapshotMutations {
       edit("A full disk of snapshots stops the server", "Section 7", "node/snapshots/Snapshots",
         "if (!SnapshotStore.mayWorkLater(cause)) {", "if (true) {", "fail stop").byScenario("full-snapshot-disk"),
       edit("A snapshot that could not be stored shortens the log", "Section 7", "node/snapshots/SnapshotTaker",
-        "}, cause -> ask(writer::abort, aborted -> giveUp(cause)));",
+        "}, cause -> abort(writer, () -> giveUp(cause)));",
         "}, cause -> {\n          owner.taken(meta);\n          end();\n        });", "fail stop")
         .byScenario("full-snapshot-disk"),
       edit("A snapshot is believed after a failed fsync", "fsyncgate", "log/SnapshotWriter",
