@@ -228,7 +228,7 @@ final class ClientExchange {
   private void flush() {
     if (open && !over && out.length() > 0 && !request.writeQueueFull()) {
       Buffer turn = out;
-      out = Frames.next(Math.min(SMALL, turn.length()));
+      out = Frames.next(turn.length() > SMALL ? 0 : turn.length());
       lastWritten = lastId;
       request.write(turn);
     }

@@ -23,6 +23,8 @@ public final class Leadership {
   private Optional<Transfer> transfer = Optional.empty();
   private long lastTick;
   private boolean news;
+  /** Whether this server votes in the configuration in force. Each command asks. */
+  private boolean votes;
   private final Quiescence quiescence;
   private final CommitNotice notice;
   private final Storing storing;
@@ -122,7 +124,7 @@ public final class Leadership {
 
   /** True while nothing may be appended, except to change the leader. A witness or non-voter only hands over. */
   public boolean yielding() {
-    return transferring() || replica.options().isWitness() || !replica.configuration().isVoter(replica.selfId());
+    return transferring() || replica.options().isWitness() || !votes;
   }
 
   /** Time has passed. A transfer that took too long is given up, and requests are accepted again (section 3.10). */
@@ -134,7 +136,7 @@ public final class Leadership {
 
   /** True if the leader must step down, because its removal is committed (dissertation, section 4.2.2). */
   public boolean removed() {
-    return !replica.configuration().isVoter(replica.selfId())
+    return !votes
       && replica.membership().index() <= replica.commitIndex();
   }
 
@@ -321,6 +323,7 @@ public final class Leadership {
   }
 
   private void followConfiguration() {
+    votes = replica.configuration().isVoter(replica.selfId());
     followers.follow(established());
     advanceCommitIndex();
   }
