@@ -310,7 +310,9 @@ class RaftClientTest {
     RaftClient client = client(only(silent.actualPort()).setRequestTimeout(3_600_000).setAttemptTimeout(3_600_000)
       .setMaxConcurrentRequests(2));
     Future<Buffer> open = client.request(Buffer.buffer("x"));
-    failure(UnknownOutcomeException.class, client.within(50).request(Buffer.buffer("x")));
+    // one that ends before there is a connection is rejected
+    Waiting.until("a call that was sent times out", () -> await(client.within(50).request(Buffer.buffer("x"))
+      .transform(end -> Future.succeededFuture(end.cause()))) instanceof UnknownOutcomeException);
     Future<Buffer> second = client.request(Buffer.buffer("x"));
     assertEquals(Reason.OVERLOADED, failure(RejectedException.class, client.request(Buffer.buffer("x"))).reason());
     await(client.close());
