@@ -138,6 +138,34 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+                <configuration>
+                  <!-- the API as in the manual; as a module, Javadoc 17 fails on the hidden types that 'node' names -->
+                  <legacyMode>true</legacyMode>
+                  <sourcepath>${project.basedir}/src/main/java/io</sourcepath>
+                  <additionalDependencies>
+                    <additionalDependency>
+                      <groupId>io.rafty</groupId>
+                      <artifactId>${project.artifactId}</artifactId>
+                      <version>${project.version}</version>
+                    </additionalDependency>
+                  </additionalDependencies>
+                  <sourceFileIncludes>
+                    <include>rafty/vertx/*.java</include>
+                    <include>rafty/vertx/client/*.java</include>
+                    <include>rafty/vertx/cluster/*.java</include>
+                    <include>rafty/vertx/health/*.java</include>
+                    <include>rafty/vertx/http/*.java</include>
+                    <include>rafty/vertx/kv/*.java</include>
+                    <include>rafty/vertx/log/*.java</include>
+                    <include>rafty/vertx/message/*.java</include>
+                    <include>rafty/vertx/metrics/*.java</include>
+                    <include>rafty/vertx/page/*.java</include>
+                    <include>rafty/vertx/shared/*.java</include>
+                    <include>rafty/vertx/spi/*.java</include>
+                    <include>rafty/vertx/status/*.java</include>
+                    <include>rafty/vertx/testkit/*.java</include>
+                  </sourceFileIncludes>
+                </configuration>
               </execution>
             </executions>
           </plugin>
