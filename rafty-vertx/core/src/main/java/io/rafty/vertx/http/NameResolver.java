@@ -74,7 +74,12 @@ public final class NameResolver {
     }
     // before the caller's own timeout, which would hide the cause
     return ask(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3)).map(address ->
-      new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), address)));
+      new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), bracketed(address))));
+  }
+
+  /** Vert.x also reads the server of a request as the host of a URI. */
+  private static String bracketed(String address) {
+    return address.contains(":") ? "[" + address + "]" : address;
   }
 
   /** True if the host of a request has addresses, and this is none of them. */
@@ -94,7 +99,7 @@ public final class NameResolver {
   /** A request that was directed has found no connection. */
   void failed(RequestOptions directed) {
     if (directed.getServer() instanceof SocketAddress server) {
-      with(directed.getHost(), host -> host.failed(server.host()));
+      with(directed.getHost(), host -> host.failed(server.host().replaceAll("[\\[\\]]", "")));
     }
   }
 

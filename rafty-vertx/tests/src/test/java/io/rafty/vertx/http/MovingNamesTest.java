@@ -6,6 +6,7 @@ import static io.rafty.vertx.http.HttpWorld.awaitFailure;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
@@ -28,6 +29,7 @@ import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +107,15 @@ class MovingNamesTest {
     serve(NEW);
     dns.publish(NAME, NEW);
     reaches(peer, NEW);
+  }
+
+  @Test
+  void aPeerReachesANameThatHasOnlyAnIpv6Address() throws IOException {
+    assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null, "this machine has no IPv6");
+    serve("::1");
+    dns.publish(NAME, "::1");
+    Peer peer = peer();
+    until("the introduction arrives", () -> await(peer.join(JOIN).map(true).otherwise(false)));
   }
 
   @Test
