@@ -267,11 +267,17 @@
             </executions>
             <configuration>
               <crossModule>true</crossModule>
+              <!-- the unit tests of the protocol -->
+              <additionalClasspathElements>
+                <element>${project.basedir}/../core/target/test-classes</element>
+              </additionalClasspathElements>
               <targetClasses>
                 <param>io.rafty.vertx.protocol.*</param>
+                <param>io.rafty.vertx.quorum.*</param>
               </targetClasses>
               <targetTests>
                 <param>io.rafty.vertx.protocol.*Test</param>
+                <param>io.rafty.vertx.quorum.*Test</param>
                 <param>io.rafty.vertx.scenario.DeparturesCommitTest</param>
                 <param>io.rafty.vertx.scenario.DeparturesLogTest</param>
                 <param>io.rafty.vertx.scenario.DeparturesVotingTest</param>
@@ -283,7 +289,7 @@
               </excludedGroups>
               <!-- as an assert, an invariant that holds does nothing that a test could see -->
               <avoidCallsTo>
-                <param>io.rafty.vertx.protocol.Invariant</param>
+                <param>io.rafty.vertx.protocol.raft.Invariant</param>
               </avoidCallsTo>
               <threads>2</threads>
               <!-- a busy machine must not pass for a mutation that never ends -->
