@@ -100,11 +100,6 @@ public interface Env {
   /** The source of all randomness of the node. */
   RandomGenerator random();
 
-  /** Whether a starting node greets the others, to elect early. Not where a script picks leaders by their timeouts. */
-  default boolean greets() {
-    return true;
-  }
-
   /** Writes a line to the application's log. */
   default void log(Level level, String line, Optional<Throwable> cause) {
   }

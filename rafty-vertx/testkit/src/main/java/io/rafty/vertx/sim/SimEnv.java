@@ -14,24 +14,17 @@ public class SimEnv implements Env {
   private final World world;
   private final RandomGenerator random;
   private final SimClock clock;
-  private final boolean greets;
   private final Runnable afterTask;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private boolean running;
   private boolean paused;
   private boolean dead;
 
-  public SimEnv(World world, boolean greets, RandomGenerator random, SimClock clock, Runnable afterTask) {
+  public SimEnv(World world, RandomGenerator random, SimClock clock, Runnable afterTask) {
     this.world = world;
-    this.greets = greets;
     this.random = random;
     this.clock = clock;
     this.afterTask = afterTask;
-  }
-
-  @Override
-  public boolean greets() {
-    return greets;
   }
 
   @Override

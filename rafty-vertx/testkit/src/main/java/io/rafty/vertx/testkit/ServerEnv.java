@@ -16,7 +16,7 @@ final class ServerEnv extends SimEnv {
   private boolean crashed;
 
   ServerEnv(Simulation simulation, String id, RandomGenerator random) {
-    super(simulation.world(), true, random, new SimClock(simulation.world(), 1), () -> { });
+    super(simulation.world(), random, new SimClock(simulation.world(), 1), () -> { });
     this.simulation = simulation;
     this.id = id;
   }

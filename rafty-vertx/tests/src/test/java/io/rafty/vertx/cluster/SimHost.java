@@ -59,7 +59,7 @@ final class SimHost implements Host {
     this.fleet = fleet;
     this.owner = owner;
     this.clockError = random.nextLong(1000);
-    this.env = new SimEnv(fleet.world, true, random, new SimClock(fleet.world, random.nextDouble(0.99, 1.01)),
+    this.env = new SimEnv(fleet.world, random, new SimClock(fleet.world, random.nextDouble(0.99, 1.01)),
       afterTask);
   }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class PaceTest {
 
   private final World world = new World(1);
-  private final Pace pace = new Pace(new SimEnv(world, true, world.split(), new SimClock(world, 1), () -> { }),
+  private final Pace pace = new Pace(new SimEnv(world, world.split(), new SimClock(world, 1), () -> { }),
     new RaftOptions());
   private long applied;
 

@@ -44,7 +44,7 @@ public final class SimCluster {
   private boolean journals;
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
-  private boolean greets = true;
+  private boolean losesGreetings;
 
   private SimCluster(World world, RandomGenerator links) {
     this.world = world;
@@ -59,15 +59,15 @@ public final class SimCluster {
     return new SimCluster(world, world.split());
   }
 
-  /** The same for a script that relies on who campaigns when: servers that start wait for their election timeouts. */
+  /** The same for a script that relies on who campaigns when: greetings are lost, so timeouts decide. */
   public static SimCluster scripted(long seed) {
     SimCluster cluster = of(seed);
-    cluster.greets = false;
+    cluster.losesGreetings = true;
     return cluster;
   }
 
-  boolean greets() {
-    return greets;
+  boolean losesGreetings() {
+    return losesGreetings;
   }
 
   /** Creates a second cluster in the same world, with the same plant. Both use the same address space. */

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
@@ -136,7 +137,18 @@ final class SimPeer implements Peer {
 
   @Override
   public Future<JoinResponse> join(JoinRequest request) {
+    if (cluster.losesGreetings() && isGreeting(request)) {
+      return Future.failedFuture("the greeting is lost");
+    }
     return call(MessageKind.JOIN_REQUEST, MessageKind.JOIN_RESPONSE, request, RaftEndpoint::join);
+  }
+
+  /** A server that waits for nothing, as its note shows, or has just been founded, says that it knows no leader. */
+  private boolean isGreeting(JoinRequest request) {
+    NodeState state = from.state();
+    boolean justFounded = state.durableIndex() == 0 && state.lastIndex() == 1;
+    return !request.fresh() && !request.leaving() && !request.peers().isEmpty() && state.leaderId().isEmpty()
+      && (state.note().isEmpty() || justFounded);
   }
 
   @Override

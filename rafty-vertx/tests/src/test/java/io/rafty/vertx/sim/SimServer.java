@@ -212,7 +212,7 @@ public final class SimServer {
     lives++;
     running = true;
     RandomGenerator random = cluster.world().split("life " + id + " " + lives);
-    env = new SimEnv(cluster.world(), cluster.greets(), random, clock, () -> cluster.judges().changed(this));
+    env = new SimEnv(cluster.world(), random, clock, () -> cluster.judges().changed(this));
     machine = cluster.newMachine();
     Plant plant = cluster.plant();
     Disk disk = plant.disk(id, disks.log());

@@ -44,7 +44,7 @@ final class LoneStart {
     this.options = context.options();
     this.core = core;
     this.peerCache = peerCache;
-    this.idleLeaders = idleLeaders.filter(any -> context.env().greets());
+    this.idleLeaders = idleLeaders;
     this.began = context.now();
   }
 

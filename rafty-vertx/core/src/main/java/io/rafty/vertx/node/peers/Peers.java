@@ -80,9 +80,7 @@ public final class Peers implements Feature {
 
   /** The server can be reached from now on. */
   public void begin() {
-    if (env.greets()) {
-      core.members().greet();
-    }
+    core.members().greet();
     lone.begin();
   }
 
@@ -159,7 +157,7 @@ public final class Peers implements Feature {
       invitedSince = env.now();
       invited.clear();
     }
-    if (env.greets() && invited.add(address)) {
+    if (invited.add(address)) {
       core.members().introduceTo(address);
       context.wake();
     }
