@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * wait. With leases it always does: a server may have made a promise just before it stopped. A witness waits too:
  * it should lead only if no other server can, and the first entry does not say that it is one.
  *
- * <p>A server that greets also hurries its admission, and asks the others as soon as it misses its leader.
+ * <p>A server also hurries its admission, and asks the others as soon as it misses its leader.
  */
 public final class Greetings {
 
