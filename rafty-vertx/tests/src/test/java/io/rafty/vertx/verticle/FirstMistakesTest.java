@@ -17,9 +17,12 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
+import io.rafty.vertx.WrittenLog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
@@ -34,6 +37,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,6 +80,20 @@ class FirstMistakesTest {
     for (String peer : List.of("localhost:1,localhost:2", "http://localhost:1", "localhost")) {
       options.setPeers(List.of(peer));
       fails(vertx.deployVerticle(verticle(ECHO)), IllegalArgumentException.class, "'" + peer + "' is not an address");
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aServerWhoseNameOnlyItsOwnMachineReachesSaysSo() {
+    Vertx debian = Vertx.vertx(new VertxOptions().setAddressResolverOptions(
+      new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.1.1 a.test\n127.0.0.2 b.test"))));
+    try (WrittenLog log = WrittenLog.open()) {
+      options.setHost("a.test").setPeers(List.of("a.test:" + port, "b.test:" + port));
+      await(debian.deployVerticle(verticle(ECHO)));
+      until("it names the hosts file", () -> !log.with("the host 'a.test' is 127.0.1.1 here").isEmpty());
+    } finally {
+      await(debian.close());
     }
   }
 
