@@ -100,6 +100,12 @@ final class Survey {
     return running(id).filter(report -> report.failedAt() > 0).isPresent();
   }
 
+  /** True if the state machine of a follower could not take over soon. */
+  boolean appliesLate(String id) {
+    return leader.filter(report -> !report.id().equals(id)).isPresent()
+      && running(id).filter(report -> !report.caughtUp()).isPresent();
+  }
+
   boolean heard(String id) {
     return leader.filter(report -> report.id().equals(id) || report.hears().contains(id)).isPresent();
   }

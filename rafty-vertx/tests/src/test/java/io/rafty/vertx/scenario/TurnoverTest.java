@@ -196,4 +196,17 @@ class TurnoverTest {
     assertTrue(messages.get() <= heartbeats, messages + " messages");
     run.leave(run.members());
   }
+
+  @Test
+  void aServerThatLeavesRightAfterLosingItsDiskTakesItsOldMembershipAlong() {
+    SimCluster cluster = SimCluster.of(1).start("1", "2", "3");
+    cluster.run(5_000);
+    SimServer leader = cluster.leader().orElseThrow();
+    SimServer wiped = cluster.server(leader.id().equals("1") ? "2" : "1");
+    wiped.wipe();
+    wiped.start();
+    cluster.run(300);
+    cluster.await(wiped.leave(10_000));
+    assertEquals(Optional.empty(), leader.state().configuration().member(wiped.id()));
+  }
 }

@@ -1,6 +1,8 @@
 package io.rafty.vertx.sim;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code -Drafty.sim.field.seeds=N} seeds of {@link FieldRun}. */
 class FieldTest {
@@ -13,5 +15,12 @@ class FieldTest {
   @Test
   void aLoadBeyondTheLinksIsAnsweredAtTheirSpeed() {
     FieldRun.run(18, Plant.NONE);
+  }
+
+  /** A leader that hangs behind a full link, and two followers that hang. Few seeds lead there. */
+  @ParameterizedTest
+  @ValueSource(longs = {198, 207})
+  void alsoWhereStateMachinesHang(long seed) {
+    FieldRun.run(seed, Plant.NONE);
   }
 }

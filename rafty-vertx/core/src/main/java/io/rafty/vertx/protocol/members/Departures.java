@@ -24,7 +24,7 @@ final class Departures {
   /** The most requests that wait. The others are told to ask again. */
   private static final int MOST_WAITING = 4096;
 
-  private record Waiting(long call, ServerId server, long since) {
+  private record Waiting(long call, ServerId server, String address, long since) {
   }
 
   private final Replica replica;
@@ -44,7 +44,7 @@ final class Departures {
     return request.leaving() && (request.fresh() || request.clusterId().equals(replica.clusterId()))
       && !server.equals(replica.self()) && waiting.size() < MOST_WAITING
       && replica.member(server).map(replica.membership()::addressOf).map(request.address()::equals).orElse(true)
-      && waiting.add(new Waiting(call, server, replica.now()));
+      && waiting.add(new Waiting(call, server, request.address(), replica.now()));
   }
 
   /** True if a server wants to leave. */
@@ -66,14 +66,22 @@ final class Departures {
 
   /** Servers that leave while they join. The log must name them, or a late copy of their request could admit them. */
   List<ServerId> neverAdmitted() {
-    return waiting.stream().map(Waiting::server).filter(server -> replica.member(server).isEmpty()).distinct()
-      .limit(Configuration.MOST_REMOVED).toList();
+    return waiting.stream().filter(each -> earlierLife(each).isEmpty()).map(Waiting::server)
+      .filter(server -> replica.member(server).isEmpty()).distinct().limit(Configuration.MOST_REMOVED).toList();
+  }
+
+  /** The member that a server was before it lost its disk. It goes first, or nobody would ever remove it. */
+  private Optional<ServerId> earlierLife(Waiting leaver) {
+    return replica.configuration().member(leaver.server().name())
+      .filter(member -> replica.membership().addressOf(member).equals(leaver.address())).map(Member::serverId)
+      .filter(known -> !known.equals(leaver.server()));
   }
 
   /** The members that stay, once they can do without the others. The leader stays until it has a successor. */
   Optional<List<Member>> remaining(Leadership leader) {
-    List<ServerId> leavers = waiting.stream().map(Waiting::server).distinct().limit(Configuration.MOST_REMOVED - 1)
-      .toList();
+    List<ServerId> leavers = waiting.stream()
+      .map(each -> earlierLife(each).filter(lost -> !leader.mayBeAlive(lost.name())).orElse(each.server())).distinct()
+      .limit(Configuration.MOST_REMOVED - 1).toList();
     List<Member> members = replica.configuration().members();
     List<Member> stay = members.stream().filter(member -> !leavers.contains(member.serverId())).toList();
     List<Member> heirs = stay.stream().filter(member -> !member.id().equals(replica.selfId())).toList();

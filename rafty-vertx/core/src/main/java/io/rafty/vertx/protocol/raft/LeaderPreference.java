@@ -80,11 +80,8 @@ public final class LeaderPreference {
       outdoneIn = abler.isEmpty() ? 0 : replica.term();
       relieveAt = replica.now() + replica.options().getMinElectionTimeout();
     }
-    if (replica.now() < relieveAt) {
-      return Optional.empty();
-    }
-    relieveAt = replica.now() + PATIENCE * replica.options().getMaxElectionTimeout();
-    return abler;
+    // no pause between attempts: behind a full link, the voter catches up only while no commands are added
+    return replica.now() < relieveAt ? Optional.empty() : abler;
   }
 
   private Stream<Member> candidates(Leadership leader) {
