@@ -39,6 +39,7 @@ public final class Pace {
   private long entries;
   private long calls;
   private Sample usual = new Sample(0, 0, 0);
+  private long callMillis;
   private double millisPerEntry;
   private double millisPerCall;
   private long slice = Long.MAX_VALUE;
@@ -117,14 +118,19 @@ public final class Pace {
     usual = new Sample(allNanos, allEntries, allCalls);
   }
 
-  /** How long a command would wait behind so many entries: as measured, or as the current call has taken already. */
+  /** Called once a turn, with the committed entries that wait: how long they will take. */
   public long delay(long backlog) {
-    return backlog <= 0 || !working ? millisFor(Math.max(0, backlog))
-      : Math.max(millisFor(backlog), (long) ((env.nanos() - since) / NANOS_PER_MILLI));
+    callMillis = backlog <= 0 || !working ? 0 : (long) ((env.nanos() - since) / NANOS_PER_MILLI);
+    return waitBehind(Math.max(0, backlog));
+  }
+
+  /** How long a command would wait behind so many entries: as measured, or as the current call has taken already. */
+  public long waitBehind(long backlog) {
+    return Math.max(millisFor(backlog), callMillis);
   }
 
   /** How many milliseconds so many entries will take; 0 as long as that is not known. */
-  public long millisFor(long backlog) {
+  long millisFor(long backlog) {
     double singly = backlog * millisPerEntry;
     return (long) (millisPerCall == 0 ? singly
       : Math.min(singly, millisPerCall * Math.max(CALLS_FOR_ANY_BACKLOG, backlog / largestBatch)));

@@ -416,6 +416,11 @@ public final class RaftCore {
     return leadership.isPresent();
   }
 
+  /** True if this server leads, and has yet to commit an entry of its term. */
+  public boolean isNewLeader() {
+    return leadership.isPresent() && !leadership.get().established();
+  }
+
   /** The cluster to which this server belongs, or {@link Configuration#NO_CLUSTER}. */
   public String clusterId() {
     return replica.clusterId();

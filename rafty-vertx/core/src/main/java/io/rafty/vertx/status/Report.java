@@ -50,6 +50,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     return "REPLACE".equals(json.getValue("cure"));
   }
 
+  /** Whether this leader has committed nothing yet. */
+  boolean isNewLeader() {
+    return Boolean.TRUE.equals(json.getValue("newLeader"));
+  }
+
   /** Whether the data folder was deleted or moved under the running server. */
   boolean folderLost() {
     return json.getValue("disk") instanceof JsonObject disk && disk.containsKey("lost");

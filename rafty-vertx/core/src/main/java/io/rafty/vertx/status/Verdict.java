@@ -70,7 +70,7 @@ final class Verdict {
       return status(Health.AT_RISK, "Replicas differ: " + list(diverged, "and") + ", at the latest since entry "
         + diverged.stream().mapToLong(survey.diverged()::get).min().orElseThrow(), stepFor(diverged::contains));
     }
-    if (!leader.caughtUp()) {
+    if (!leader.caughtUp() || leader.isNewLeader()) {
       return unknown(leader.id() + " leads, but commands are slow or stuck",
         "If this lasts, check the load, the disks, and whether the state machine of " + leader.id() + " hangs.");
     }

@@ -17,10 +17,10 @@ class FieldTest {
     FieldRun.run(18, Plant.NONE);
   }
 
-  /** A leader that hangs behind a full link, and two followers that hang. Few seeds lead there. */
+  /** State machines that hang beside full links or slow followers, and a queue that is left to a new leader. */
   @ParameterizedTest
-  @ValueSource(longs = {198, 207})
-  void alsoWhereStateMachinesHang(long seed) {
+  @ValueSource(longs = {73, 198, 207, 530, 652})
+  void alsoWhereFewSeedsLead(long seed) {
     FieldRun.run(seed, Plant.NONE);
   }
 }

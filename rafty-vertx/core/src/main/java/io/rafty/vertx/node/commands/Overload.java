@@ -57,7 +57,7 @@ final class Overload {
    * @param oldestDeadline when the oldest command in the log times out
    */
   void admitToMachine(long now, long backlog, long oldestDeadline, BooleanSupplier urgent) {
-    long wait = pace.millisFor(backlog);
+    long wait = pace.waitBehind(backlog);
     if (backlog < ALWAYS || wait <= shortQueue) {
       return;
     }
@@ -77,14 +77,14 @@ final class Overload {
    *
    * <p>A long wait alone proves no overload: the way may be long, or a disk may have paused. So it takes a slow commit,
    * a slower one after it while the queue moves and grows, and more bytes than its speed would carry within the
-   * timeout.
+   * timeout. Or it takes a command that has waited in the queue for nearly its whole timeout.
    */
   void admitToCommit(long now, long inTerm, long waiting, BooleanSupplier urgent) {
     movedAt = moved ? now : movedAt;
     moved = false;
     // a small command that has not waited says nothing about the speed for large ones
     boolean queued = Math.max(took, index == 0 ? 0 : now - since) - unqueued > shortQueue / 4;
-    boolean overloaded = queued && now - commitsFullAt < CALM_MILLIS;
+    boolean overloaded = queued && (now - commitsFullAt < CALM_MILLIS || took > timeout - timeout / SPARE);
     boolean slowing = took > shortQueue && index != 0 && now - since > Math.max(took, timeout / 4)
       && now - movedAt < timeout / 5 && waiting > bytes;
     if (inTerm != term || carried == 0 || !(overloaded || slowing)) {

@@ -82,7 +82,7 @@ final class NodeLoop {
     this.farewell = new Farewell(context, core, commands);
     this.features = new Feature[] {peers, this::store, snapshots, replies, applier, commands, reads, events, farewell};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
-      .put("setBack", new JsonArray(core.setBack())));
+      .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader()));
     context.onWake(this::turn);
   }
 
