@@ -62,11 +62,10 @@
     <tests>**/*Test.java</tests>
     <tests.without>none</tests.without>
     <tests.seconds>3600</tests.seconds>
-    <!-- while some wait for elections, others compute -->
-    <tests.forks>3</tests.forks>
-    <!-- the second compiler costs more than it gains in what runs for seconds only -->
-    <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
-    <tests.java.options>-Xmx2g -XX:+UseSerialGC ${tests.compilers}</tests.java.options>
+    <!-- while one waits for elections, the other computes -->
+    <tests.forks>2</tests.forks>
+    <!-- less inlining: half as much time goes into compiling what runs for seconds only -->
+    <tests.java.options>-Xmx2g -XX:+UseSerialGC -XX:FreqInlineSize=75 -XX:InlineSmallCode=500</tests.java.options>
   </properties>
 
   <dependencyManagement>

@@ -13,12 +13,6 @@
   <description>The tests of whole clusters; its jar has those that a Log or a SnapshotStore of your own must pass</description>
 
   <properties>
-    <!-- Simulations need the second compiler, but only for the hottest code: each planted bug loads classes anew -->
-    <tests.compilers>-XX:FreqInlineSize=75 -XX:InlineSmallCode=500 -XX:Tier4InvocationThreshold=100000
-      -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=300000
-      -XX:Tier4BackEdgeThreshold=800000</tests.compilers>
-    <!-- the longest tests, those of planted bugs, begin early -->
-    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
   </properties>

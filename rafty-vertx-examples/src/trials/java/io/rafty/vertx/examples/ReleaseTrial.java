@@ -52,7 +52,7 @@ class ReleaseTrial {
       rm -rf '%s'
       mkdir -m 700 "$GNUPGHOME"
       gpg -q --batch --passphrase '' --quick-generate-key dry-run@example.invalid ed25519 sign 1d
-      ./mvnw -q -B -T1 -Prelease -DskipTests -pl rafty-vertx/bom,rafty-vertx/tests -am deploy -Dmaven.install.skip \\
+      ./mvnw -q -B -Prelease -DskipTests -pl rafty-vertx/bom,rafty-vertx/tests -am deploy -Dmaven.install.skip \\
         '-DaltDeploymentRepository=dry-run::%s' && echo deployed
       gpgconf --kill gpg-agent""".formatted(Pom.root().first("version"), VERSION, REPOSITORY, REPOSITORY.toUri()),
       "deployed\n");
