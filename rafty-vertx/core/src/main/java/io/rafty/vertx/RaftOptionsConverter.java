@@ -1,10 +1,6 @@
 package io.rafty.vertx;
 
-/**
- * Has no function.
- *
- * @deprecated {@link RaftOptions} reads and writes its JSON itself
- */
+/** @deprecated has no function: {@link RaftOptions} reads and writes its JSON itself */
 @Deprecated
 public class RaftOptionsConverter {
 

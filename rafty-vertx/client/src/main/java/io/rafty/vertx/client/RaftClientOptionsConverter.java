@@ -1,10 +1,6 @@
 package io.rafty.vertx.client;
 
-/**
- * Has no function.
- *
- * @deprecated {@link RaftClientOptions} reads and writes its JSON itself
- */
+/** @deprecated has no function: {@link RaftClientOptions} reads and writes its JSON itself */
 @Deprecated
 public class RaftClientOptionsConverter {
 

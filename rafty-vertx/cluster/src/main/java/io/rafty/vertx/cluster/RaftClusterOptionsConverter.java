@@ -1,10 +1,6 @@
 package io.rafty.vertx.cluster;
 
-/**
- * Has no function.
- *
- * @deprecated {@link RaftClusterOptions} reads and writes its JSON itself
- */
+/** @deprecated has no function: {@link RaftClusterOptions} reads and writes its JSON itself */
 @Deprecated
 public class RaftClusterOptionsConverter {
 

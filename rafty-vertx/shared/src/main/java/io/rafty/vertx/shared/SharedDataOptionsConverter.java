@@ -1,10 +1,6 @@
 package io.rafty.vertx.shared;
 
-/**
- * Has no function.
- *
- * @deprecated {@link SharedDataOptions} reads and writes its JSON itself
- */
+/** @deprecated has no function: {@link SharedDataOptions} reads and writes its JSON itself */
 @Deprecated
 public class SharedDataOptionsConverter {
 
