@@ -19,6 +19,7 @@ import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
 import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -89,6 +90,7 @@ class HttpSnapshotTest {
   private int chunkBytes = CHUNK_BYTES;
   private long bytesPerSecond = SnapshotOptions.DEFAULT_MAX_BYTES_PER_SECOND;
   private volatile Consumer<InstallSnapshot> sending = piece -> { };
+  private volatile Consumer<InstallSnapshotResponse> answered = answer -> { };
 
   @TempDir
   private Path folder;
@@ -119,7 +121,7 @@ class HttpSnapshotTest {
     servers.put(number, RaftVerticle.create(options, machine).peers(new RecordedPeers(peers, piece -> {
       pieces.add(piece);
       sending.accept(piece);
-    })));
+    }, answer -> answered.accept(answer))));
     RaftVerticle server = servers.get(number);
     Postmortem.of("server" + number, () -> server.node().state());
     deployments.put(number, await(vertx.deployVerticle(server)));
@@ -222,9 +224,10 @@ class HttpSnapshotTest {
     addresses.set(LAST, await(wire.open()));
     bytesPerSecond = KEYS * VALUE_BYTES;
     long enough = KEYS * VALUE_BYTES / 2;
-    AtomicReference<InstallSnapshot> cut = new AtomicReference<>();
-    sending = piece -> {
-      if (piece.offset() > enough && cut.compareAndSet(null, piece)) {
+    AtomicReference<InstallSnapshotResponse> cut = new AtomicReference<>();
+    // by what is stored, not by what is sent: the chunks in flight are lost with the connection
+    answered = answer -> {
+      if (answer.offset() > enough && cut.compareAndSet(null, answer)) {
         pieces.clear();
         wire.cut();
       }

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** Passes each piece of a snapshot to {@code told} before sending it. */
-record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told) implements PeersProvider {
+record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told, Consumer<InstallSnapshotResponse> answered)
+  implements PeersProvider {
 
   @Override
   public Future<List<String>> addresses() {
@@ -26,10 +27,11 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told) imple
 
   @Override
   public Peer connect(String address) {
-    return new RecordedPeer(others.connect(address), told);
+    return new RecordedPeer(others.connect(address), told, answered);
   }
 
-  private record RecordedPeer(Peer peer, Consumer<InstallSnapshot> told) implements Peer {
+  private record RecordedPeer(Peer peer, Consumer<InstallSnapshot> told, Consumer<InstallSnapshotResponse> answered)
+    implements Peer {
 
     @Override
     public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
@@ -44,7 +46,7 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told) imple
     @Override
     public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
       told.accept(request);
-      return peer.installSnapshot(request);
+      return peer.installSnapshot(request).onSuccess(answered::accept);
     }
 
     @Override

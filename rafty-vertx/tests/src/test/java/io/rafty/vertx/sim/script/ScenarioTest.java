@@ -65,7 +65,7 @@ class ScenarioTest {
   @Test
   void aFailedExpectationIsReportedWithTheActualState() {
     Violation unmet = assertThrows(Violation.class,
-      () -> scenario("servers 1", "start 1", "run 100", "expect 1 leads", "expect 1 term 9").play(1, Plant.NONE));
+      () -> scenario("servers 1", "start 1", "run 999", "expect 1 leads", "expect 1 term 9").play(1, Plant.NONE));
     assertEquals(Scenario.EXPECTATION, unmet.invariant());
     assertTrue(unmet.getMessage().startsWith("expectation: some.scenario:6: expect 1 term 9: it is 2"),
       unmet.getMessage());
