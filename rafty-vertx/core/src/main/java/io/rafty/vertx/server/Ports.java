@@ -11,12 +11,14 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** The ports of one server and their keys: one port for all requests, or one for servers and one for clients. */
@@ -30,6 +32,7 @@ public final class Ports {
   private final ServerPort port;
   private final Optional<ServerPort> clientPort;
   private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
   private Vertx vertx;
   private Routers routers;
   private Optional<Security> security = Optional.empty();
@@ -73,7 +76,11 @@ public final class Ports {
           .orElse(Future.succeededFuture()));
     }).map(listening -> {
       if (limits.getReloadInterval() > 0) {
-        watch = vertx.setPeriodic(limits.getReloadInterval(), tick -> reload());
+        watch = vertx.setPeriodic(limits.getReloadInterval(), tick -> {
+          if (reloading.get().isComplete()) {
+            reload();
+          }
+        });
       }
       return new RaftOptions(options).setPort(port.actual());
     });
@@ -120,7 +127,15 @@ public final class Ports {
     node.ended().onComplete(end -> nodes.remove(node));
   }
 
+  /** One after the other, or files that were read earlier could replace newer ones. */
   public Future<Boolean> reload() {
+    Promise<Boolean> done = Promise.promise();
+    Future<?> before = reloading.getAndSet(done.future());
+    return before.isComplete() ? reloadNow().onComplete(done)
+      : before.transform(over -> reloadNow()).onComplete(done);
+  }
+
+  private Future<Boolean> reloadNow() {
     return security.map(read -> read.reload().onComplete(end -> {
       String why = end.failed() ? String.valueOf(end.cause().getMessage()) : "";
       nodes.forEach(node -> node.keysFailing(why));
