@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Router;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,9 @@ final class NodeVerticle extends VerticleBase {
       return Future.succeededFuture();
     }
     router = Router.router(vertx);
-    return vertx.createHttpServer().connectionHandler(each -> each.exceptionHandler(lost -> { }))
+    // as the port of a RaftVerticle
+    HttpServerOptions port = new HttpServerOptions().setHttp2ClearTextEnabled(false).setMaxChunkSize(64 << 10);
+    return vertx.createHttpServer(port).connectionHandler(each -> each.exceptionHandler(lost -> { }))
       .requestHandler(router).listen(options.getPort(), HOST);
   }
 

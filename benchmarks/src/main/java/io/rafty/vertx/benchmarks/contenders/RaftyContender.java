@@ -83,7 +83,13 @@ public final class RaftyContender implements Contender {
   }
 
   private static void tell(Future<Buffer> result, Answer answer) {
-    result.onComplete(done -> answer.answered(), answer::failed);
+    result.onComplete((done, failure) -> {
+      if (failure == null) {
+        answer.answered();
+      } else {
+        answer.failed(failure);
+      }
+    });
   }
 
   private record Member(Vertx vertx, NodeVerticle server, int voters) implements Server {

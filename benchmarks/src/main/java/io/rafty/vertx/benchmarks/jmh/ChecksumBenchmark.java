@@ -1,7 +1,6 @@
 package io.rafty.vertx.benchmarks.jmh;
 
 import io.rafty.vertx.divergence.RunningChecksum;
-import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -28,13 +27,13 @@ public class ChecksumBenchmark {
   int resultBytes;
 
   private final RunningChecksum checksum = new RunningChecksum();
-  private Buffer result = Buffer.buffer();
+  private byte[] result = new byte[0];
   private long index;
 
   /** Not measured. */
   @Setup
   public void start() {
-    result = Buffer.buffer(new byte[resultBytes]);
+    result = new byte[resultBytes];
   }
 
   /** Adds the result of one command. */

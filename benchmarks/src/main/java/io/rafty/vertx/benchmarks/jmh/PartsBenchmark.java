@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.benchmarks.contenders.RaftyContender;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.log.FileLog;
@@ -21,6 +22,7 @@ import io.rafty.vertx.spi.TermRun;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -136,10 +138,7 @@ public class PartsBenchmark {
   /** Proposes, persists, commits and applies a batch of commands, without disk and network. */
   @Benchmark
   public long protocolStep() {
-    Buffer command = message.entries().get(0).data();
-    for (int i = 0; i < batch; i++) {
-      core.propose(now, command, Long.MAX_VALUE);
-    }
+    core.propose(now, Collections.nCopies(batch, Payload.of(message.entries().get(0).data())));
     settle(core);
     return core.lastApplied();
   }

@@ -1,6 +1,5 @@
 package io.rafty.vertx.divergence;
 
-import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -33,7 +32,6 @@ public final class RunningChecksum {
   }
 
   private final long[] marks = new long[LEVELS * MARKS];
-  private final byte[] piece = new byte[512];
   private final CRC32C crc = new CRC32C();
   private long origin;
   /** The entry after which the marks are known. */
@@ -47,14 +45,9 @@ public final class RunningChecksum {
   private Branch branch = Branch.NONE;
 
   /** The command at {@code entry} had this result. */
-  public void result(long entry, Buffer result) {
+  public void result(long entry, byte[] result) {
     crc.reset();
-    int length = result.length();
-    for (int from = 0; from < length; from += piece.length) {
-      int count = Math.min(piece.length, length - from);
-      result.getBytes(from, from + count, piece, 0);
-      crc.update(piece, 0, count);
-    }
+    crc.update(result, 0, result.length);
     add(entry, crc.getValue());
   }
 

@@ -3,6 +3,7 @@ package io.rafty.vertx.http;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -208,7 +209,9 @@ final class ClientExchange {
     }
     lastId = id;
     outstanding.put(id, call);
-    if (open && !flushScheduled) {
+    if (size > SMALL) {
+      flush();
+    } else if (open && !flushScheduled) {
       flushScheduled = true;
       context.runOnContext(turn -> {
         flushScheduled = false;
@@ -221,7 +224,7 @@ final class ClientExchange {
   private void makeRoom(int bytes) {
     if (bytes > SMALL || out.length() + bytes > LARGE) {
       flush();
-      out = out.length() == 0 ? Buffer.buffer(bytes) : out;
+      out = out.length() == 0 ? SpareBuffer.take(bytes) : out;
     }
   }
 
@@ -230,7 +233,10 @@ final class ClientExchange {
       Buffer turn = out;
       out = Frames.next(turn.length() > SMALL ? 0 : turn.length());
       lastWritten = lastId;
-      request.write(turn);
+      Future<Void> written = request.write(turn);
+      if (turn.length() > SMALL) {
+        written.onSuccess(sent -> SpareBuffer.giveBack(turn));
+      }
     }
   }
 

@@ -1,23 +1,28 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.entries.Bytes;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.zip.CRC32C;
 
 /**
- * Splits the arriving bytes into frames. A frame that arrives in one piece is a slice of it; only a frame that is
- * spread over several pieces is copied.
+ * Splits the arriving bytes into frames. A frame that arrives in one piece is a slice of it. One that is spread over
+ * several is copied once, when it is complete, so the length that a sender announces never allocates memory.
  */
 final class FrameReader {
 
   private static final int MIN_MESSAGE = 2;
-  private static final int TRUSTED_TIMES = 4;
+  /** Pieces below this size are joined at once: each takes more than a hundred bytes besides its own. */
+  private static final int TINY = 1 << 10;
   private static final Buffer NOTHING = Buffer.buffer();
 
   private final int maxMessage;
-  private Buffer buffered = NOTHING;
-  private int at;
-  /** True if there are no slices of the buffer, so that it may grow. */
-  private boolean own;
-  private int room;
+  private final Deque<Bytes> pieces = new ArrayDeque<>(2);
+  private final CRC32C crc = new CRC32C();
+  /** How many bytes of the first piece are read already. */
+  private int read;
+  private int unread;
   private long id;
   private Buffer message = NOTHING;
 
@@ -26,70 +31,93 @@ final class FrameReader {
   }
 
   void add(Buffer piece) {
-    if (at == buffered.length()) {
-      buffered = piece;
-      own = false;
-    } else if (own && at == 0 && buffered.length() + piece.length() <= room) {
-      buffered.appendBuffer(piece);
-      return;
-    } else {
-      int needed = buffered.length() - at + piece.length();
-      room = Math.max(needed, expected(needed));
-      buffered = Buffer.buffer(room).appendBuffer(buffered, at, buffered.length() - at).appendBuffer(piece);
-      own = true;
+    Bytes last = pieces.peekLast();
+    unread += piece.length();
+    if (last != null && last.end() - last.start() < TINY && piece.length() < TINY) {
+      pieces.removeLast();
+      pieces.add(Bytes.of(Buffer.buffer(last.end() - last.start() + piece.length())
+        .appendBytes(last.array(), last.start(), last.end() - last.start()).appendBuffer(piece)));
+    } else if (piece.length() > 0) {
+      pieces.add(Bytes.of(piece));
     }
-    at = 0;
-  }
-
-  /** The expected size of the incomplete frame. It is limited, since the sender's announcement may be wrong. */
-  private int expected(int arrived) {
-    int promised = buffered.length() - at < Frames.LENGTH_BYTES ? 0 : buffered.getInt(at);
-    return (int) Math.min((long) arrived * TRUSTED_TIMES,
-      Math.max(0, Math.min(promised, maxMessage)) + Frames.LENGTH_BYTES + Frames.ID_BYTES);
   }
 
   /** Moves to the next frame, if it is complete. If there are no more bytes, this releases the memory. */
   boolean next() {
     message = NOTHING;
-    int available = buffered.length() - at;
-    if (available == 0) {
-      buffered = NOTHING;
-      at = 0;
-      own = false;
-    }
-    if (available < Frames.LENGTH_BYTES) {
+    if (unread < Frames.LENGTH_BYTES) {
       return false;
     }
-    int length = buffered.getInt(at);
+    int length = announced();
     if (length < Frames.ID_BYTES + MIN_MESSAGE || length - Frames.ID_BYTES > maxMessage) {
-      throw new MalformedMessageException("a frame of " + length + " bytes; allowed: "
-        + (Frames.ID_BYTES + MIN_MESSAGE) + " to " + (Frames.ID_BYTES + (long) maxMessage)
-        + ", from the options maxBytesPerAppend and maxCommandBytes");
+      throw new MalformedMessageException("a frame of " + length + " bytes; allowed: " + (Frames.ID_BYTES + MIN_MESSAGE)
+        + " to " + (Frames.ID_BYTES + (long) maxMessage) + ", from the options maxBytesPerAppend and maxCommandBytes");
     }
-    if (available - Frames.LENGTH_BYTES < length) {
+    if (unread - Frames.LENGTH_BYTES < length) {
       return false;
     }
-    id = buffered.getLong(at + Frames.LENGTH_BYTES);
-    int end = at + Frames.LENGTH_BYTES + length;
-    int start = at + Frames.LENGTH_BYTES + Frames.ID_BYTES;
-    message = buffered.slice(start, Frames.hasChecksum(buffered.getByte(start)) ? checked(start, end) : end);
-    at = end;
+    Bytes frame = first(Frames.LENGTH_BYTES + length);
+    int start = frame.start() + read + Frames.LENGTH_BYTES;
+    int end = start + length;
+    id = Bytes.longAt(frame.array(), start);
+    boolean checked = Frames.hasChecksum(frame.array()[start + Frames.ID_BYTES]);
+    message = frame.slice(start + Frames.ID_BYTES, checked ? checked(frame.array(), start, end) : end);
+    unread -= Frames.LENGTH_BYTES + length;
+    skip(Frames.LENGTH_BYTES + length);
     return true;
   }
 
-  /** Checks the frame that has these bytes after its id. Returns where its message ends. */
-  private int checked(int start, int end) {
+  private int announced() {
+    Bytes piece = first(Frames.LENGTH_BYTES);
+    return Bytes.intAt(piece.array(), piece.start() + read);
+  }
+
+  /** The first piece, after so many of the unread bytes have been brought together in it. */
+  private Bytes first(int length) {
+    Bytes piece = pieces.element();
+    if (piece.end() - piece.start() - read >= length) {
+      return piece;
+    }
+    Bytes joined = Bytes.allocate(length);
+    for (int at = 0; at < length; ) {
+      piece = pieces.element();
+      int count = Math.min(length - at, piece.end() - piece.start() - read);
+      System.arraycopy(piece.array(), piece.start() + read, joined.array(), at, count);
+      at += count;
+      skip(count);
+    }
+    if (read > 0) {
+      piece = pieces.remove();
+      pieces.addFirst(Bytes.of(piece.slice(piece.start() + read, piece.end())));
+    }
+    pieces.addFirst(joined);
+    read = 0;
+    return joined;
+  }
+
+  private void skip(int count) {
+    read += count;
+    if (read == pieces.element().end() - pieces.element().start()) {
+      pieces.remove();
+      read = 0;
+    }
+  }
+
+  /** Checks the frame that has these bytes after its length. Returns where its message ends. */
+  private int checked(byte[] array, int start, int end) {
     int last = end - Integer.BYTES;
-    if (last < start || buffered.getInt(last) != WireWriter.checksum(buffered, start - Frames.ID_BYTES, last)) {
-      throw new MalformedMessageException("a frame of " + (end - at) + " bytes has a wrong checksum, so it was changed"
-        + " on its way: check the network and its cards");
+    crc.reset();
+    crc.update(array, start, last - start);
+    if (last < start + Frames.ID_BYTES || Bytes.intAt(array, last) != (int) crc.getValue()) {
+      throw new MalformedMessageException("a frame of " + (Frames.LENGTH_BYTES + end - start) + " bytes has a wrong"
+        + " checksum, so it was changed on its way: check the network and its cards");
     }
     return last;
   }
 
-  /** The bytes of memory in use, which may be more than have arrived of a frame. */
+  /** The bytes of memory in use. */
   int held() {
-    return own ? Math.max(room, buffered.length()) : buffered.length();
+    return read + unread;
   }
 
   long id() {

@@ -2,14 +2,13 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.spi.EntryType;
-import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -20,13 +19,8 @@ final class ProtocolFields {
   /** Sent instead of a timeout factor, of which 0 is the usual one: a server that takes over does not wait at all. */
   private static final int TIMEOUT_NOW = 1;
 
-  /** The size of an entry without data: index, term, type and length. */
-  private static final int MIN_ENTRY_BYTES = 8 + 8 + 1 + 4;
-
   /** The size of a list with one index. An empty list is left out, as in earlier versions. */
   private static final int MIN_SKIPPED_BYTES = 4 + 8;
-
-  private static final List<EntryType> ENTRY_TYPES = List.of(EntryType.values());
 
   private ProtocolFields() {
   }
@@ -40,7 +34,7 @@ final class ProtocolFields {
     out.number(message.prevLogTerm());
     out.number(message.leaderCommit());
     out.octet(message.timeoutNow() ? TIMEOUT_NOW : message.timeoutFactor() > 1 ? message.timeoutFactor() : 0);
-    out.list(message.entries(), ProtocolFields::write);
+    out.entries(Entries.of(message.entries()));
   }
 
   static AppendEntries appendEntries(WireReader in) {
@@ -52,26 +46,16 @@ final class ProtocolFields {
     long prevLogTerm = in.number("prevLogTerm");
     long leaderCommit = in.number("leaderCommit");
     int factor = in.octet("timeoutFactor");
-    List<LogEntry> entries = in.list("entries", MIN_ENTRY_BYTES, ProtocolFields::entry);
-    for (int i = 0; i < entries.size(); i++) {
-      long expected = prevLogIndex + 1 + i;
-      if (entries.get(i).index() != expected) {
-        throw in.malformed("entry " + i + " has index " + entries.get(i).index() + " and should have " + expected);
+    Entries entries = in.entries("entries");
+    long expected = prevLogIndex + 1;
+    for (int i = 0; i < entries.runs(); expected += entries.run(i++).count()) {
+      if (entries.run(i).firstIndex() != expected) {
+        throw in.malformed("entry " + (expected - prevLogIndex - 1) + " has index " + entries.run(i).firstIndex()
+          + " and should have " + expected);
       }
     }
     return new AppendEntries(clusterId, to, term, leaderId, prevLogIndex, prevLogTerm, entries, leaderCommit,
       factor == TIMEOUT_NOW, Math.max(1, factor));
-  }
-
-  private static void write(WireWriter out, LogEntry entry) {
-    out.number(entry.index());
-    out.number(entry.term());
-    out.choice(entry.type());
-    out.bytes(entry.data());
-  }
-
-  private static LogEntry entry(WireReader in) {
-    return new LogEntry(in.number("index"), in.number("term"), in.choice("type", ENTRY_TYPES), in.bytes("data"));
   }
 
   static void write(WireWriter out, AppendEntriesResponse message) {

@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -10,7 +11,6 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RaftRequests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +32,7 @@ record RaftCall<Q, A>(String path, MessageKind<Q> request, MessageKind<A> answer
 
   static final RaftCall<AppendEntries, AppendEntriesResponse> APPEND_ENTRIES = new RaftCall<>("/appendentries",
     MessageKind.APPEND_ENTRIES, MessageKind.APPEND_ENTRIES_RESPONSE,
-    message -> SMALL + message.entries().stream().mapToInt(LogEntry::size).sum(), RaftRequests::appendEntries);
+    message -> SMALL + (int) Entries.of(message.entries()).bytes(), RaftRequests::appendEntries);
 
   static final RaftCall<RequestVote, RequestVoteResponse> REQUEST_VOTE = new RaftCall<>("/requestvote",
     MessageKind.REQUEST_VOTE, MessageKind.REQUEST_VOTE_RESPONSE, message -> SMALL, RaftRequests::requestVote);

@@ -1,6 +1,9 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -132,6 +135,19 @@ final class WireReader {
       values.add(element.apply(this));
     }
     return values;
+  }
+
+  /** A list of entries, which keeps the whole message in memory. */
+  Entries entries(String field) {
+    int count = count(field);
+    need(field, (long) count * EntryRun.HEAD);
+    if (count == 0) {
+      return Entries.NONE;
+    }
+    Bytes bytes = Bytes.of(in);
+    Entries entries = Entries.read(bytes, bytes.start() + at, count);
+    at += (int) entries.encodedBytes();
+    return entries;
   }
 
   /** True if at least {@code minBytes} are left. Optional fields are at the end of a message. */

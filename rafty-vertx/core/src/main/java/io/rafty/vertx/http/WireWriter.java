@@ -1,6 +1,8 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -90,21 +92,25 @@ final class WireWriter {
     }
   }
 
-  /** Returns the checksum of all that was written. Must be called before the thread writes or checks anything else. */
-  int end() {
-    flush();
-    return (int) crc.getValue();
+  /** A list of entries. They are encoded already. */
+  void entries(Entries entries) {
+    count(entries.size());
+    for (int i = 0; i < entries.runs(); i++) {
+      EntryRun run = entries.run(i);
+      int start = run.start(run.firstIndex());
+      int length = run.start(run.lastIndex() + 1) - start;
+      if (length <= stage.remaining()) {
+        stage.put(run.bytes().array(), start, length);
+      } else {
+        flush();
+        append(run.bytes().array(), start, length);
+      }
+    }
   }
 
-  /** The checksum that {@link #end} has returned for these bytes, if they have not changed. */
-  static int checksum(Buffer bytes, int from, int to) {
-    CRC32C crc = new CRC32C();
-    byte[] stage = STAGES.get().array();
-    for (int at = from; at < to; at += STAGE_BYTES) {
-      int piece = Math.min(to - at, STAGE_BYTES);
-      bytes.getBytes(at, at + piece, stage, 0);
-      crc.update(stage, 0, piece);
-    }
+  /** Returns the checksum of all that was written. Must be called before the thread writes anything else. */
+  int end() {
+    flush();
     return (int) crc.getValue();
   }
 
@@ -116,8 +122,12 @@ final class WireWriter {
   }
 
   private void flush() {
-    crc.update(stage.array(), 0, stage.position());
-    out.appendBytes(stage.array(), 0, stage.position());
+    append(stage.array(), 0, stage.position());
     stage.clear();
+  }
+
+  private void append(byte[] array, int start, int length) {
+    crc.update(array, start, length);
+    out.appendBytes(array, start, length);
   }
 }

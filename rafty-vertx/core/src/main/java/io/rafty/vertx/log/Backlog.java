@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -56,7 +57,7 @@ record Backlog(String owner, long ticket, List<JournalRecord> records) {
   RecoveredLog replay(Storage storage, Disk folder) throws IOException {
     RecoveredLog found = storage.recovered();
     List<LogEntry> entries = after(found.lastIndex(), folder);
-    storage.append(found.hardState(), entries);
+    storage.append(found.hardState(), Entries.of(entries));
     storage.ticket(StateRecord.NO_TICKET);
     return new RecoveredLog(found.hardState(), found.baseIndex(), found.baseTerm(), storage.lastIndex(),
       termRuns(found.termRuns(), entries), Stream.concat(found.configurations().stream(),

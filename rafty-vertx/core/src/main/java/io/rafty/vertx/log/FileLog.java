@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -140,7 +141,7 @@ public final class FileLog implements Log {
   @Override
   public Future<Void> append(HardState hardState, List<LogEntry> entries) {
     Objects.requireNonNull(hardState, "hardState");
-    List<LogEntry> batch = List.copyOf(entries);
+    Entries batch = Entries.of(entries);
     if (!appending.compareAndSet(false, true)) {
       return Future.failedFuture(new IllegalStateException("an append to the log in " + disk.describe()
         + " is still outstanding: only one is allowed at a time"));

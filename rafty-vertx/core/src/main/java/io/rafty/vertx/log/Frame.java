@@ -1,5 +1,7 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.LogEntry;
 import java.nio.ByteBuffer;
 
@@ -84,24 +86,25 @@ final class Frame {
     return Checksum.of(frame) ^ place;
   }
 
-  /** Appends the frame of an entry to {@code to}, which must have an array and enough room. */
-  static void encode(LogEntry entry, long write, int position, boolean last, int place, ByteBuffer to) {
-    int start = to.position();
-    int size = (int) size(entry);
-    to.putInt(0);
-    to.putInt(entry.data().length());
-    to.putLong(entry.index());
-    to.putLong(entry.term());
-    to.putLong(marked(write));
-    to.putInt(position);
-    to.put((byte) entry.type().ordinal());
-    to.put((byte) (last ? LAST : 0));
-    entry.data().getBytes(to.array(), to.arrayOffset() + to.position());
-    to.position(to.position() + entry.data().length());
-    while (to.position() < start + size - MARK) {
-      to.put((byte) 0);
-    }
-    to.putShort((short) (marked(write) >>> 48));
-    to.putInt(start, crc(to.slice(start + LENGTH_AT, size - LENGTH_AT), place));
+  /** Appends the frame of an entry to {@code to}, which must have an array and enough room. Returns its size. */
+  static int encode(EntryRun run, long index, long write, int position, boolean last, int place, ByteBuffer to) {
+    byte[] array = to.array();
+    int start = to.arrayOffset() + to.position();
+    int length = run.length(index);
+    int size = (int) size(length);
+    // the end comes first, since the data overwrites those of its zeros that are too many
+    Bytes.putLong(array, start + size - 2 * Long.BYTES, 0);
+    Bytes.putLong(array, start + size - Long.BYTES, marked(write) >>> 48);
+    Bytes.putInt(array, start + LENGTH_AT, length);
+    Bytes.putLong(array, start + INDEX_AT, index);
+    Bytes.putLong(array, start + TERM_AT, run.term());
+    Bytes.putLong(array, start + WRITE_AT, marked(write));
+    Bytes.putInt(array, start + POSITION_AT, position);
+    array[start + TYPE_AT] = (byte) run.type().ordinal();
+    array[start + FLAGS_AT] = (byte) (last ? LAST : 0);
+    System.arraycopy(run.bytes().array(), run.start(index) + EntryRun.HEAD, array, start + HEADER, length);
+    Bytes.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
+    to.position(to.position() + size);
+    return size;
   }
 }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -67,7 +68,7 @@ public final class InMemoryLog implements Log {
     }
     try {
       Objects.requireNonNull(newHardState, "hardState");
-      Storage.checkContiguous(newEntries, baseIndex(), entries.lastIndex());
+      Storage.checkContiguous(Entries.of(newEntries), baseIndex(), entries.lastIndex());
     } catch (RuntimeException e) {
       failure = Optional.of(e);
       return Future.failedFuture(e);

@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -287,7 +288,7 @@ public final class Journal {
       entries.add(new LogEntry(before + 1, TERM, EntryType.COMMAND, record.bytes()));
       written += record.weight();
     }
-    storage.append(STATE, entries);
+    storage.append(STATE, Entries.of(entries));
     oldestNeeded = oldest().map(Beginning::position).orElse(written);
     if (oldestNeeded - compacted >= limit / SEGMENTS) {
       compact(storage);

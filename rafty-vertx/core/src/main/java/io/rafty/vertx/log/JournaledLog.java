@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -84,23 +85,23 @@ final class JournaledLog implements Log {
   @Override
   public Future<Void> append(HardState next, List<LogEntry> entries) {
     Objects.requireNonNull(next, "hardState");
-    List<LogEntry> batch = List.copyOf(entries);
+    Entries batch = Entries.of(entries);
     return change(() -> write(next, batch).map(durable -> {
       hardState = next;
-      lastIndex = batch.isEmpty() ? lastIndex : batch.get(batch.size() - 1).index();
+      lastIndex = batch.isEmpty() ? lastIndex : batch.lastIndex();
       return null;
     }));
   }
 
-  private Future<?> write(HardState next, List<LogEntry> entries) {
+  private Future<?> write(HardState next, Entries entries) {
     if (entries.isEmpty()) {
       return files.append(next, entries);
     }
     Storage.checkContiguous(entries, 0, lastIndex);
-    if (entries.get(0).index() <= lastIndex) {
+    if (entries.firstIndex() <= lastIndex) {
       return leaveJournal().compose(left -> files.append(next, entries));
     }
-    if (isLarge(entries) || !next.equals(hardState) || !journal.hasRoom()) {
+    if (entries.bytes() >= LARGE_BYTES || !next.equals(hardState) || !journal.hasRoom()) {
       return toFiles(next, entries);
     }
     countAppend();
@@ -117,14 +118,6 @@ final class JournaledLog implements Log {
       sharedAppends = 0;
     }
     sharedAppends += journal.alternates(group) ? 1 : 0;
-  }
-
-  private static boolean isLarge(List<LogEntry> entries) {
-    long bytes = 0;
-    for (LogEntry entry : entries) {
-      bytes += entry.size();
-    }
-    return bytes >= LARGE_BYTES;
   }
 
   private boolean deservesTicket() {
@@ -149,7 +142,7 @@ final class JournaledLog implements Log {
     List<LogEntry> entries = new ArrayList<>();
     backlog.ifPresent(own -> entries.addAll(own.after(storage.lastIndex(), disk)));
     entries.addAll(further);
-    storage.append(next, entries);
+    storage.append(next, Entries.of(entries));
     backlog.ifPresent(own -> own.records().clear());
   }
 

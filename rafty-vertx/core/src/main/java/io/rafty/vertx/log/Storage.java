@@ -1,5 +1,7 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -82,12 +84,12 @@ final class Storage {
     return stateFile.newest().base();
   }
 
-  void append(HardState hardState, List<LogEntry> entries) throws IOException {
-    check(entries);
-    boolean replaces = !entries.isEmpty() && entries.get(0).index() <= lastIndex;
+  void append(HardState hardState, Entries entries) throws IOException {
+    checkContiguous(entries, base().index(), lastIndex);
+    boolean replaces = !entries.isEmpty() && entries.firstIndex() <= lastIndex;
     StateRecord state = stateFile.newest();
     if (replaces) {
-      long first = entries.get(0).index();
+      long first = entries.firstIndex();
       stateFile.write(state.cut(hardState, first, lastWrite));
       cut(first);
     } else if (!hardState.equals(state.hardState())) {
@@ -151,27 +153,17 @@ final class Storage {
     }
   }
 
-  private void check(List<LogEntry> entries) {
-    checkContiguous(entries, base().index(), lastIndex);
-    for (LogEntry entry : entries) {
-      if (Frame.size(entry) > Integer.MAX_VALUE - SegmentHeader.SIZE) {
-        throw new IllegalArgumentException("entry " + entry.index() + " is too large for a file: "
-          + entry.data().length() + " bytes");
-      }
-    }
-  }
-
   /** Rejects entries that would leave a gap, or replace entries up to the base, which the log no longer has. */
-  static void checkContiguous(List<LogEntry> entries, long baseIndex, long lastIndex) {
-    if (!entries.isEmpty() && entries.get(0).index() <= baseIndex) {
-      throw new IllegalArgumentException("entry " + entries.get(0).index() + " cannot be replaced: the log begins after"
+  static void checkContiguous(Entries entries, long baseIndex, long lastIndex) {
+    if (!entries.isEmpty() && entries.firstIndex() <= baseIndex) {
+      throw new IllegalArgumentException("entry " + entries.firstIndex() + " cannot be replaced: the log begins after"
         + " entry " + baseIndex);
     }
-    for (int i = 0; i < entries.size(); i++) {
-      long expected = i == 0 ? Math.min(entries.get(0).index(), lastIndex + 1) : entries.get(i - 1).index() + 1;
-      if (entries.get(i).index() != expected) {
-        throw new IllegalArgumentException("entry " + entries.get(i).index() + " cannot follow entry " + (expected - 1)
-          + ": entries must be contiguous");
+    for (int i = 0; i < entries.runs(); i++) {
+      long expected = i == 0 ? Math.min(entries.firstIndex(), lastIndex + 1) : entries.run(i - 1).lastIndex() + 1;
+      if (entries.run(i).firstIndex() != expected) {
+        throw new IllegalArgumentException("entry " + entries.run(i).firstIndex() + " cannot follow entry "
+          + (expected - 1) + ": entries must be contiguous");
       }
     }
   }
@@ -191,15 +183,18 @@ final class Storage {
   }
 
   /** Writes all entries to their segments, and only then syncs these, so that the disk can do the work at once. */
-  private void write(List<LogEntry> entries) throws IOException {
+  private void write(Entries entries) throws IOException {
     lastWrite++;
-    long firstUsed = segments.isEmpty() ? entries.get(0).index() : segments.lastKey();
+    long firstUsed = segments.isEmpty() ? entries.firstIndex() : segments.lastKey();
     Set<Segment> touched = new LinkedHashSet<>();
-    int done = 0;
-    while (done < entries.size()) {
-      Segment segment = segmentFor(entries.get(done));
+    for (long next = entries.firstIndex(); next <= entries.lastIndex(); next = lastIndex + 1) {
+      int position = (int) (next - entries.firstIndex());
+      long size = Frame.size(entries.runAt(position).length(next));
+      Segment segment = segmentFor(next, size);
       touched.add(segment);
-      done = writePiece(segment, entries, done);
+      // frames are a little larger than the entries count for
+      long most = Math.min(Math.min(PIECE, segment.room()), entries.bytes() + (long) Frame.HEADER * entries.size());
+      writePiece(segment, entries, position, (int) Math.max(size, most));
     }
     for (Segment segment : touched) {
       segment.file().force();
@@ -210,35 +205,40 @@ final class Storage {
   }
 
   /** Writes one entry or more. Pieces are small enough to be still in the CPU cache when they are written. */
-  private int writePiece(Segment segment, List<LogEntry> entries, int from) throws IOException {
-    long most = Math.min(PIECE, segment.room());
-    long size = Frame.size(entries.get(from));
-    int to = from + 1;
-    while (to < entries.size() && size + Frame.size(entries.get(to)) <= most) {
-      size += Frame.size(entries.get(to));
-      to++;
-    }
+  private void writePiece(Segment segment, Entries entries, int position, int room) throws IOException {
     long offset = segment.end();
-    ByteBuffer frames = buffer((int) size);
-    for (int i = from; i < to; i++) {
-      LogEntry entry = entries.get(i);
-      Frame.encode(entry, lastWrite, i, i == entries.size() - 1, Frame.place(segment.first(), segment.end()), frames);
-      segment.grow(Frame.size(entry), lastWrite);
-    }
+    ByteBuffer frames = buffer(room).limit(room);
+    long next = entries.firstIndex() + position;
+    EntryRun run;
+    do {
+      run = entries.runAt((int) (next - entries.firstIndex()));
+      next = encode(run, next, entries, segment, frames);
+    } while (next > run.lastIndex() && next <= entries.lastIndex());
     segment.write(offset, frames.flip());
-    lastIndex = entries.get(to - 1).index();
-    return to;
+    lastIndex = next - 1;
   }
 
-  private Segment segmentFor(LogEntry entry) throws IOException {
-    if (!segments.isEmpty() && segments.lastEntry().getValue().room() >= Frame.size(entry)) {
+  /** Appends the frames of a run from an index on, as far as they fit. Returns the index after the last of them. */
+  private long encode(EntryRun run, long from, Entries write, Segment segment, ByteBuffer frames) {
+    long first = write.firstIndex();
+    long last = write.lastIndex();
+    long index = from;
+    for (; index <= run.lastIndex() && Frame.size(run.length(index)) <= frames.remaining(); index++) {
+      segment.grow(Frame.encode(run, index, lastWrite, (int) (index - first), index == last,
+        Frame.place(segment.first(), segment.end()), frames), lastWrite);
+    }
+    return index;
+  }
+
+  private Segment segmentFor(long index, long size) throws IOException {
+    if (!segments.isEmpty() && segments.lastEntry().getValue().room() >= size) {
       return segments.lastEntry().getValue();
     }
     long wanted = segments.isEmpty() ? firstSegmentBytes
       : Math.min(segmentBytes, 2 * segments.lastEntry().getValue().limit());
-    int limit = (int) Math.max(Math.max(wanted, firstSegmentBytes), SegmentHeader.SIZE + Frame.size(entry));
+    int limit = (int) Math.max(Math.max(wanted, firstSegmentBytes), SegmentHeader.SIZE + size);
     Segment segment = limit == segmentBytes && !spares.isEmpty()
-      ? Segment.reuse(disk, spares.remove(), entry.index()) : Segment.create(disk, entry.index(), limit);
+      ? Segment.reuse(disk, spares.remove(), index) : Segment.create(disk, index, limit);
     segment.mayGrowTo(limit);
     segments.put(segment.first(), segment);
     return segment;

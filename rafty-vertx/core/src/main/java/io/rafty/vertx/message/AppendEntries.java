@@ -1,6 +1,7 @@
 package io.rafty.vertx.message;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.LogEntry;
 import java.util.List;
 
@@ -32,6 +33,6 @@ public record AppendEntries(String clusterId, ServerId to, long term, ServerId l
 
   /** Copies the entries. */
   public AppendEntries {
-    entries = List.copyOf(entries);
+    entries = Entries.of(entries);
   }
 }

@@ -34,6 +34,11 @@ public interface Env {
   /** True if called on the node's thread. */
   boolean inContext();
 
+  /** True if a call from the current thread may do its work at once. */
+  default boolean callsAtOnce() {
+    return inContext();
+  }
+
   /** Runs a task on the node's thread, after the current task and all earlier ones. May be called from any thread. */
   void execute(Runnable task);
 
@@ -42,7 +47,7 @@ public interface Env {
    * the result fails if Vert.x is closed.
    */
   default <T> Future<T> call(Supplier<Future<T>> work) {
-    return inContext() ? work.get() : call(promiseForCaller(), work);
+    return callsAtOnce() ? work.get() : call(promiseForCaller(), work);
   }
 
   /** The same for a caller that is on another thread, with a promise for the result. */

@@ -3,7 +3,6 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.Printable;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
@@ -76,9 +75,8 @@ final class VertxEnv implements Env {
 
   /** On a virtual thread, handlers may wait for the node: they must not run in the middle of its turn. */
   @Override
-  public <T> Future<T> call(Supplier<Future<T>> work) {
-    return context.threadingModel() == ThreadingModel.VIRTUAL_THREAD ? call(promiseForCaller(), work)
-      : Env.super.call(work);
+  public boolean callsAtOnce() {
+    return inContext() && context.threadingModel() != ThreadingModel.VIRTUAL_THREAD;
   }
 
   @Override

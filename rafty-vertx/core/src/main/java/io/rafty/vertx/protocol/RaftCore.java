@@ -7,6 +7,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -316,10 +317,22 @@ public final class RaftCore {
       .ifPresent(leader -> leader.fetched(fetch.to(), fetch.fromIndex(), entries));
   }
 
-  /** Appends a command and returns its index. It is rejected if more than {@code most} bytes wait to be committed. */
-  public long propose(long now, Buffer command, long most) {
+  /**
+   * Rejects a command that would wait behind so many bytes, if they are more than {@code most}, or for another reason.
+   */
+  public void admit(long waiting, long most) {
+    leader().admit(waiting, most);
+  }
+
+  /** Appends commands that were just admitted, at least one, and returns the index of the first. */
+  public long propose(long now, List<? extends Payload> commands) {
     replica.now(now);
-    return leader().propose(command, most);
+    return leader().propose(commands);
+  }
+
+  /** True while the log has a write in progress. Its end causes a turn. */
+  public boolean isWriting() {
+    return replica.writes().outstanding();
   }
 
   /** False if this server would send the caller of a command to another one. */
@@ -396,6 +409,11 @@ public final class RaftCore {
     return replica.applied().lastApplied();
   }
 
+  /** The last entry in the log. */
+  public long lastIndex() {
+    return replica.log().lastIndex();
+  }
+
   /** The leader's address; empty if the leader or its address is not known. */
   public String leaderAddress() {
     return replica.leaderAddress();
@@ -447,8 +465,11 @@ public final class RaftCore {
   }
 
   private Leadership leader() {
-    return leadership.orElseThrow(() -> new RejectedException(RejectedException.Reason.NOT_LEADER,
-      "server '" + replica.selfId() + "' is not the leader", replica.leaderId()));
+    if (leadership.isEmpty()) {
+      throw new RejectedException(RejectedException.Reason.NOT_LEADER,
+      "server '" + replica.selfId() + "' is not the leader", replica.leaderId());
+    }
+    return leadership.get();
   }
 
   /** Figure 2, all servers: a higher term in any message is adopted, and ends the current role. */

@@ -3,13 +3,14 @@ package io.rafty.vertx.protocol;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.EntryType;
-import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.function.LongConsumer;
 
@@ -166,17 +167,21 @@ final class Screening {
     if (index < 0 || contradicts(index, term)) {
       return contradiction(index, term);
     }
-    for (LogEntry entry : request.entries()) {
-      if (entry.index() != index + 1 || entry.term() < term || entry.term() > request.term()) {
-        return "sends entry " + entry.index() + " of term " + entry.term() + " after entry " + index + " of term "
+    Entries entries = Entries.of(request.entries());
+    for (int i = 0; i < entries.runs(); i++) {
+      EntryRun run = entries.run(i);
+      if (run.firstIndex() != index + 1 || run.term() < term || run.term() > request.term()) {
+        return "sends entry " + run.firstIndex() + " of term " + run.term() + " after entry " + index + " of term "
           + term;
       }
-      index = entry.index();
-      term = entry.term();
-      if (contradicts(index, term)) {
-        return contradiction(index, term);
+      index = run.lastIndex();
+      term = run.term();
+      for (long known = run.firstIndex(); known <= Math.min(index, replica.commitIndex()); known++) {
+        if (contradicts(known, term)) {
+          return contradiction(known, term);
+        }
       }
-      if (entry.type() == EntryType.CONFIGURATION && !hasMembers(entry)) {
+      if (run.type() == EntryType.CONFIGURATION && !hasMembers(run)) {
         return "sends entry " + index + " with members that cannot be read";
       }
     }
@@ -220,7 +225,7 @@ final class Screening {
   }
 
   /** True if the entry has members. After a recovery, they may be those of the old cluster. */
-  private boolean hasMembers(LogEntry entry) {
+  private boolean hasMembers(EntryRun entry) {
     try {
       return !replica.membership().read(entry).members().isEmpty();
     } catch (IllegalArgumentException e) {

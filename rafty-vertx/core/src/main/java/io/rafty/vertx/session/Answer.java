@@ -4,8 +4,9 @@ import io.rafty.vertx.CommandFailedException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** The answer to an envelope: one byte for the outcome, then the result of the command. */
+/** The answer to an envelope: one byte for the outcome, then the result of the command. Immutable. */
 public final class Answer {
 
   /** The outcome of an envelope. */
@@ -27,54 +28,89 @@ public final class Answer {
   /** The longest reason for a rejection that is stored, in characters. */
   private static final int MAX_REASON = 500;
 
-  /** Replaces an answer that is not known, or no longer known. */
-  static final Buffer FORGOTTEN = of(Kind.FORGOTTEN);
-
   private static final Kind[] KINDS = Kind.values();
 
-  /** Shared by all callers. It is never changed, because callers get a copy or a slice. */
-  private static final Future<Buffer> NOTHING = Future.succeededFuture(of(Kind.RESULT));
+  /** Replaces an answer that is not known, or no longer known. */
+  static final Answer FORGOTTEN = of(Kind.FORGOTTEN);
 
-  private Answer() {
+  /** The answer with an empty result. */
+  public static final Answer EMPTY = of(Kind.RESULT);
+
+  private static final Future<Answer> NOTHING = Future.succeededFuture(EMPTY);
+
+  private final byte[] bytes;
+
+  private Answer(byte[] bytes) {
+    this.bytes = bytes;
   }
 
   /** The answer with a result of the state machine; without one, the result is empty. */
-  static Future<Buffer> given(Buffer result) {
-    return result == null || result.length() == 0 ? NOTHING
-      : Future.succeededFuture(Buffer.buffer(1 + result.length()).appendByte((byte) 0).appendBuffer(result));
+  static Future<Answer> given(@Nullable Buffer result) {
+    int length = result == null ? 0 : result.length();
+    if (length == 0) {
+      return NOTHING;
+    }
+    byte[] bytes = new byte[1 + length];
+    result.getBytes(0, length, bytes, 1);
+    return Future.succeededFuture(new Answer(bytes));
   }
 
-  static Buffer of(Kind kind) {
-    return Buffer.buffer(1).appendByte((byte) kind.ordinal());
+  static Answer of(Kind kind) {
+    return new Answer(new byte[] {(byte) kind.ordinal()});
   }
 
-  static Buffer failed(CommandFailedException failure) {
+  /** An answer without bytes, which differs from all others: see {@link Batch}. */
+  static Answer standIn() {
+    return new Answer(new byte[0]);
+  }
+
+  static Answer failed(CommandFailedException failure) {
     String why = Objects.requireNonNullElse(failure.getMessage(), "");
-    return of(Kind.FAILED).appendString(why.substring(0, Math.min(why.length(), MAX_REASON)));
+    return read(of(Kind.FAILED).toBuffer().appendString(why.substring(0, Math.min(why.length(), MAX_REASON))));
   }
 
-  static Buffer expired(long index) {
-    return of(Kind.EXPIRED).appendLong(index);
+  static Answer expired(long index) {
+    return read(of(Kind.EXPIRED).toBuffer().appendLong(index));
+  }
+
+  /** The answer that a leader has sent, or a snapshot has kept. */
+  public static Answer read(Buffer bytes) {
+    return new Answer(bytes.getBytes());
+  }
+
+  public Buffer toBuffer() {
+    return Buffer.buffer(bytes);
+  }
+
+  /** The bytes, which must not be changed. */
+  byte[] bytes() {
+    return bytes;
+  }
+
+  /** The number of bytes. */
+  public int length() {
+    return bytes.length;
   }
 
   /** The outcome of the envelope. */
-  public static Kind kind(Buffer answer) {
-    int ordinal = answer.length() == 0 ? KINDS.length : answer.getUnsignedByte(0);
+  public Kind kind() {
+    int ordinal = bytes.length == 0 ? KINDS.length : Byte.toUnsignedInt(bytes[0]);
     return ordinal < KINDS.length ? KINDS[ordinal] : Kind.MALFORMED;
   }
 
   /** For {@link Kind#RESULT}, the result. It is a copy, since the answer itself may be returned again. */
-  public static Buffer result(Buffer answer) {
-    return answer.getBuffer(1, answer.length());
+  public Buffer result() {
+    return bytes.length == 1 ? Buffer.buffer() : Buffer.buffer(bytes.length - 1)
+      .appendBytes(bytes, 1, bytes.length - 1);
   }
 
   /** For {@link Kind#FAILED}, the exception with which the state machine has rejected the command. */
-  public static CommandFailedException failure(Buffer answer) {
-    return new CommandFailedException(answer.getString(1, answer.length()));
+  public CommandFailedException failure() {
+    return new CommandFailedException(result().toString());
   }
 
   /** For {@link Kind#EXPIRED}, the index of that entry. Everything that was forgotten was applied before it. */
-  public static long index(Buffer answer) {
-    return answer.length() == 1 + Long.BYTES ? answer.getLong(1) : 0;
+  public long index() {
+    return bytes.length == 1 + Long.BYTES ? result().getLong(0) : 0;
   }
 }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Consecutive entries for one {@link BatchStateMachine}. The sessions decide on each entry in turn, as they do for
- * single commands, so that nothing depends on where a batch ends. An empty buffer stands in for each answer until the
- * state machine has given it.
+ * single commands, so that nothing depends on where a batch ends. An answer without bytes stands in for each answer
+ * until the state machine has given it.
  */
 public final class Batch {
 
@@ -23,7 +23,7 @@ public final class Batch {
   private final Outcomes outcomes;
   private final List<Item> items = new ArrayList<>();
   /** One for each entry. Entries that repeat a command or are skipped have one, too, but no item. */
-  private final List<Buffer> answers = new ArrayList<>();
+  private final List<Answer> answers = new ArrayList<>();
 
   Batch(Slot slot, BatchStateMachine machine, Outcomes outcomes) {
     this.slot = slot;
@@ -32,20 +32,20 @@ public final class Batch {
   }
 
   /** Adds a command for the state machine, and returns the stand-in for its answer. */
-  Buffer add(long index, long clusterMillis, Buffer command) {
+  Answer add(long index, long clusterMillis, Buffer command) {
     Item item = new Item(index, clusterMillis, command);
     items.add(item);
     return item.standIn;
   }
 
   /** Passes the answer to {@code keeper} later, if {@code answer} is the stand-in of the last command. */
-  void whenAnswered(Buffer answer, Consumer<Buffer> keeper) {
+  void whenAnswered(Answer answer, Consumer<Answer> keeper) {
     if (answer.length() == 0) {
       items.get(items.size() - 1).keeper = keeper;
     }
   }
 
-  void entry(Buffer answer) {
+  void entry(Answer answer) {
     answers.add(answer);
   }
 
@@ -68,8 +68,8 @@ public final class Batch {
   }
 
   /** After the success, on the node's thread: stores the answers, and returns one for each entry. */
-  public List<Buffer> finish() {
-    IdentityHashMap<Buffer, Buffer> given = new IdentityHashMap<>(items.size());
+  public List<Answer> finish() {
+    IdentityHashMap<Answer, Answer> given = new IdentityHashMap<>(items.size());
     for (Item item : items) {
       outcomes.record(slot, item.index, item.answer(), item.unreadable);
       item.keeper.accept(item.answer());
@@ -84,9 +84,9 @@ public final class Batch {
     private final long index;
     private final long clusterMillis;
     private final Buffer bytes;
-    private final Buffer standIn = Buffer.buffer(0);
-    private Consumer<Buffer> keeper = nobody -> { };
-    private @Nullable Buffer answer;
+    private final Answer standIn = Answer.standIn();
+    private Consumer<Answer> keeper = nobody -> { };
+    private @Nullable Answer answer;
     private boolean unreadable;
     private @Nullable IllegalStateException outdated;
 
@@ -113,7 +113,7 @@ public final class Batch {
 
     @Override
     public void succeed(@Nullable Buffer result) {
-      answer = Answer.given(result == null ? Buffer.buffer() : result).result();
+      answer = Answer.given(result).result();
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class Batch {
       answer = Answer.failed(why);
     }
 
-    private Buffer answer() {
+    private Answer answer() {
       if (answer == null) {
         throw outdated != null ? outdated : new IllegalStateException("the batch has completed, but entry " + index
           + " has no outcome: use CommandBatch.applyEach, or call succeed or refuse for each command");

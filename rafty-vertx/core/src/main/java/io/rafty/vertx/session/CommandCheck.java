@@ -1,5 +1,6 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -60,15 +61,16 @@ public final class CommandCheck {
   }
 
   /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
-  public Optional<Buffer> refusal(Buffer data) {
-    return checked.isEmpty() ? Optional.empty()
-      : machines.get(head.of(data).machine(data)).check(head.command(data))
-        .map(why -> earlierAnswer(data).orElseGet(() -> Answer.failed(why)));
+  public Optional<Answer> refusal(Envelope envelope) {
+    Optional<CommandFailedException> why = checked.isEmpty() ? Optional.empty()
+      : machines.get(envelope.machine()).check(envelope.command());
+    return why.isEmpty() ? Optional.empty()
+      : Optional.of(earlierAnswer(envelope.toBuffer()).orElse(Answer.failed(why.get())));
   }
 
   /** The answer to a command that a leader with a newer version may have applied already. Changes no session. */
-  private Optional<Buffer> earlierAnswer(Buffer data) {
-    if (head.kind() == Envelope.PLAIN || (head.kind() == Envelope.NUMBERED && head.since() >= openedIndex)) {
+  private Optional<Answer> earlierAnswer(Buffer data) {
+    if (head.of(data).kind() == Envelope.PLAIN || (head.kind() == Envelope.NUMBERED && head.since() >= openedIndex)) {
       return Optional.empty();
     }
     long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;

@@ -1,14 +1,18 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
  * The format of a command in the log: one byte for its kind, the cluster's time, then its identity (not for plain
  * commands), then the name of its state machine if that has one, then the command itself. Each server copies an
  * envelope several times, so times and indexes have only 6 bytes. {@link EnvelopeHead} reads it.
  */
-public final class Envelope {
+public final class Envelope implements Payload {
 
   /** The length of the longest key. */
   public static final int MAX_KEY_LENGTH = FixedLimits.KEY_LENGTH;
@@ -18,8 +22,6 @@ public final class Envelope {
 
   /** The number of a command must be less than this above the lowest open number of its session. */
   public static final int WINDOW = FixedLimits.SESSION_WINDOW;
-
-  private static final byte[] NO_TIME = new byte[6];
 
   /** A command that is applied as often as it is in the log. */
   static final byte PLAIN = 0;
@@ -35,21 +37,42 @@ public final class Envelope {
   static final int PLAIN_COMMAND = 7;
   static final int SESSION = 7;
   static final int NUMBER = 23;
-  static final int ABOVE_LOWEST = 29;
   static final int SINCE = 31;
   static final int TIMEOUT = 37;
   static final int COMMAND = 41;
   /** The highest number and index. No log has so many entries. */
   static final long LARGEST = (1L << 48) - 1;
 
-  private Envelope() {
+  private static final SessionId NO_SESSION = new SessionId(0, 0);
+
+  private final byte kind;
+  /** The length and the bytes of the state machine's name; empty for the one without a name. */
+  private final byte[] address;
+  private final SessionId session;
+  private final long number;
+  private final short aboveLowest;
+  private final long since;
+  private final int timeout;
+  private final Buffer command;
+  private final int commandLength;
+  private long time;
+
+  private Envelope(byte kind, byte[] address, SessionId session, long number, long lowest, long since, long timeout,
+    Buffer command) {
+    this.kind = kind;
+    this.address = address;
+    this.session = session;
+    this.number = Math.min(number, LARGEST);
+    this.aboveLowest = (short) (number - lowest);
+    this.since = Math.min(since, LARGEST);
+    this.timeout = (int) timeout;
+    this.command = command;
+    this.commandLength = command.length();
   }
 
-  /** Writes envelopes one after the other, without a new array for each. Not thread-safe. */
+  /** Makes the envelopes for one state machine. They refer to their commands, and copy nothing. */
   public static final class Writer {
 
-    private final byte[] head = new byte[COMMAND];
-    private final byte addressed;
     private final byte[] address;
 
     /** Creates a writer for the state machine without a name. */
@@ -59,15 +82,13 @@ public final class Envelope {
 
     /** Creates a writer for the state machine of that name. */
     public Writer(String machine) {
-      this.addressed = machine.isEmpty() ? 0 : ADDRESSED;
       this.address = machine.isEmpty() ? new byte[0]
         : Buffer.buffer().appendByte((byte) machine.length()).appendString(machine).getBytes();
     }
 
     /** The envelope of a command that is applied as often as it is in the log. */
-    public Buffer plain(Buffer command) {
-      return Buffer.buffer(PLAIN_COMMAND + address.length + command.length()).appendByte((byte) (PLAIN + addressed))
-        .appendBytes(NO_TIME).appendBytes(address).appendBuffer(command);
+    public Envelope plain(Buffer command) {
+      return new Envelope(PLAIN, address, NO_SESSION, 0, 0, 0, 0, command);
     }
 
     /**
@@ -79,27 +100,13 @@ public final class Envelope {
      * @param since   an entry that was applied before the command was first sent; all its copies come later in the log
      * @param timeout for how many milliseconds the cluster remembers the session when it is not used
      */
-    public Buffer numbered(SessionId session, long number, long lowest, long since, long timeout, Buffer command) {
-      return once(NUMBERED, session, number, lowest, since, timeout, command);
+    public Envelope numbered(SessionId session, long number, long lowest, long since, long timeout, Buffer command) {
+      return new Envelope(NUMBERED, address, session, number, lowest, since, timeout, command);
     }
 
     /** As {@link #numbered}, for the single command of an idempotency key. */
-    public Buffer keyed(SessionId key, long since, long timeout, Buffer command) {
-      return once(KEYED, key, 1, 1, since, timeout, command);
-    }
-
-    private Buffer once(byte kind, SessionId session, long number, long lowest, long since, long timeout,
-                        Buffer command) {
-      head[0] = (byte) (kind + addressed);
-      EnvelopeHead.LONG.set(head, SESSION, session.high());
-      EnvelopeHead.LONG.set(head, SESSION + Long.BYTES, session.low());
-      // each call writes two bytes too many, which the next one overwrites
-      EnvelopeHead.LONG.set(head, NUMBER, Math.min(number, LARGEST) << 16);
-      EnvelopeHead.SHORT.set(head, ABOVE_LOWEST, (short) (number - lowest));
-      EnvelopeHead.LONG.set(head, SINCE, Math.min(since, LARGEST) << 16);
-      EnvelopeHead.INT.set(head, TIMEOUT, (int) timeout);
-      Buffer envelope = Buffer.buffer(COMMAND + address.length + command.length()).appendBytes(head);
-      return (address.length == 0 ? envelope : envelope.appendBytes(address)).appendBuffer(command);
+    public Envelope keyed(SessionId key, long since, long timeout, Buffer command) {
+      return new Envelope(KEYED, address, key, 1, 1, since, timeout, command);
     }
   }
 
@@ -108,23 +115,61 @@ public final class Envelope {
     return FixedLimits.isKey(key);
   }
 
-  /** Whether the bytes are an envelope. */
-  public static boolean valid(Buffer data) {
-    return new EnvelopeHead().of(data).valid();
+  /** Reads the envelope that another server has made; empty if the bytes are none. */
+  public static Optional<Envelope> read(Buffer data) {
+    EnvelopeHead head = new EnvelopeHead().of(data);
+    if (!head.valid()) {
+      return Optional.empty();
+    }
+    Envelope envelope = new Envelope(head.kind(), head.address(data), head.session(), head.number(), head.lowest(),
+      head.since(), head.timeout(), head.command(data));
+    return Optional.of(envelope.stamp(head.time()));
   }
 
-  /** Writes the cluster's time, which only the leader knows, into an envelope that will be appended to the log. */
-  public static void stamp(Buffer data, long time) {
-    data.setShort(TIME, (short) (time >>> 32)).setInt(TIME + Short.BYTES, (int) time);
+  /** Sets the cluster's time, which only the leader knows. */
+  public Envelope stamp(long clusterTime) {
+    time = clusterTime;
+    return this;
   }
 
   /** The name of the state machine for which the command is; empty for the one without a name. */
-  public static String machine(Buffer data) {
-    return new EnvelopeHead().of(data).machine(data);
+  public String machine() {
+    return address.length == 0 ? "" : new String(address, 1, address.length - 1, StandardCharsets.UTF_8);
   }
 
-  /** The command in an envelope. */
-  public static Buffer command(Buffer data) {
-    return new EnvelopeHead().of(data).command(data);
+  public Buffer command() {
+    return command;
+  }
+
+  @Override
+  public int length() {
+    return (kind == PLAIN ? PLAIN_COMMAND : COMMAND) + address.length + commandLength;
+  }
+
+  @Override
+  public void copyTo(byte[] array, int at) {
+    array[at] = (byte) (kind + (address.length == 0 ? 0 : ADDRESSED));
+    array[at + TIME] = (byte) (time >>> 40);
+    array[at + TIME + 1] = (byte) (time >>> 32);
+    Bytes.putInt(array, at + TIME + 2, (int) time);
+    int end = at + PLAIN_COMMAND;
+    if (kind != PLAIN) {
+      Bytes.putLong(array, at + SESSION, session.high());
+      Bytes.putLong(array, at + SESSION + Long.BYTES, session.low());
+      Bytes.putLong(array, at + NUMBER, (number << 16) | Short.toUnsignedInt(aboveLowest));
+      // two bytes too many, which the timeout overwrites
+      Bytes.putLong(array, at + SINCE, since << 16);
+      Bytes.putInt(array, at + TIMEOUT, timeout);
+      end = at + COMMAND;
+    }
+    System.arraycopy(address, 0, array, end, address.length);
+    command.getBytes(0, commandLength, array, end + address.length);
+  }
+
+  /** The bytes, as they are sent to a leader. */
+  public Buffer toBuffer() {
+    Bytes bytes = Bytes.allocate(length());
+    copyTo(bytes.array(), 0);
+    return bytes.buffer();
   }
 }

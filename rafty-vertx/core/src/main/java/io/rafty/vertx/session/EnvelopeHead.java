@@ -1,113 +1,125 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 
 /**
- * The part of an envelope before its command. It is copied out of the buffer once, because each access to a buffer is
- * checked, and every server reads every envelope. One object is used for many envelopes, one after the other.
+ * The part of an envelope before its command. One object is used for many envelopes, one after the other, and keeps
+ * none of them in memory: the methods that need more than numbers take the buffer in which the envelope lies.
  */
 final class EnvelopeHead {
 
-  static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-  static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
-
-  /** With one more byte, for the length of a state machine's name. */
-  private final byte[] bytes = new byte[Envelope.COMMAND + 1];
-  private int length;
+  private boolean valid;
+  private byte kind;
+  /** Places in the buffer: the end of the numbers, the beginning of the command, and the end of the envelope. */
+  private int address;
+  private int command;
+  private int end;
+  private long time;
+  private long sessionHigh;
+  private long sessionLow;
+  private long number;
+  private long lowest;
+  private long since;
+  private long timeout;
 
   /** Reads the next envelope. */
   EnvelopeHead of(Buffer data) {
-    length = data.length();
-    data.getBytes(0, Math.min(bytes.length, length), bytes, 0);
+    return read(Bytes.of(data), 0, data.length());
+  }
+
+  /** Reads the envelope of an entry, which lies in the buffer of the whole run. */
+  EnvelopeHead of(EntryRun run, long index) {
+    return read(run.bytes(), run.start(index) + EntryRun.HEAD - run.bytes().start(), run.length(index));
+  }
+
+  private EnvelopeHead read(Bytes bytes, int start, int length) {
+    byte[] array = bytes.array();
+    int at = bytes.start() + start;
+    int first = length == 0 ? -1 : array[at];
+    kind = (byte) (first & ~Envelope.ADDRESSED);
+    int size = kind == Envelope.PLAIN ? Envelope.PLAIN_COMMAND : Envelope.COMMAND;
+    boolean addressed = (first & Envelope.ADDRESSED) != 0;
+    int name = addressed && length > size ? Byte.toUnsignedInt(array[at + size]) : 0;
+    address = start + size;
+    command = addressed ? address + 1 + name : address;
+    end = start + length;
+    valid = command <= end && (!addressed || name > 0);
+    if (valid && kind == Envelope.PLAIN) {
+      time = ((Bytes.intAt(array, at) & 0xFFFFFFL) << 24) | (Bytes.intAt(array, at + 3) & 0xFFFFFFL);
+    } else if (valid) {
+      time = Bytes.longAt(array, at + Envelope.TIME) >>> 16;
+      sessionHigh = Bytes.longAt(array, at + Envelope.SESSION);
+      sessionLow = Bytes.longAt(array, at + Envelope.SESSION + Long.BYTES);
+      long numbers = Bytes.longAt(array, at + Envelope.NUMBER);
+      number = numbers >>> 16;
+      lowest = number - (numbers & 0xFFFF);
+      since = Bytes.longAt(array, at + Envelope.SINCE) >>> 16;
+      timeout = Integer.toUnsignedLong(Bytes.intAt(array, at + Envelope.TIMEOUT));
+      valid = kind == Envelope.NUMBERED ? lowest > 0 && number < Envelope.LARGEST
+        : kind == Envelope.KEYED && number == 1 && lowest == 1;
+    }
     return this;
   }
 
-  /** Whether the bytes are an envelope. Otherwise, the other methods may return parts of the previous one. */
+  /** Whether the bytes are an envelope. What it does not have, the other methods return of an earlier one. */
   boolean valid() {
-    boolean known = switch (kind()) {
-      case Envelope.PLAIN -> true;
-      case Envelope.NUMBERED -> lowest() > 0 && number() < Envelope.LARGEST;
-      case Envelope.KEYED -> number() == 1 && lowest() == 1;
-      default -> false;
-    };
-    return known && length >= commandStart() && (!hasMachine() || nameLength() > 0);
+    return valid;
   }
 
   String machine(Buffer data) {
-    return hasMachine() ? data.getString(end() + 1, commandStart()) : "";
+    return command > address ? data.getString(address + 1, command) : "";
+  }
+
+  /** The name with its length; empty if there is none. */
+  byte[] address(Buffer data) {
+    return data.getBytes(address, command);
   }
 
   Buffer command(Buffer data) {
-    return commandStart() == length ? Buffer.buffer() : data.slice(commandStart(), length);
+    return command == end ? Buffer.buffer() : data.slice(command, end);
   }
 
   /** A digest of the command and its state machine, which shows whether a key was used for another command. */
   long digest(Buffer data) {
-    long digest = SessionId.digest(data.getBytes(end(), length)).getLong(0);
-    return hasMachine() ? ~digest : digest;
-  }
-
-  private boolean hasMachine() {
-    return (bytes[0] & Envelope.ADDRESSED) != 0;
-  }
-
-  private int end() {
-    return kind() == Envelope.PLAIN ? Envelope.PLAIN_COMMAND : Envelope.COMMAND;
-  }
-
-  private int nameLength() {
-    return Byte.toUnsignedInt(bytes[end()]);
-  }
-
-  private int commandStart() {
-    return hasMachine() ? end() + 1 + nameLength() : end();
-  }
-
-  private long at(int position) {
-    return (long) LONG.get(bytes, position);
-  }
-
-  private long sixBytesAt(int position) {
-    return at(position) >>> 16;
-  }
-
-  byte kind() {
-    return (byte) (bytes[0] & ~Envelope.ADDRESSED);
-  }
-
-  long time() {
-    return sixBytesAt(Envelope.TIME);
-  }
-
-  long sessionHigh() {
-    return at(Envelope.SESSION);
-  }
-
-  long sessionLow() {
-    return at(Envelope.SESSION + Long.BYTES);
+    long digest = SessionId.digest(data.getBytes(address, end)).getLong(0);
+    return command > address ? ~digest : digest;
   }
 
   SessionId session() {
-    return new SessionId(sessionHigh(), sessionLow());
+    return new SessionId(sessionHigh, sessionLow);
+  }
+
+  byte kind() {
+    return kind;
+  }
+
+  long time() {
+    return time;
+  }
+
+  long sessionHigh() {
+    return sessionHigh;
+  }
+
+  long sessionLow() {
+    return sessionLow;
   }
 
   long number() {
-    return sixBytesAt(Envelope.NUMBER);
+    return number;
   }
 
   long lowest() {
-    return number() - Short.toUnsignedInt((short) SHORT.get(bytes, Envelope.ABOVE_LOWEST));
+    return lowest;
   }
 
   long since() {
-    return sixBytesAt(Envelope.SINCE);
+    return since;
   }
 
   long timeout() {
-    return Integer.toUnsignedLong((int) INT.get(bytes, Envelope.TIMEOUT));
+    return timeout;
   }
 }

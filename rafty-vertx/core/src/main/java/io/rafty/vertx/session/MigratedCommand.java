@@ -38,9 +38,7 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
       .appendByte((byte) ((command.isPresent() ? APPLIED : 0) | (key.isPresent() ? KEYED : 0)));
     key.ifPresent(used -> body.appendLong(used.id().high()).appendLong(used.id().low()).appendLong(used.expires()));
     command.ifPresent(body::appendBuffer);
-    Buffer envelope = new Envelope.Writer(MACHINE).plain(body);
-    Envelope.stamp(envelope, time);
-    return envelope;
+    return new Envelope.Writer(MACHINE).plain(body).stamp(time).toBuffer();
   }
 
   /** Reads the content of an envelope; empty if it is malformed. */

@@ -2,7 +2,6 @@ package io.rafty.vertx.session;
 
 import io.rafty.vertx.divergence.Branch;
 import io.rafty.vertx.divergence.RunningChecksum;
-import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /**
@@ -22,11 +21,11 @@ final class Outcomes {
     return compared ? Optional.of(checksum) : Optional.empty();
   }
 
-  void record(Slot slot, long index, Buffer answer, boolean unreadable) {
-    if (Answer.kind(answer) == Answer.Kind.RESULT) {
+  void record(Slot slot, long index, Answer answer, boolean unreadable) {
+    if (answer.kind() == Answer.Kind.RESULT) {
       slot.gaveResult(index);
       if (compared) {
-        checksum.result(index, answer);
+        checksum.result(index, answer.bytes());
       }
     } else if (unreadable) {
       checksum.unreadable(index);

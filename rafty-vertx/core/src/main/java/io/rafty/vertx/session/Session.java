@@ -1,6 +1,5 @@
 package io.rafty.vertx.session;
 
-import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -21,7 +20,7 @@ final class Session {
   private long lastApplied;
   private long lowest = 1;
   private long end = 1;
-  private Buffer[] answers = new Buffer[1];
+  private Answer[] answers = new Answer[1];
 
   /**
    * Creates a session in which nothing was applied yet.
@@ -105,7 +104,7 @@ final class Session {
   }
 
   /** The answer to the command of that number; empty if the command has not been applied. */
-  Optional<Buffer> answer(long number) {
+  Optional<Answer> answer(long number) {
     if (number < lowest) {
       return Optional.of(Answer.FORGOTTEN);
     }
@@ -116,7 +115,7 @@ final class Session {
   long forgetBelow(long number) {
     long freed = 0;
     for (long each = lowest; each < Math.min(number, end); each++) {
-      Buffer answer = answers[at(each)];
+      Answer answer = answers[at(each)];
       if (answer != null) {
         freed += answer.length();
         answers[at(each)] = null;
@@ -131,7 +130,7 @@ final class Session {
   }
 
   /** Stores the answer to a command that was applied as entry {@code index}. */
-  void keep(long number, long index, Buffer answer) {
+  void keep(long number, long index, Answer answer) {
     answeredAt(index);
     int length = answers.length;
     while (number - lowest >= length) {
@@ -145,7 +144,7 @@ final class Session {
   }
 
   private void resize(int length) {
-    Buffer[] moved = new Buffer[length];
+    Answer[] moved = new Answer[length];
     for (long each = lowest; each < end; each++) {
       moved[(int) (each & (length - 1))] = answers[at(each)];
     }
@@ -178,7 +177,7 @@ final class Session {
   /** The size of all answers. */
   long bytes() {
     long bytes = 0;
-    for (Buffer answer : answers) {
+    for (Answer answer : answers) {
       bytes += answer == null ? 0 : answer.length();
     }
     return bytes;

@@ -6,15 +6,17 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.EntryWriter;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.spi.EntryType;
-import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Passes each command of a session or key to the application's state machine only once, and repeats the answer when the
@@ -22,6 +24,11 @@ import java.util.function.Predicate;
  * followed by the state of the application.
  */
 public final class SessionMachine implements StateMachine {
+
+  /** Says where a batch must end. */
+  public interface Boundary {
+    boolean isBefore(EntryRun run, long index);
+  }
 
   private static final int MAX_BATCH = 1024;
   private static final int MAX_BATCH_BYTES = 4 << 20;
@@ -114,18 +121,18 @@ public final class SessionMachine implements StateMachine {
     return commandCheck;
   }
 
-  /** The cluster's time in an envelope. */
-  public long timeOf(Buffer data) {
-    return head.of(data).valid() ? head.time() : 0;
+  /** The cluster's time in the envelope of an entry. */
+  public long timeOf(EntryRun run, long index) {
+    return head.of(run, index).valid() ? head.time() : 0;
   }
 
   /**
-   * Begins a batch with the first entries, if the first is for a state machine that takes batches.
+   * Begins a batch with the entries from a position on, if the first is for a state machine that takes batches.
    *
    * @param ends true for an entry before which the batch must end
    */
-  public Optional<Batch> collect(List<LogEntry> entries, Predicate<LogEntry> ends) {
-    Optional<String> name = machineOf(entries.get(0));
+  public Optional<Batch> collect(Entries entries, int from, Boundary ends) {
+    Optional<String> name = machineOf(entries.runAt(from), entries.firstIndex() + from);
     Optional<Slot> slot = name.filter(machines::has).map(machines::get);
     if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
       return Optional.empty();
@@ -133,27 +140,35 @@ public final class SessionMachine implements StateMachine {
     Batch batch = new Batch(slot.get(), machine, outcomes);
     collecting = Optional.of(batch);
     long bytes = 0;
-    for (LogEntry entry : entries) {
-      if (batch.size() > 0 && (batch.size() == MAX_BATCH || bytes > MAX_BATCH_BYTES || ends.test(entry)
-        || !machineOf(entry).equals(name))) {
+    for (int position = from; position < entries.size(); position++) {
+      EntryRun run = entries.runAt(position);
+      long index = entries.firstIndex() + position;
+      if (batch.size() > 0 && (batch.size() == MAX_BATCH || bytes > MAX_BATCH_BYTES || ends.isBefore(run, index)
+        || !machineOf(run, index).equals(name))) {
         break;
       }
-      bytes += entry.data().length();
-      batch.entry(apply(entry.index(), entry.data()).result());
+      bytes += run.length(index);
+      batch.entry(apply(run, index).result());
     }
     collecting = Optional.empty();
     return Optional.of(batch);
   }
 
-  private Optional<String> machineOf(LogEntry entry) {
-    return entry.type() == EntryType.COMMAND && head.of(entry.data()).valid() ? Optional.of(head.machine(entry.data()))
-      : Optional.empty();
+  private Optional<String> machineOf(EntryRun run, long index) {
+    return run.type() == EntryType.COMMAND && head.of(run, index).valid()
+      ? Optional.of(head.machine(run.bytes().buffer())) : Optional.empty();
   }
 
   @Override
   public Future<Buffer> apply(long index, Buffer data) {
+    return apply(EntryWriter.commands(index, 1, List.of(Payload.of(data))).run(0), index).map(Answer::toBuffer);
+  }
+
+  /** Applies the command of an entry. */
+  public Future<Answer> apply(EntryRun run, long index) {
     settle();
-    if (!head.of(data).valid()) {
+    Buffer data = run.bytes().buffer();
+    if (!head.of(run, index).valid()) {
       return Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED));
     }
     if (head.kind() == Envelope.PLAIN && head.machine(data).equals(MigratedCommand.MACHINE)) {
@@ -161,18 +176,18 @@ public final class SessionMachine implements StateMachine {
         .orElseGet(() -> Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED)));
     }
     table.advance(head.time());
-    return head.kind() == Envelope.PLAIN ? through(index, data) : once(index, data);
+    return head.kind() == Envelope.PLAIN ? through(index, head.machine(data), head.command(data)) : once(index, data);
   }
 
   /** Does with a migrated command what the release that accepted it has done. */
-  private Future<Buffer> asDecided(long index, MigratedCommand migrated) {
+  private Future<Answer> asDecided(long index, MigratedCommand migrated) {
     table.advanceFully(head.time());
     migrated.key().ifPresent(key -> table.forget(key.id()));
     if (migrated.command().isEmpty()) {
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
     Buffer command = migrated.command().get();
-    Future<Buffer> answer = through(index, StateMachines.UNNAMED, command);
+    Future<Answer> answer = through(index, StateMachines.UNNAMED, command);
     return migrated.key().map(key -> table.begin(key, SessionId.digest(command.getBytes()).getLong(0)))
       .map(session -> remember(session, 1, index, answer)).orElse(answer);
   }
@@ -181,13 +196,13 @@ public final class SessionMachine implements StateMachine {
    * Applies a command unless its session has an answer for its number already, or the command is older than what the
    * session may have forgotten.
    */
-  private Future<Buffer> once(long index, Buffer data) {
+  private Future<Answer> once(long index, Buffer data) {
     long number = head.number();
     long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
     Optional<Session> known = table.use(head.sessionHigh(), head.sessionLow());
     if (known.isPresent()) {
       table.forgetBelow(known.get(), head.lowest());
-      Optional<Buffer> before = known.get().answer(number);
+      Optional<Answer> before = known.get().answer(number);
       if (before.isPresent()) {
         return Future.succeededFuture(known.get().digest() == digest ? before.get() : reused(known.get(), index));
       }
@@ -197,10 +212,10 @@ public final class SessionMachine implements StateMachine {
     }
     Session session = known.isPresent() ? known.get()
       : table.begin(head.session(), head.timeout(), digest, head.lowest());
-    return remember(session, number, index, through(index, data));
+    return remember(session, number, index, through(index, head.machine(data), head.command(data)));
   }
 
-  private Future<Buffer> remember(Session session, long number, long index, Future<Buffer> answer) {
+  private Future<Answer> remember(Session session, long number, long index, Future<Answer> answer) {
     if (answer.succeeded()) {
       table.keep(session, number, index, answer.result());
       if (collecting.isPresent()) {
@@ -213,7 +228,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** The answer to a command whose key belongs to another command. */
-  private Buffer reused(Session key, long index) {
+  private Answer reused(Session key, long index) {
     if (head.since() < key.floor()) {
       // the key was forgotten after this command was first sent, so it is unknown whether the command was applied
       return Answer.expired(index);
@@ -231,12 +246,6 @@ public final class SessionMachine implements StateMachine {
     return TableSnapshot.isPossible(begun, all);
   }
 
-  /** Whether the command in an envelope is urgent. */
-  @Override
-  public boolean isUrgent(Buffer data) {
-    return isUrgent(Envelope.machine(data), Envelope.command(data));
-  }
-
   /** Whether a command for the state machine {@code name} is urgent. One that cannot be read must not stop the node. */
   public boolean isUrgent(String name, Buffer command) {
     try {
@@ -247,11 +256,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
-  private Future<Buffer> through(long index, Buffer data) {
-    return through(index, head.machine(data), head.command(data));
-  }
-
-  private Future<Buffer> through(long index, String name, Buffer command) {
+  private Future<Answer> through(long index, String name, Buffer command) {
     if (!skipped.isEmpty() && skipped.contains(index)) {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
@@ -266,11 +271,11 @@ public final class SessionMachine implements StateMachine {
     }
     Future<Buffer> result = call(slot, index, command);
     if (result.succeeded()) {
-      Future<Buffer> answer = Answer.given(result.result());
+      Future<Answer> answer = Answer.given(result.result());
       outcomes.record(slot, index, answer.result(), false);
       return answer;
     }
-    Future<Buffer> answer = result.transform(end -> answer(slot, command, end));
+    Future<Answer> answer = result.transform(end -> answer(slot, command, end));
     unrecorded = Optional.of(() -> outcomes.record(slot, index, answer.result(),
       result.cause() instanceof CommandFailedException refusal && refusal.isUnreadable()));
     if (answer.succeeded()) {
@@ -288,7 +293,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** Answers with a result or a rejection. Any other failure may be this server's alone, and is passed on. */
-  private static Future<Buffer> answer(Slot slot, Buffer command, AsyncResult<Buffer> end) {
+  private static Future<Answer> answer(Slot slot, Buffer command, AsyncResult<Buffer> end) {
     if (end.succeeded()) {
       return Answer.given(end.result());
     }

@@ -1,6 +1,5 @@
 package io.rafty.vertx.session;
 
-import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -172,7 +171,7 @@ final class SessionTable {
   }
 
   /** Stores the answer to a command that was applied as entry {@code index}. */
-  void keep(Session session, long number, long index, Buffer answer) {
+  void keep(Session session, long number, long index, Answer answer) {
     numbers -= session.span();
     session.keep(number, index, answer);
     numbers += session.span();
@@ -181,7 +180,7 @@ final class SessionTable {
   }
 
   /** Replaces the stand-in that was kept for a command in a {@link Batch}, unless it is forgotten already. */
-  void replace(Session session, long number, Buffer standIn, Buffer answer) {
+  void replace(Session session, long number, Answer standIn, Answer answer) {
     if (withAnswers.contains(session) && session.answer(number).orElse(answer) == standIn) {
       session.keep(number, 0, answer);
       bytes += answer.length();

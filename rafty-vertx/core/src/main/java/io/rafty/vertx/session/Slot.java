@@ -64,7 +64,9 @@ final class Slot {
   /** Why the codec cannot decode a command; empty if it can, or if there is none. */
   Optional<CommandFailedException> check(Buffer command) {
     try {
-      codec.ifPresent(present -> present.command(command));
+      if (codec.isPresent()) {
+        codec.get().command(command);
+      }
       return Optional.empty();
     } catch (CommandFailedException e) {
       return Optional.of(e);

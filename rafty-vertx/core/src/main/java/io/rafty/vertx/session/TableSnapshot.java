@@ -116,9 +116,9 @@ final class TableSnapshot {
         .appendLong(session.lastApplied()).appendLong(session.lowest()).appendInt((int) session.span());
     }
 
-    private void answer(Optional<Buffer> answer) {
-      piece.appendInt(answer.map(Buffer::length).orElse(NO_ANSWER));
-      answer.ifPresent(piece::appendBuffer);
+    private void answer(Optional<Answer> answer) {
+      piece.appendInt(answer.map(Answer::length).orElse(NO_ANSWER));
+      answer.map(Answer::bytes).ifPresent(piece::appendBytes);
     }
   }
 
@@ -225,7 +225,7 @@ final class TableSnapshot {
         if (!has(Integer.BYTES + (long) length)) {
           return false;
         }
-        session.keep(next, 0, held.getBuffer(position + Integer.BYTES, position + Integer.BYTES + length));
+        session.keep(next, 0, Answer.read(held.slice(position + Integer.BYTES, position + Integer.BYTES + length)));
         position += length;
       }
       position += Integer.BYTES;

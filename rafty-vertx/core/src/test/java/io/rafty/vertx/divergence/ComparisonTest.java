@@ -20,7 +20,7 @@ class ComparisonTest {
     checksum.unknown(from);
     for (long index = from + 1; index <= to; index++) {
       if (index / 100 % 7 != 3 || index == wrong) {
-        checksum.result(index, Buffer.buffer().appendLong(index == wrong ? 0 : index % 5 + 1));
+        checksum.result(index, Buffer.buffer().appendLong(index == wrong ? 0 : index % 5 + 1).getBytes());
       }
     }
     return Fingerprint.read(new JsonObject(checksum.fingerprint(to, Map.of()).toJson().toBuffer())).orElseThrow();

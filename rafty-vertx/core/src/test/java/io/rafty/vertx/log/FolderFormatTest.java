@@ -14,6 +14,7 @@ import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.Envelopes;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -56,8 +57,8 @@ class FolderFormatTest {
 
   private static LogEntry put(long index, long term) {
     KvCommand command = KvCommand.put("key" + index, Buffer.buffer("value" + index), KvCommand.ANY);
-    Buffer envelope = new Envelope.Writer().plain(KvCommand.CODEC.encode(command));
-    Envelope.stamp(envelope, 1000 + index);
+    Buffer envelope = new Envelope.Writer().plain(KvCommand.CODEC.encode(command)).toBuffer();
+    Envelopes.stamp(envelope, 1000 + index);
     return new LogEntry(index, term, EntryType.COMMAND, envelope);
   }
 

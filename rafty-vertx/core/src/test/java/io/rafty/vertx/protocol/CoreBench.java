@@ -7,6 +7,9 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -104,7 +107,8 @@ public final class CoreBench {
 
   /** A client's command. Returns its index. */
   public long propose(Buffer command) {
-    return core.propose(now, command, options.getMaxPendingBytes());
+    core.admit(core.uncommittedBytes(), options.getMaxPendingBytes());
+    return core.propose(now, List.of(Payload.of(command)));
   }
 
   /** The server after a power failure: what was not synced is lost. */
@@ -409,5 +413,10 @@ public final class CoreBench {
     sync();
     asked.forEach(each -> answer(each, each.message().term(), true));
     return this;
+  }
+
+  /** One entry as a run. */
+  public static EntryRun run(LogEntry entry) {
+    return Entries.of(List.of(entry)).run(0);
   }
 }

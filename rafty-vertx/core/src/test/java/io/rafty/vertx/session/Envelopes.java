@@ -24,4 +24,9 @@ public final class Envelopes {
     EnvelopeHead head = new EnvelopeHead().of(data);
     return head.kind() == Envelope.NUMBERED ? Optional.of(head.session()) : Optional.empty();
   }
+
+  /** Writes the cluster's time into the bytes of an envelope. */
+  public static void stamp(Buffer data, long time) {
+    data.setBuffer(0, Envelope.read(data).orElseThrow().stamp(time).toBuffer());
+  }
 }

@@ -35,10 +35,10 @@ class MachinesFormatTest {
     Envelope.Writer archive = new Envelope.Writer("archive");
     SessionMachine machine = twoStores();
     try (Golden golden = Golden.open("machines-1.txt")) {
-      List<Buffer> log = List.of(golden.check("plain", archive.plain(put("a"))),
-        golden.check("numbered", archive.numbered(new SessionId(1, 2), 5, 3, 1, 600_000, put("b"))),
-        golden.check("keyed", archive.keyed(SessionId.ofKey("order-17"), 2, 600_000, put("c"))),
-        new Envelope.Writer().plain(put("d")));
+      List<Buffer> log = List.of(golden.check("plain", archive.plain(put("a")).toBuffer()),
+        golden.check("numbered", archive.numbered(new SessionId(1, 2), 5, 3, 1, 600_000, put("b")).toBuffer()),
+        golden.check("keyed", archive.keyed(SessionId.ofKey("order-17"), 2, 600_000, put("c")).toBuffer()),
+        new Envelope.Writer().plain(put("d")).toBuffer());
       for (int index = 1; index <= log.size(); index++) {
         golden.check("result " + index, machine.apply(index, log.get(index - 1)).result());
       }

@@ -72,7 +72,7 @@ class MachinesTest {
   }
 
   private void apply(String name, String command) {
-    assertTrue(machine.apply(++index, new Envelope.Writer(name).plain(Buffer.buffer(command))).succeeded());
+    assertTrue(machine.apply(++index, new Envelope.Writer(name).plain(Buffer.buffer(command)).toBuffer()).succeeded());
   }
 
   private void applyCommands() {
@@ -182,7 +182,7 @@ class MachinesTest {
   void aWitnessAcceptsTheCommandsOfAllMachines() {
     applyCommands();
     SessionMachine witness = SessionMachine.ofWitness(StateMachines.of(own), new Journal(1));
-    assertTrue(witness.apply(1, new Envelope.Writer("store").plain(Buffer.buffer("put"))).succeeded());
+    assertTrue(witness.apply(1, new Envelope.Writer("store").plain(Buffer.buffer("put")).toBuffer()).succeeded());
     assertTrue(witness.restore(index, machine.snapshot().result().orElseThrow()).succeeded());
     assertFalse(witness.machines().has("store"), "it was created without that name");
   }
@@ -202,7 +202,7 @@ class MachinesTest {
   @Test
   void aServerThatLacksAStateMachineFailsAtItsFirstCommand() {
     SessionMachine older = SessionMachine.of(StateMachines.of(own));
-    Buffer command = new Envelope.Writer("store").plain(Buffer.buffer("put"));
+    Buffer command = new Envelope.Writer("store").plain(Buffer.buffer("put")).toBuffer();
     assertFalse(older.machines().has("store"));
     String why = assertThrows(IllegalStateException.class, () -> older.apply(1, command)).getMessage();
     assertTrue(why.contains("'store'"), why);
@@ -216,20 +216,20 @@ class MachinesTest {
   void aKeyCannotBeReusedForAnotherStateMachine() {
     SessionId key = SessionId.ofKey("order-17");
     for (String name : List.of("store", "locks")) {
-      Buffer command = new Envelope.Writer(name).keyed(key, 0, 1000, Buffer.buffer("x"));
+      Buffer command = new Envelope.Writer(name).keyed(key, 0, 1000, Buffer.buffer("x")).toBuffer();
       Buffer answer = machine.apply(++index, command).result();
-      assertEquals(name.equals("store") ? Answer.Kind.RESULT : Answer.Kind.REUSED, Answer.kind(answer));
+      assertEquals(name.equals("store") ? Answer.Kind.RESULT : Answer.Kind.REUSED, Answer.read(answer).kind());
     }
-    Buffer alike = new Envelope.Writer().keyed(key, 0, 1000, Buffer.buffer("\u0005storex"));
-    assertEquals(Answer.Kind.REUSED, Answer.kind(machine.apply(++index, alike).result()));
+    Buffer alike = new Envelope.Writer().keyed(key, 0, 1000, Buffer.buffer("\u0005storex")).toBuffer();
+    assertEquals(Answer.Kind.REUSED, Answer.read(machine.apply(++index, alike).result()).kind());
   }
 
   @Test
   void anEnvelopeWithATruncatedNameIsInvalid() {
-    Buffer whole = new Envelope.Writer("store").plain(Buffer.buffer());
-    assertTrue(Envelope.valid(whole));
+    Buffer whole = new Envelope.Writer("store").plain(Buffer.buffer()).toBuffer();
+    assertTrue(Envelope.read(whole).isPresent());
     for (int length = 0; length < whole.length(); length++) {
-      assertFalse(Envelope.valid(whole.getBuffer(0, length)), "of " + length + " bytes");
+      assertFalse(Envelope.read(whole.getBuffer(0, length)).isPresent(), "of " + length + " bytes");
     }
   }
 }

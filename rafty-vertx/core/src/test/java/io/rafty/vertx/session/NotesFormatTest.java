@@ -77,7 +77,8 @@ class NotesFormatTest {
 
   private Buffer snapshotAtFive(boolean whole) {
     machine.commandCheck().opened(new LogEntry(2, 1, EntryType.NO_OP, machine.commandCheck().opening()));
-    machine.apply(3, new Envelope.Writer().keyed(SessionId.ofKey("order-17"), 2, 600_000, Buffer.buffer("command")));
+    machine.apply(3, new Envelope.Writer().keyed(SessionId.ofKey("order-17"), 2, 600_000, Buffer.buffer("command"))
+      .toBuffer());
     Buffer all = Buffer.buffer();
     machine.snapshot(5, whole).result().orElseThrow().forEach(all::appendBuffer);
     return all;

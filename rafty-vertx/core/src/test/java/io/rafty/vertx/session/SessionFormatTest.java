@@ -19,7 +19,7 @@ class SessionFormatTest {
   private static final StateMachine ECHO = (index, command) -> Future.succeededFuture(command.copy());
 
   private static Buffer stamped(Buffer envelope, long time) {
-    Envelope.stamp(envelope, time);
+    Envelopes.stamp(envelope, time);
     return envelope;
   }
 
@@ -30,18 +30,19 @@ class SessionFormatTest {
     SessionMachine machine = SessionMachine.of(StateMachines.of(ECHO));
     Envelope.Writer writer = new Envelope.Writer();
     try (Golden golden = Golden.open("sessions-1.txt")) {
-      Buffer plain = golden.check("plain", stamped(writer.plain(command), 1000));
-      Buffer numbered = golden.check("numbered", stamped(writer.numbered(id, 5, 3, 1, 600_000, command), 1002));
-      Buffer keyed = golden.check("keyed", stamped(writer.keyed(SessionId.ofKey("order-17"), 2, 600_000, command),
-        1003));
+      Buffer plain = golden.check("plain", stamped(writer.plain(command).toBuffer(), 1000));
+      Buffer numbered = golden.check("numbered", stamped(writer.numbered(id, 5, 3, 1, 600_000, command).toBuffer(),
+        1002));
+      Buffer keyed = golden.check("keyed", stamped(writer.keyed(SessionId.ofKey("order-17"), 2, 600_000, command)
+        .toBuffer(), 1003));
       golden.check("result", machine.apply(1, plain).result());
       golden.check("result of a session", machine.apply(2, numbered).result());
       golden.check("result of a key", machine.apply(3, keyed).result());
-      assertEquals(command, Answer.result(machine.apply(4, keyed).result()));
+      assertEquals(command, Answer.read(machine.apply(4, keyed).result()).result());
       for (Answer.Kind kind : Answer.Kind.values()) {
-        assertEquals(kind, Answer.kind(golden.check("answer " + kind, Answer.of(kind))));
+        assertEquals(kind, Answer.read(golden.check("answer " + kind, Answer.of(kind).toBuffer())).kind());
       }
-      assertEquals(9, Answer.index(golden.check("expired", Answer.expired(9))));
+      assertEquals(9, Answer.read(golden.check("expired", Answer.expired(9).toBuffer())).index());
       Buffer table = golden.check("table", written(machine.sessions()));
       assertTrue(SessionMachine.canRestore(table, true));
       assertFalse(SessionMachine.canRestore(table.getBuffer(0, table.length() - 1), true), "its end is missing");

@@ -62,14 +62,14 @@ class SessionMachineTest {
   private long time;
 
   private Buffer apply(SessionMachine to, Buffer envelope) {
-    Envelope.stamp(envelope, time);
+    Envelopes.stamp(envelope, time);
     return to.apply(++index, envelope).result();
   }
 
   private String answer(Buffer envelope) {
     Buffer answer = apply(machine, envelope);
-    Answer.Kind kind = Answer.kind(answer);
-    return kind == Answer.Kind.RESULT ? Answer.result(answer).toString() : kind.name();
+    Answer.Kind kind = Answer.read(answer).kind();
+    return kind == Answer.Kind.RESULT ? Answer.read(answer).result().toString() : kind.name();
   }
 
   private static final SessionId SESSION = new SessionId(1, 1);
@@ -81,11 +81,12 @@ class SessionMachineTest {
   }
 
   private static Buffer numbered(SessionId session, long number, long lowest, long since) {
-    return new Envelope.Writer().numbered(session, number, lowest, since, TIMEOUT, Buffer.buffer("c" + number));
+    return new Envelope.Writer().numbered(session, number, lowest, since, TIMEOUT, Buffer.buffer("c" + number))
+      .toBuffer();
   }
 
   private static Buffer keyed(String key, long since, String command) {
-    return new Envelope.Writer().keyed(SessionId.ofKey(key), since, TIMEOUT, Buffer.buffer(command));
+    return new Envelope.Writer().keyed(SessionId.ofKey(key), since, TIMEOUT, Buffer.buffer(command)).toBuffer();
   }
 
   @Test
@@ -103,7 +104,7 @@ class SessionMachineTest {
     machine.passOver(List.of(skipped));
     Buffer refusal = apply(machine, numbered(SESSION, 1, 1));
     assertEquals("the state machine has failed at this command, entry 1, and an operator has skipped it",
-      Answer.failure(refusal).getMessage());
+      Answer.read(refusal).failure().getMessage());
     assertEquals(refusal, apply(machine, numbered(SESSION, 1, 1)));
     assertEquals("1", answer(numbered(SESSION, 2, 1)));
     assertEquals(List.of("c2"), counting.commands);
@@ -111,7 +112,7 @@ class SessionMachineTest {
 
   @Test
   void aCallerMayModifyItsAnswer() {
-    Answer.result(apply(machine, numbered(SESSION, 1, 1))).setString(0, "9");
+    Answer.read(apply(machine, numbered(SESSION, 1, 1))).result().setString(0, "9");
     assertEquals("1", answer(numbered(SESSION, 1, 1)), "the stored answer is unchanged");
   }
 
@@ -133,8 +134,8 @@ class SessionMachineTest {
 
   @Test
   void aCommandWithoutASessionIsAppliedEachTime() {
-    assertEquals("1", answer(new Envelope.Writer().plain(Buffer.buffer("x"))));
-    assertEquals("2", answer(new Envelope.Writer().plain(Buffer.buffer("x"))));
+    assertEquals("1", answer(new Envelope.Writer().plain(Buffer.buffer("x")).toBuffer()));
+    assertEquals("2", answer(new Envelope.Writer().plain(Buffer.buffer("x")).toBuffer()));
   }
 
   @Test
@@ -158,7 +159,7 @@ class SessionMachineTest {
     time = 500;
     answer(numbered(SESSION, 1, 1));
     time = 100;
-    answer(new Envelope.Writer().plain(Buffer.buffer("of a leader that knows less")));
+    answer(new Envelope.Writer().plain(Buffer.buffer("of a leader that knows less")).toBuffer());
     assertEquals(500, machine.time());
   }
 
@@ -179,9 +180,9 @@ class SessionMachineTest {
     assertEquals("1", answer(keyed("k", before, "x")));
     time = TIMEOUT + 1;
     Buffer expired = apply(machine, keyed("k", before, "x"));
-    assertEquals(Answer.Kind.EXPIRED, Answer.kind(expired));
-    assertEquals(index, Answer.index(expired));
-    assertEquals("2", answer(keyed("k", Answer.index(expired), "x")));
+    assertEquals(Answer.Kind.EXPIRED, Answer.read(expired).kind());
+    assertEquals(index, Answer.read(expired).index());
+    assertEquals("2", answer(keyed("k", Answer.read(expired).index(), "x")));
     assertEquals(List.of("x", "x"), counting.commands);
   }
 
@@ -201,7 +202,7 @@ class SessionMachineTest {
   void aKeyThatExpiresLaterDoesNotReviveTheOthers() {
     answer(keyed("long", 0, "x"));
     long before = index;
-    Buffer shortLived = new Envelope.Writer().keyed(SessionId.ofKey("short"), before, 1, Buffer.buffer("y"));
+    Buffer shortLived = new Envelope.Writer().keyed(SessionId.ofKey("short"), before, 1, Buffer.buffer("y")).toBuffer();
     answer(shortLived.copy());
     time = 2;
     assertEquals("EXPIRED", answer(shortLived.copy()));
@@ -218,7 +219,7 @@ class SessionMachineTest {
     Future<Buffer> first = machine.apply(++index, envelope);
     assertFalse(first.isComplete());
     slow.complete(Buffer.buffer("late"));
-    assertEquals("late", Answer.result(first.result()).toString());
+    assertEquals("late", Answer.read(first.result()).result().toString());
     assertEquals("late", answer(numbered(SESSION, 1, 1)));
     assertEquals(1, counting.commands.size());
   }
@@ -227,15 +228,15 @@ class SessionMachineTest {
   void aRejectionIsRememberedLikeAResult() {
     for (int time = 0; time < 2; time++) {
       Buffer refused = apply(machine,
-        new Envelope.Writer().numbered(SESSION, 1, 1, 0, TIMEOUT, Buffer.buffer("too much")));
-      assertEquals(Answer.Kind.FAILED, Answer.kind(refused));
-      assertEquals("there is not so much", Answer.failure(refused).getMessage());
+        new Envelope.Writer().numbered(SESSION, 1, 1, 0, TIMEOUT, Buffer.buffer("too much")).toBuffer());
+      assertEquals(Answer.Kind.FAILED, Answer.read(refused).kind());
+      assertEquals("there is not so much", Answer.read(refused).failure().getMessage());
     }
     Promise<Buffer> slow = Promise.promise();
     counting.slow = Optional.of(slow);
     Future<Buffer> late = machine.apply(++index, numbered(SESSION, 2, 1));
     slow.fail(new CommandFailedException("late"));
-    assertEquals("late", Answer.failure(late.result()).getMessage());
+    assertEquals("late", Answer.read(late.result()).failure().getMessage());
     assertEquals("FAILED", answer(numbered(SESSION, 2, 1)));
   }
 
@@ -244,7 +245,7 @@ class SessionMachineTest {
   void anyOtherFailureIsNotAResult() {
     Promise<Buffer> slow = Promise.promise();
     counting.slow = Optional.of(slow);
-    Future<Buffer> failed = machine.apply(++index, new Envelope.Writer().plain(Buffer.buffer("x")));
+    Future<Buffer> failed = machine.apply(++index, new Envelope.Writer().plain(Buffer.buffer("x")).toBuffer());
     slow.fail(new IllegalStateException("no memory"));
     assertInstanceOf(IllegalStateException.class, failed.cause());
   }
@@ -260,7 +261,7 @@ class SessionMachineTest {
       SessionMachine restored = SessionMachine.of(StateMachines.of(other));
       assertTrue(restored.restore(index, new Pieces(snapshot, size)).succeeded());
       Buffer again = apply(restored, numbered(SESSION, 3, 1));
-      assertEquals("2", Answer.result(again).toString());
+      assertEquals("2", Answer.read(again).result().toString());
       apply(restored, numbered(SESSION, 2, 1));
       apply(restored, keyed("k", 0, "x"));
       assertEquals(List.of("c1", "c3", "x", "c2"), other.commands);
@@ -270,7 +271,7 @@ class SessionMachineTest {
   @Test
   void aTableInAHundredThousandPiecesIsRead() {
     Buffer large = Buffer.buffer(new byte[200_000]);
-    answer(new Envelope.Writer().keyed(SessionId.ofKey("k"), 0, TIMEOUT, large));
+    answer(new Envelope.Writer().keyed(SessionId.ofKey("k"), 0, TIMEOUT, large).toBuffer());
     for (int number = 1; number < 1_000; number++) {
       answer(keyed("k" + number, 0, "x"));
     }
@@ -340,13 +341,14 @@ class SessionMachineTest {
   void anInvalidEnvelopeIsNotApplied() {
     Buffer good = numbered(SESSION, 1, 1, 0);
     for (int length = 0; length < Envelope.COMMAND; length++) {
-      assertEquals("MALFORMED", Answer.kind(machine.apply(++index, good.getBuffer(0, length)).result()).name());
+      assertEquals("MALFORMED", Answer.read(machine.apply(++index, good.getBuffer(0, length)).result()).kind().name());
     }
-    assertTrue(Envelope.valid(good));
-    assertFalse(Envelope.valid(Buffer.buffer(new byte[] {9, 0, 0, 0, 0, 0, 0, 0, 0})));
-    assertFalse(Envelope.valid(numbered(SESSION, 1, 0, 0)), "there is no number 0");
-    assertFalse(Envelope.valid(numbered(SESSION, 0, 0, 0)));
-    assertFalse(Envelope.valid(numbered(SESSION, (1L << 48) - 1, (1L << 48) - 1, 0)), "there would be no next number");
+    assertTrue(Envelope.read(good).isPresent());
+    assertFalse(Envelope.read(Buffer.buffer(new byte[] {9, 0, 0, 0, 0, 0, 0, 0, 0})).isPresent());
+    assertFalse(Envelope.read(numbered(SESSION, 1, 0, 0)).isPresent(), "there is no number 0");
+    assertFalse(Envelope.read(numbered(SESSION, 0, 0, 0)).isPresent());
+    assertFalse(Envelope.read(numbered(SESSION, (1L << 48) - 1, (1L << 48) - 1, 0)).isPresent(),
+      "there would be no next number");
     assertEquals(List.of(), counting.commands);
   }
 
@@ -367,7 +369,7 @@ class SessionMachineTest {
     }));
     for (long stamp : List.of(5L, 900L, 7L, 901L)) {
       time = stamp;
-      apply(timed, new Envelope.Writer().plain(Buffer.buffer("c")));
+      apply(timed, new Envelope.Writer().plain(Buffer.buffer("c")).toBuffer());
     }
     assertEquals(List.of(5L, 900L, 900L, 901L), times);
   }
@@ -375,7 +377,7 @@ class SessionMachineTest {
   @Test
   void theTimeOfASnapshotIsKnownBeforeTheNextCommand() {
     time = 86_400_000;
-    apply(machine, new Envelope.Writer().plain(Buffer.buffer("c")));
+    apply(machine, new Envelope.Writer().plain(Buffer.buffer("c")).toBuffer());
     SessionMachine restarted = SessionMachine.of(StateMachines.of(new Counting()));
     assertTrue(restarted.restore(index, machine.snapshot().result().orElseThrow()).succeeded());
     assertEquals(86_400_000, restarted.time(), "otherwise the cluster's time would stand still for a day");

@@ -73,14 +73,14 @@ class SessionReplicasTest {
         lowest[session] = Math.max(1, lowest[session] + (random.nextInt(4) == 0 ? 1 : 0));
         long number = Math.max(1, lowest[session] + random.nextInt(3) - 1);
         entry = new Envelope.Writer().numbered(new SessionId(7, session), number, Math.min(number, lowest[session]),
-          since, timeout, command);
+          since, timeout, command).toBuffer();
       } else if (dice < 95) {
         entry = new Envelope.Writer().keyed(SessionId.ofKey("k" + random.nextInt(30)), since, random.nextInt(300),
-          Buffer.buffer("k"));
+          Buffer.buffer("k")).toBuffer();
       } else {
-        entry = new Envelope.Writer().plain(command);
+        entry = new Envelope.Writer().plain(command).toBuffer();
       }
-      Envelope.stamp(entry, Math.max(0, time - random.nextInt(10)));
+      Envelopes.stamp(entry, Math.max(0, time - random.nextInt(10)));
       log.add(entry);
     }
     return log;

@@ -23,18 +23,22 @@ class SessionTableTest {
     return table.begin(new SessionId(0, id), TIMEOUT, 0, 1);
   }
 
+  private static Answer answer(String bytes) {
+    return Answer.read(Buffer.buffer(bytes));
+  }
+
   @Test
   void theOldestSessionsAreForgottenFirst() {
     SessionTable table = table(2, 3, 100);
-    table.keep(begun(table, 1), 1, 7, Buffer.buffer("x"));
+    table.keep(begun(table, 1), 1, 7, answer("x"));
     begun(table, 2);
     begun(table, 3);
     assertTrue(table.use(0, 1).isEmpty(), "one session too many");
     assertEquals(7, table.forgotten());
     for (long id = 2; id <= 3; id++) {
       Session used = table.use(0, id).orElseThrow();
-      table.keep(used, 1, 8, Buffer.buffer("x"));
-      table.keep(used, 2, 9, Buffer.buffer("x"));
+      table.keep(used, 1, 8, answer("x"));
+      table.keep(used, 2, 9, answer("x"));
     }
     assertTrue(table.use(0, 2).isEmpty(), "one number too many");
     assertEquals(9, table.forgotten());
@@ -45,14 +49,14 @@ class SessionTableTest {
   void skippedNumbersTakeUpSpaceToo() {
     SessionTable table = table(10, 100, 100);
     for (long id = 1; id <= 3; id++) {
-      table.keep(begun(table, id), 40, id, Buffer.buffer("x"));
+      table.keep(begun(table, id), 40, id, answer("x"));
     }
     assertTrue(table.use(0, 1).isEmpty(), "each session takes up 40 of 100 places");
     Session last = table.use(0, 3).orElseThrow();
     table.forgetBelow(last, 41);
     assertEquals(0, last.span());
-    table.keep(last, 60, 4, Buffer.buffer("y"));
-    assertEquals("y", last.answer(60).orElseThrow().toString());
+    table.keep(last, 60, 4, answer("y"));
+    assertEquals("y", last.answer(60).orElseThrow().toBuffer().toString());
     assertTrue(table.use(0, 2).isPresent(), "answers that are no longer needed free their space");
   }
 
@@ -60,9 +64,9 @@ class SessionTableTest {
   @Test
   void sessionsWithManyNumbersDoNotDisplaceKeys() {
     SessionTable table = table(10, 100, 100);
-    table.keep(begun(table, 1), 1, 1, Buffer.buffer("x"));
-    table.keep(begun(table, 2), 60, 2, Buffer.buffer("y"));
-    table.keep(begun(table, 3), 60, 3, Buffer.buffer("z"));
+    table.keep(begun(table, 1), 1, 1, answer("x"));
+    table.keep(begun(table, 2), 60, 2, answer("y"));
+    table.keep(begun(table, 3), 60, 3, answer("z"));
     assertTrue(table.use(0, 1).isPresent(), "a key takes up only one place");
     assertTrue(table.use(0, 2).isEmpty(), "the elder of two sessions that take up 60 of 100 places each");
   }
@@ -72,10 +76,10 @@ class SessionTableTest {
   void beyondTheLimitInBytesOnlyAnswersAreForgotten() {
     SessionTable table = table(3, 100, 100);
     Session first = begun(table, 1);
-    table.keep(first, 1, 1, Buffer.buffer("x".repeat(30)));
-    table.keep(begun(table, 2), 1, 2, Buffer.buffer("y".repeat(60)));
-    table.keep(begun(table, 3), 1, 3, Buffer.buffer("z".repeat(15)));
-    assertEquals(Answer.Kind.FORGOTTEN, Answer.kind(table.use(0, 1).orElseThrow().answer(1).orElseThrow()));
+    table.keep(first, 1, 1, answer("x".repeat(30)));
+    table.keep(begun(table, 2), 1, 2, answer("y".repeat(60)));
+    table.keep(begun(table, 3), 1, 3, answer("z".repeat(15)));
+    assertEquals(Answer.Kind.FORGOTTEN, table.use(0, 1).orElseThrow().answer(1).orElseThrow().kind());
     assertEquals(60, table.use(0, 2).orElseThrow().answer(1).orElseThrow().length(), "no more than needed");
     assertEquals(15, table.use(0, 3).orElseThrow().answer(1).orElseThrow().length());
   }
@@ -84,9 +88,9 @@ class SessionTableTest {
   @Test
   void aSnapshotInProgressKnowsTheCommandsOfForgottenAnswers() {
     SessionTable table = table(3, 100, 100);
-    table.keep(begun(table, 1), 1, 1, Buffer.buffer("x".repeat(60)));
+    table.keep(begun(table, 1), 1, 1, answer("x".repeat(60)));
     Session frozen = table.frozen().get(0);
-    table.keep(begun(table, 2), 1, 2, Buffer.buffer("y".repeat(60)));
+    table.keep(begun(table, 2), 1, 2, answer("y".repeat(60)));
     assertEquals(Optional.of(Answer.FORGOTTEN), frozen.answer(1));
   }
 
@@ -98,7 +102,7 @@ class SessionTableTest {
     SessionTable ample = table(8, 100, Long.MAX_VALUE);
     for (long index = 1; index <= 5_000; index++) {
       long id = random.nextInt(12);
-      Buffer answer = Buffer.buffer(new byte[1 + random.nextInt(random.nextInt(20) == 0 ? 400 : 40)]);
+      Answer answer = answer("x".repeat(1 + random.nextInt(random.nextInt(20) == 0 ? 400 : 40)));
       for (SessionTable table : List.of(tight, ample)) {
         Session session = table.use(0, id).orElseGet(() -> begun(table, id));
         table.keep(session, session.end(), index, answer);
@@ -115,12 +119,12 @@ class SessionTableTest {
   void aSessionKnowsItsAppliedCommandsHoweverItGrowsAndShrinks() {
     Random random = new Random(3);
     Session session = new Session(new SessionId(0, 1), TIMEOUT, 0, 0, 0);
-    TreeMap<Long, Buffer> expected = new TreeMap<>();
+    TreeMap<Long, Answer> expected = new TreeMap<>();
     long lowest = 1;
     for (int i = 0; i < 20_000; i++) {
       long number = lowest + (random.nextInt(200) == 0 ? random.nextInt(3_000) : random.nextInt(20));
       if (session.answer(number).isEmpty()) {
-        expected.put(number, Buffer.buffer("" + i));
+        expected.put(number, answer("" + i));
         session.keep(number, i, expected.get(number));
       }
       lowest += random.nextInt(300) == 0 ? random.nextInt(2_000) : random.nextInt(2);
@@ -137,7 +141,7 @@ class SessionTableTest {
   void aThousandSessionsAreNotForgottenAtOnce() {
     SessionTable table = new SessionTable(SessionTable.Limits.STANDARD);
     for (long id = 1; id <= 1_000; id++) {
-      table.keep(table.begin(new SessionId(0, id), TIMEOUT, 0, 1), 1, id, Buffer.buffer("x"));
+      table.keep(table.begin(new SessionId(0, id), TIMEOUT, 0, 1), 1, id, answer("x"));
     }
     table.advance(TIMEOUT + 1);
     assertEquals(900, table.frozen().size());

@@ -202,7 +202,7 @@ class ClusterPageBrowserTest {
 
   private static JsonObject withResult(String result) {
     RunningChecksum checksum = new RunningChecksum();
-    checksum.result(9, Buffer.buffer(result));
+    checksum.result(9, Buffer.buffer(result).getBytes());
     return new JsonObject().put("fingerprint", checksum.fingerprint(9, Map.of()).toJson())
       .put("machineVersions", new JsonObject().put("", 4));
   }

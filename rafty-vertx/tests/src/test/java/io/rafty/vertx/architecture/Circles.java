@@ -34,7 +34,9 @@ final class Circles extends ArchCondition<JavaClass> {
     // The same, and the ServiceLoader calls its constructor
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
     // The default method backup() makes a Backup, which the released BackupStream.of returns
-    new Forced(".RaftNode", ".log.BackupStream"));
+    new Forced(".RaftNode", ".log.BackupStream"),
+    // The released record has a List<LogEntry> that it must copy, unless that is made of runs
+    new Forced(".message.AppendEntries", ".entries.Entries"));
 
   private final Map<List<String>, String> uses = new HashMap<>();
 

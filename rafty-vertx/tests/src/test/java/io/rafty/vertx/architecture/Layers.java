@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
 final class Layers {
 
-  private static final String API = ".* .spi.* .message.* .status.* .input.* .quorum.* .options.(FixedLimits|Hosts) ";
+  private static final String API = ".* .spi.* .message.* .status.* .input.* .quorum.* .entries.* "
+    + ".options.(FixedLimits|Hosts) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX;
@@ -35,6 +36,8 @@ final class Layers {
     new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
     new Row(".input.*", BASE + "com.fasterxml.jackson.core.."),
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
+    new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
+      + "io.vertx.core.buffer.Buffer"),
     new Row(".quorum.*", ".Configuration java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),
@@ -75,8 +78,8 @@ final class Layers {
     new Row("..Sidecar", "io.vertx.core.internal..(VertxInternal|ContextInternal|VertxBootstrap|CloseFuture"
       + "|NameResolver) io.netty..(EventLoopGroup|Future)"),
     new Row("..HaBridge", "io.vertx.core.internal..(VertxInternal|DeploymentManager|DeploymentContext)"),
-    // marks a buffer
-    new Row("..ReproducibleChunk", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
+    // one marks a buffer, the other reaches its array
+    new Row("..ReproducibleChunk .entries.Bytes", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // asks DNS
     new Row(".http.NameLookup", "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
     // handles connections before Vert.x reports them

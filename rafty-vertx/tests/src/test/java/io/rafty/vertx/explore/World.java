@@ -1,6 +1,7 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.explore.Action.Kind;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.spi.LogEntry;
@@ -109,8 +110,10 @@ final class World {
       case TIMEOUT -> runs && input(action, Process::timeout);
       case CAMPAIGN -> runs && !leads && campaign(action);
       case PAUSE -> runs && input(action, Process::pause);
-      case PROPOSE -> leads && input(action, process ->
-        process.core().propose(process.now(), Buffer.buffer("x" + number), Long.MAX_VALUE));
+      case PROPOSE -> leads && input(action, process -> {
+        process.core().admit(0, Long.MAX_VALUE);
+        process.core().propose(process.now(), List.of(Payload.of(Buffer.buffer("x" + number))));
+      });
       case REMOVE -> leads && input(action, process ->
         process.core().receive(process.now(), 0, CommandRequest.Kind.CHANGE,
           MembershipChange.NONE.removing(Integer.toString(action.other())).toJson().toBuffer()));

@@ -140,7 +140,7 @@ class DeparturesRequestsTest {
 
   private CommandRequest forwarded(String command, int hops) {
     return new CommandRequest(leader().state().configuration().clusterId(), CommandRequest.Kind.COMMAND,
-      new Envelope.Writer().plain(Buffer.buffer(command)), hops);
+      new Envelope.Writer().plain(Buffer.buffer(command)).toBuffer(), hops);
   }
 
   private void startThree() {

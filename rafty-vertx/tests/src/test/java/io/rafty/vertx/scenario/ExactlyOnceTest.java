@@ -94,7 +94,7 @@ class ExactlyOnceTest {
   void aForwardedCommandIsNotModified() {
     start();
     cluster.run(100);
-    Buffer envelope = new Envelope.Writer().plain(Buffer.buffer("third"));
+    Buffer envelope = new Envelope.Writer().plain(Buffer.buffer("third")).toBuffer();
     Buffer before = envelope.copy();
     cluster.await(leader().node().endpoint().command(new CommandRequest(leader().state().configuration().clusterId(),
       CommandRequest.Kind.COMMAND, envelope, 1)));

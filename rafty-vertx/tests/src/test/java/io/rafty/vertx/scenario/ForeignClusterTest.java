@@ -25,6 +25,7 @@ class ForeignClusterTest {
     long last = leader.state().lastIndex();
     for (CommandRequest.Kind kind : CommandRequest.Kind.values()) {
       Buffer body = kind == CommandRequest.Kind.COMMAND ? new Envelope.Writer().plain(Buffer.buffer("foreign"))
+        .toBuffer()
         : Buffer.buffer("2");
       assertEquals(Reason.FOREIGN_CLUSTER,
         cluster.await(leader.node().endpoint().command(new CommandRequest("another", kind, body, 1))).reason(),

@@ -137,7 +137,8 @@ class HttpClusterTest {
       List<LogEntry> entries = await(log.open().compose(found -> log.read(1, 100, 1 << 20)));
       await(log.close());
       assertEquals(List.of("first", "second", "third"), entries.stream()
-        .filter(entry -> entry.type() == EntryType.COMMAND).map(entry -> Envelope.command(entry.data()).toString())
+        .filter(entry -> entry.type() == EntryType.COMMAND)
+          .map(entry -> Envelope.read(entry.data()).orElseThrow().command().toString())
         .filter(command -> !command.isEmpty()).toList());
     }
   }

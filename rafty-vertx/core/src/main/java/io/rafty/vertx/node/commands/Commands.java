@@ -15,6 +15,7 @@ import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.ClusterTime;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
@@ -66,15 +67,14 @@ public final class Commands implements Feature, RequestTable.Performer {
     this.replies = replies;
     this.peers = peers;
     this.overload = new Overload(options, pace);
-    this.gathering = new Gathering(busyLeaders, options.getHeartbeatInterval(),
-      (held, now) -> route(now, Kind.COMMAND, held.body(), held.hops(), held.handler()));
+    this.gathering = new Gathering(busyLeaders, options);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
 
   /** Rejects a command for the state machine {@code name}, or returns the table that will take it to the leader. */
   public RequestTable admit(String name, Buffer command) {
     limits.admitToCluster();
-    limits.admit(name, command, () -> machine.isUrgent(name, command));
+    limits.admit(name, command, new Urgent(machine, name, command));
     RequestTable known = tables.get(name);
     return known != null ? known
       : tables.computeIfAbsent(name, added -> new RequestTable(name, context, limits, this));
@@ -93,59 +93,103 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   /** A request forwarded by another server. */
   public Future<Buffer> forwarded(CommandRequest request) {
-    boolean command = request.kind() == Kind.COMMAND;
-    if (command && !Envelope.valid(request.body())) {
-      throw new RejectedException(Reason.MALFORMED, "a forwarded command cannot be read: run the same version on all"
-        + " servers of the cluster", core.leaderId());
-    }
-    if (command && !context.machines().canApply(Envelope.machine(request.body()))) {
-      throw limits.unknownMachine(Envelope.machine(request.body()));
-    }
-    limits.admit(request.body(), command ? Envelope.MAX_OVERHEAD : 0,
-      () -> command && machine.isUrgent(request.body()));
-    // The leader writes the time into the command, so it needs a copy of its own.
     Promise<Buffer> outcome = context.env().promise();
-    perform(context.now(), request.kind(), command ? request.body().copy() : request.body(), request.hops(),
-      outcome);
+    if (request.kind() == Kind.COMMAND) {
+      Envelope envelope = Envelope.read(request.body()).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
+        "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
+      if (!context.machines().canApply(envelope.machine())) {
+        throw limits.unknownMachine(envelope.machine());
+      }
+      limits.admit(request.body(), Envelope.MAX_OVERHEAD, urgent(envelope));
+      perform(context.now(), envelope, request.hops(),
+        (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
+    } else {
+      limits.admit(request.body(), 0, () -> false);
+      perform(context.now(), request.kind(), request.body(), request.hops(), outcome);
+    }
     return limits.hold(request.body(), outcome.future());
   }
 
-  /**
-   * Carries out a request here or on the leader. Does not throw: {@code handler} receives rejections, too. It is called
-   * once, on the node's thread. To return a Future instead would cost several objects for each command.
-   */
-  private void perform(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
-    if (kind == Kind.COMMAND && gathering.holds()) {
-      gathering.hold(now, new Gathering.Command(body, hops, handler));
-      return;
-    }
-    if (kind == Kind.TRANSFER) {
-      // a leader that hands over accepts no more commands
-      gathering.release(now);
-    }
-    route(now, kind, body, hops, handler);
+  @Override
+  public void perform(long now, Envelope command, Completable<Answer> outcome) {
+    perform(now, command, 0, outcome);
   }
 
-  private void route(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
+  /**
+   * Carries out a command here or on the leader. Does not throw: {@code handler} receives rejections, too. It is called
+   * once, on the node's thread. To return a Future instead would cost several objects for each command.
+   */
+  private void perform(long now, Envelope command, int hops, Completable<Answer> handler) {
+    if (!core.isLeader() && gathering.size() == 0) {
+      forward(command, hops, handler);
+      return;
+    }
+    gathering.hold(now, new Gathering.Command(command, hops, handler));
+    if (gathering.isDue(now, core.isWriting())) {
+      context.wake();
+    }
+  }
+
+  private void forward(Envelope command, int hops, Completable<Answer> handler) {
     try {
-      if (!core.isLeader()) {
-        peers.forward(kind, body, hops).onComplete(handler);
-        return;
-      }
-      switch (kind) {
-        case COMMAND -> {
-          Optional<Buffer> refusal = machine.commandCheck().refusal(body);
-          if (refusal.isPresent()) {
-            refuse(refusal.get(), handler);
-          } else {
-            proposals.add(propose(now, body), core.term(), now + options.getRequestTimeout(), handler);
-            context.wake();
-          }
+      peers.forward(Kind.COMMAND, command.toBuffer(), hops).map(Answer::read).onComplete(handler);
+    } catch (RejectedException e) {
+      handler.fail(e);
+    }
+  }
+
+  /** Puts the gathered commands into the log, unless they are rejected or this server leads no more. */
+  private void release(long now) {
+    List<Gathering.Command> commands = gathering.release();
+    if (!core.isLeader()) {
+      commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+      return;
+    }
+    List<Envelope> admitted = new ArrayList<>(commands.size());
+    // callers may act on a rejection at once, so they get it when the log is in order again
+    List<Runnable> rejections = new ArrayList<>();
+    long index = core.lastIndex();
+    long waiting = core.uncommittedBytes();
+    long time = clusterTime.of(core.term(), now, machine.time());
+    for (Gathering.Command command : commands) {
+      Envelope envelope = command.envelope();
+      try {
+        Optional<Answer> refusal = refusal(envelope);
+        if (refusal.isPresent()) {
+          rejections.add(() -> command.handler().succeed(refusal.get()));
+          continue;
         }
-        case READ_INDEX -> replies.readIndex().map(index -> Buffer.buffer().appendLong(index)).onComplete(handler);
-        case TRANSFER, CHANGE -> replies.operation(kind, body).onComplete(handler);
-        case INSPECT -> throw new RejectedException(Reason.MALFORMED, "an INSPECT request cannot be forwarded");
+        admit(now, envelope, admitted.size(), waiting);
+      } catch (RejectedException e) {
+        rejections.add(() -> command.handler().fail(e));
+        continue;
       }
+      admitted.add(envelope.stamp(time));
+      proposals.add(++index, core.term(), now + options.getRequestTimeout(), command.handler());
+      overload.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
+      waiting += LogEntry.OVERHEAD + envelope.length();
+    }
+    if (!admitted.isEmpty()) {
+      core.propose(now, admitted);
+    }
+    rejections.forEach(Runnable::run);
+  }
+
+  /** The same for any other request. */
+  private void perform(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
+    if (kind == Kind.TRANSFER) {
+      // a leader that hands over accepts no more commands
+      release(now);
+      context.wake();
+    }
+    try {
+      Future<Buffer> outcome = !core.isLeader() ? peers.forward(kind, body, hops) : switch (kind) {
+        case READ_INDEX -> replies.readIndex().map(index -> Buffer.buffer().appendLong(index));
+        case TRANSFER, CHANGE -> replies.operation(kind, body);
+        case INSPECT, COMMAND -> throw new RejectedException(Reason.MALFORMED,
+          "an " + kind + " request cannot be forwarded");
+      };
+      outcome.onComplete(handler);
     } catch (RejectedException e) {
       handler.fail(e);
     }
@@ -167,33 +211,40 @@ public final class Commands implements Feature, RequestTable.Performer {
   }
 
   /** An earlier leader with a newer version may have accepted the same command, unless all its entries are applied. */
-  private void refuse(Buffer answer, Completable<Buffer> handler) {
-    if (core.appliedState().failedAt() > 0) {
+  private Optional<Answer> refusal(Envelope envelope) {
+    Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
+    if (refusal.isPresent() && core.appliedState().failedAt() > 0) {
       throw core.appliedState().refusal();
     }
-    if (!machine.commandCheck().hasOpened(core.term())) {
+    if (refusal.isPresent() && !machine.commandCheck().hasOpened(core.term())) {
       throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
     }
-    handler.succeed(answer);
+    return refusal;
   }
 
-  private long propose(long now, Buffer envelope) {
-    long waiting = core.uncommittedBytes();
+  /** Rejects a command behind so many others of its turn, and so many bytes that wait to be committed. */
+  private void admit(long now, Envelope envelope, int before, long waiting) {
+    BooleanSupplier urgent = urgent(envelope);
     if (core.takesCommands()) {
-      BooleanSupplier urgent = () -> machine.isUrgent(envelope);
-      overload.admitToMachine(now, core.appliedState().backlog(), proposals.deadline(), urgent);
+      overload.admitToMachine(now, core.appliedState().backlog() + before, proposals.deadline(), urgent);
       overload.admitToCommit(now, core.term(), waiting, urgent);
     }
     long most = options.getMaxPendingBytes();
     // An entry takes more memory than its request. So the limit for requests does not keep this room for urgent ones.
     if (waiting > most && envelope.length() <= RequestLimits.URGENT_BYTES + Envelope.MAX_OVERHEAD
-      && machine.isUrgent(envelope)) {
+      && urgent.getAsBoolean()) {
       most += (long) FixedLimits.URGENT_REQUESTS * RequestLimits.URGENT_BYTES;
     }
-    Envelope.stamp(envelope, clusterTime.of(core.term(), now, machine.time()));
-    long index = core.propose(now, envelope, most);
-    overload.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
-    return index;
+    core.admit(waiting, most);
+  }
+
+  private BooleanSupplier urgent(Envelope envelope) {
+    return new Urgent(machine, envelope.machine(), envelope.command());
+  }
+
+  /** The commands that are gathered, or wait in the log. */
+  public int open() {
+    return gathering.size() + proposals.size();
   }
 
   /** The commands that wait for their entries to be applied. */
@@ -204,11 +255,22 @@ public final class Commands implements Feature, RequestTable.Performer {
   @Override
   public void beforeTurn() {
     overload.committed(context.env(), core.appliedState().commitIndex());
-    gathering.turn(context.env(), () -> core.uncommittedBytes() > 0);
+    gathering.busy(core.uncommittedBytes() > 0);
+    if (gathering.size() > 0) {
+      long now = context.now();
+      if (!core.isLeader() || gathering.isDue(now, core.isWriting())) {
+        release(now);
+        gathering.busy(core.uncommittedBytes() > 0);
+      }
+    }
   }
 
   @Override
   public void turn(Ready ready) {
+    if (gathering.size() > 0 && (!core.isLeader() || gathering.isDue(context.now(), core.isWriting()))) {
+      // they came while this turn began, or its end has changed the role
+      context.wake();
+    }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();
       allTables().forEach(RequestTable::leaderFound);
@@ -228,7 +290,8 @@ public final class Commands implements Feature, RequestTable.Performer {
   @Override
   public void abandon(String why) {
     allTables().forEach(table -> table.abandon(why));
-    gathering.abandon(why);
+    gathering.busy(false);
+    gathering.release().forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
     proposals.abandon(why);
   }
 
@@ -237,5 +300,14 @@ public final class Commands implements Feature, RequestTable.Performer {
     List<RequestTable> all = new ArrayList<>(tables.values());
     all.add(operations);
     return all;
+  }
+
+  /** Asks the state machine only on demand. A lambda would cost a call into the JVM until it is fully compiled. */
+  private record Urgent(SessionMachine machine, String name, Buffer command) implements BooleanSupplier {
+
+    @Override
+    public boolean getAsBoolean() {
+      return machine.isUrgent(name, command);
+    }
   }
 }

@@ -1,102 +1,84 @@
 package io.rafty.vertx.node.commands;
 
-import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.node.Env;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
 import io.vertx.core.Completable;
-import io.vertx.core.buffer.Buffer;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.ObjLongConsumer;
 
 /**
- * Holds commands back until the leader's earlier entries are committed, if many groups of the server are busy. Load
- * that is spread over many groups otherwise gives each command its own messages, write and turns, which cost several
- * times as much as the command. A single group needs no help: its commands meet in one turn. To the protocol, a held
- * command is one that arrives later.
+ * Collects a leader's commands, so that they enter the log together: as one run, one write, and one message for each
+ * follower. They wait for the next turn, and beyond it while the log is busy with a write, for which their answers
+ * would have to wait anyway. If many groups of the server are busy, they even wait until the earlier entries are
+ * committed: load that is spread over many groups otherwise gives each command its own messages and turns, which cost
+ * several times as much as the command. To the protocol, a held command is one that arrives later.
  */
 final class Gathering {
 
-  /** With fewer leaders at work, it is faster to send each command at once. */
+  /** With fewer leaders at work, it is faster not to wait for a commit. */
   private static final int CROWD = 16;
 
-  /** So many commands, or bytes, are worth their own messages. */
+  /** So many commands, or bytes, are worth their own messages in a crowd. */
   private static final int ENOUGH_COMMANDS = 64;
   private static final int ENOUGH_BYTES = 64 << 10;
 
-  /** The arguments of an attempt that is held. */
-  record Command(Buffer body, int hops, Completable<Buffer> handler) {
+  /** A command that is held. */
+  record Command(Envelope envelope, int hops, Completable<Answer> handler) {
   }
 
   private final AtomicInteger busyLeaders;
-  private final long patience;
-  private final ObjLongConsumer<Command> perform;
-  private final Queue<Command> held = new ArrayDeque<>();
+  private final RaftOptions options;
+  private List<Command> held = new ArrayList<>();
   private long bytes;
   private long since;
   private boolean busy;
-  private int releases;
 
-  /**
-   * Creates the gathering of one node.
-   *
-   * @param busyLeaders counts the nodes of the server that wait for a commit
-   * @param patience    after so many milliseconds, the next turn releases the commands even without a commit
-   * @param perform     receives each released command, and the time
-   */
-  Gathering(AtomicInteger busyLeaders, long patience, ObjLongConsumer<Command> perform) {
+  /** {@code busyLeaders} counts the nodes of the server that wait for a commit. */
+  Gathering(AtomicInteger busyLeaders, RaftOptions options) {
     this.busyLeaders = busyLeaders;
-    this.patience = patience;
-    this.perform = perform;
+    this.options = options;
   }
 
-  /** True if the next command must be held. It never overtakes one that is. */
-  boolean holds() {
-    return !held.isEmpty() || busy && busyLeaders.get() >= CROWD;
+  int size() {
+    return held.size();
   }
 
+  /** Adds a command. It never overtakes another one. */
   void hold(long now, Command command) {
     since = held.isEmpty() ? now : since;
     held.add(command);
-    bytes += command.body.length();
-    // a caller that retries during a release must see its rejection at once, or the release would never end
-    if (releases > 0 || held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES) {
-      release(now);
-    }
+    bytes += command.envelope.length();
   }
 
-  /** Called before each turn. A leader that awaits a commit has one at least for each heartbeat. */
-  void turn(Env env, BooleanSupplier awaitsCommit) {
-    if (!held.isEmpty() && (!awaitsCommit.getAsBoolean() || env.now() - since >= patience)) {
-      busy(false);
-      release(env.now());
+  /**
+   * True if there are commands that should enter the log. Otherwise a turn will follow: at the end of the write, with
+   * the commit, or for the next heartbeat, after which commands wait no longer.
+   */
+  boolean isDue(long now, boolean writing) {
+    if (held.isEmpty() || now - since >= options.getHeartbeatInterval()) {
+      return !held.isEmpty();
     }
-    busy(awaitsCommit.getAsBoolean());
+    if (busy && busyLeaders.get() >= CROWD) {
+      return held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES;
+    }
+    return !writing || held.size() >= options.getMaxEntriesPerAppend() || bytes >= options.getMaxBytesPerAppend();
   }
 
-  private void busy(boolean now) {
+  /** Sets whether this leader waits for a commit. */
+  void busy(boolean now) {
     if (busy != now) {
       busy = now;
       busyLeaders.addAndGet(now ? 1 : -1);
     }
   }
 
-  void release(long now) {
-    releases++;
-    while (!held.isEmpty()) {
-      Command next = held.remove();
-      bytes -= next.body.length();
-      perform.accept(next, now);
-    }
-    releases--;
-  }
-
-  /** The node is about to stop. Held commands are in no log. */
-  void abandon(String why) {
-    busy(false);
-    while (!held.isEmpty()) {
-      held.remove().handler.fail(new RejectedException(RejectedException.Reason.STOPPED, why));
-    }
+  /** Returns all commands. One that a caller makes again meanwhile is held for a later turn. */
+  List<Command> release() {
+    List<Command> all = held;
+    held = new ArrayList<>();
+    bytes = 0;
+    return all;
   }
 }

@@ -2,8 +2,8 @@ package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.session.Answer;
 import io.vertx.core.Completable;
-import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,7 +18,7 @@ import java.util.PriorityQueue;
  */
 public final class Proposals {
 
-  private record Pending(long index, long term, long deadline, Completable<Buffer> handler) {
+  private record Pending(long index, long term, long deadline, Completable<Answer> handler) {
   }
 
   /** Stands for the term of an entry that is not known. */
@@ -33,7 +33,7 @@ public final class Proposals {
   }
 
   /** Adds a request that has become the entry at {@code index}. Deadlines must not decrease from call to call. */
-  void add(long index, long term, long deadline, Completable<Buffer> handler) {
+  void add(long index, long term, long deadline, Completable<Answer> handler) {
     // After leadership was lost, the log may have been truncated: older requests can wait for the same indexes.
     while (!waiting.isEmpty() && waiting.peekLast().index() >= index) {
       Pending older = waiting.removeLast();
@@ -44,7 +44,7 @@ public final class Proposals {
   }
 
   /** The entry at {@code index}, of {@code term}, has been applied with this result. */
-  public void applied(long index, long term, Buffer result) {
+  public void applied(long index, long term, Answer result) {
     while (!waiting.isEmpty() && waiting.peek().index() <= index) {
       settle(waiting.remove(), index, term, result);
     }
@@ -55,10 +55,10 @@ public final class Proposals {
 
   /** A snapshot has brought the state after {@code index}: the results of requests up to there will never be known. */
   public void skippedTo(long index) {
-    applied(index, HIDDEN, Buffer.buffer());
+    applied(index, HIDDEN, Answer.EMPTY);
   }
 
-  private void settle(Pending pending, long index, long term, Buffer result) {
+  private void settle(Pending pending, long index, long term, Answer result) {
     if (term == HIDDEN) {
       pending.handler().fail(new UnknownOutcomeException("this server fell behind and received a snapshot; entry "
         + pending.index() + " of term " + pending.term() + " may be part of it"));

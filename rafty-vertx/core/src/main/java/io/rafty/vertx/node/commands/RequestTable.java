@@ -34,7 +34,10 @@ public final class RequestTable {
   /** Takes requests to the leader. */
   interface Performer {
 
-    /** Carries out a request or rejects it. Throws nothing. */
+    /** Carries out a command or rejects it. Throws nothing. */
+    void perform(long now, Envelope command, Completable<Answer> outcome);
+
+    /** The same for any other request. */
     void perform(long now, Kind kind, Buffer body, Completable<Buffer> outcome);
 
     /** Whether this server is the leader: no answer can then be lost on its way. */
@@ -55,7 +58,7 @@ public final class RequestTable {
 
   private static final int SMALLEST = 16;
   private static final Buffer RELEASED = Buffer.buffer();
-  private static final Promise<Buffer> NOBODY = Promise.promise();
+  private static final Completable<Buffer> NOBODY = (result, failure) -> { };
 
   private final Env env;
   private final NodeContext context;
@@ -91,56 +94,55 @@ public final class RequestTable {
 
   /** A request of an operator. */
   public Future<Buffer> request(Kind kind, Buffer body) {
-    return make(kind, body, Optional.empty(), true, 0);
+    Promise<Buffer> outcome = env.promise();
+    make(env.now(), kind, body, Optional.empty(), true, 0, outcome);
+    return outcome.future();
   }
 
   /** A command. If sessions are switched off, it is not sent again after an answer was lost. */
-  public Future<Buffer> request(Buffer command) {
+  public void request(long now, Buffer command, Completable<Buffer> caller) {
     if (options.getSessionTimeout() == 0) {
-      return make(Kind.COMMAND, command, Optional.empty(), true, 0);
+      make(now, Kind.COMMAND, command, Optional.empty(), true, 0, caller);
+      return;
     }
     if (own.isEmpty() || next - Math.max(first, lowest) >= Envelope.WINDOW) {
       first = next;
       own = Optional.of(new Identity(SessionId.draw(env.random()), 0, first, false, true));
     }
-    return make(Kind.COMMAND, command, own, true, performer.lastApplied());
+    make(now, Kind.COMMAND, command, own, true, performer.lastApplied(), caller);
   }
 
   /** A command with an idempotency key. */
-  public Future<Buffer> request(String key, Buffer command) {
-    return make(command, new Identity(SessionId.ofKey(key), 1, 1, true, true), true, performer.lastApplied());
+  public void request(long now, String key, Buffer command, Completable<Buffer> caller) {
+    make(now, Kind.COMMAND, command, Optional.of(new Identity(SessionId.ofKey(key), 1, 1, true, true)), true,
+      performer.lastApplied(), caller);
   }
 
   /** A command with an idempotency key that may have been used since entry {@code since}. */
-  public Future<Buffer> request(String key, long since, Buffer command) {
-    return make(command, new Identity(SessionId.ofKey(key), 1, 1, true, false), true, since);
+  public void request(long now, String key, long since, Buffer command, Completable<Buffer> caller) {
+    make(now, Kind.COMMAND, command, Optional.of(new Identity(SessionId.ofKey(key), 1, 1, true, false)), true, since,
+      caller);
   }
 
   /** A command of a client that finds the leader itself. */
-  public Future<Buffer> request(ClientCommand command) {
+  public void request(long now, ClientCommand command, Completable<Buffer> caller) {
     Identity identity = command.hasKey() ? new Identity(SessionId.ofKey(command.session()), 1, 1, true, false)
       : new Identity(clients.computeIfAbsent(command.session(), SessionId::ofClient), command.number(),
         command.lowest(), false, false);
-    return make(command.command(), identity, false, command.since());
+    make(now, Kind.COMMAND, command.command(), Optional.of(identity), false, command.since(), caller);
   }
 
-  private Future<Buffer> make(Buffer command, Identity identity, boolean waits, long since) {
-    return make(Kind.COMMAND, command, Optional.of(identity), waits, since);
-  }
-
-  private Future<Buffer> make(Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long since) {
-    long now = env.now();
+  private void make(long now, Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long since,
+    Completable<Buffer> caller) {
     limits.enter(body);
     PendingRequest request = new PendingRequest(kind, body, identity, waits, next, since,
-      now + options.getRequestTimeout());
+      now + options.getRequestTimeout(), caller);
     if (next - lowest == open.length) {
       grow();
     }
     open[at(next++)] = request;
-    Future<Buffer> outcome = request.outcome();
     attempt(now, request);
     arm();
-    return outcome;
   }
 
   private void grow() {
@@ -159,8 +161,19 @@ public final class RequestTable {
     // A leader has the command in its log. To repeat it would only be more work for a server that is slow already.
     long silentUntil = performer.isLeader() ? Long.MAX_VALUE
       : now + 2 * (request.attempts + 1) * options.getMaxElectionTimeout();
-    Buffer body = request.attempt(writer, lowest, silentUntil, options.getSessionTimeout());
-    performer.perform(now, request.kind, body, request);
+    request.attempts++;
+    request.retryAt = silentUntil;
+    if (request.kind == Kind.COMMAND) {
+      performer.perform(now, request.envelope(), request);
+    } else {
+      performer.perform(now, request.kind, request.body, (result, failure) -> {
+        if (failure == null) {
+          request.end(result);
+        } else {
+          attemptFailed(request, failure);
+        }
+      });
+    }
   }
 
   /** A request has ended; its caller is notified next. */
@@ -173,18 +186,14 @@ public final class RequestTable {
   }
 
   /** An attempt was answered. */
-  private void answered(PendingRequest request, Buffer answer) {
+  private void answered(PendingRequest request, Answer answer) {
     if (request.over()) {
       return;
     }
-    if (request.kind != Kind.COMMAND) {
-      request.end(answer);
-      return;
-    }
-    switch (Answer.kind(answer)) {
-      case RESULT -> request.end(Answer.result(answer));
-      case FAILED -> request.end(Answer.failure(answer));
-      case EXPIRED -> expired(request, Answer.index(answer));
+    switch (answer.kind()) {
+      case RESULT -> request.end(answer.result());
+      case FAILED -> request.end(answer.failure());
+      case EXPIRED -> expired(request, answer.index());
       case FORGOTTEN -> request.end(new UnknownOutcomeException("the command was already applied or given up, and its"
         + " answer is no longer known"));
       case REUSED -> request.end(new RejectedException(Reason.KEY_REUSED,
@@ -280,7 +289,7 @@ public final class RequestTable {
    * ends, it releases command, result and caller, because a repeated attempt may keep the request itself in memory for
    * seconds.
    */
-  private final class PendingRequest implements Completable<Buffer> {
+  private final class PendingRequest implements Completable<Answer> {
 
     private final Kind kind;
     private final Optional<Identity> identity;
@@ -288,7 +297,7 @@ public final class RequestTable {
     private final long place;
     private final long deadline;
     private Buffer body;
-    private Promise<Buffer> caller;
+    private Completable<Buffer> caller;
     private Optional<Throwable> latest = Optional.empty();
     private long since;
     private long retryAt;
@@ -303,8 +312,8 @@ public final class RequestTable {
      * @param since an index that was applied before the request was first made
      */
     PendingRequest(Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long place, long since,
-                   long deadline) {
-      this.caller = env.promise();
+                   long deadline, Completable<Buffer> caller) {
+      this.caller = caller;
       this.kind = kind;
       this.body = body;
       this.identity = identity;
@@ -314,21 +323,12 @@ public final class RequestTable {
       this.deadline = deadline;
     }
 
-    Future<Buffer> outcome() {
-      return caller.future();
-    }
-
     boolean over() {
       return caller == NOBODY;
     }
 
-    /** Begins an attempt. Each attempt gets an envelope of its own, because the leader writes into it. */
-    Buffer attempt(Envelope.Writer writer, long lowestOpen, long silentUntil, long sessionTimeout) {
-      attempts++;
-      retryAt = silentUntil;
-      if (kind != Kind.COMMAND) {
-        return body;
-      }
+    Envelope envelope() {
+      long sessionTimeout = options.getSessionTimeout();
       if (identity.isEmpty()) {
         return writer.plain(body);
       }
@@ -336,16 +336,16 @@ public final class RequestTable {
       if (known.keyed()) {
         return writer.keyed(known.session(), since, sessionTimeout, body);
       }
-      long lowest = known.own() ? Math.max(known.lowest(), lowestOpen) : known.lowest();
+      long lowestOpen = known.own() ? Math.max(known.lowest(), lowest) : known.lowest();
       long number = known.number() == 0 ? place : known.number();
-      return writer.numbered(known.session(), number, lowest, since, sessionTimeout, body);
+      return writer.numbered(known.session(), number, lowestOpen, since, sessionTimeout, body);
     }
 
     /**
      * The outcome of an attempt. The request itself receives it, because each command would need a handler otherwise.
      */
     @Override
-    public void complete(Buffer answer, Throwable failure) {
+    public void complete(Answer answer, Throwable failure) {
       if (failure == null) {
         answered(this, answer);
       } else {
@@ -394,7 +394,7 @@ public final class RequestTable {
 
     void end(Buffer result) {
       if (!over()) {
-        release().complete(result);
+        release().succeed(result);
       }
     }
 
@@ -404,9 +404,9 @@ public final class RequestTable {
       }
     }
 
-    private Promise<Buffer> release() {
+    private Completable<Buffer> release() {
       ended(this);
-      Promise<Buffer> waiting = caller;
+      Completable<Buffer> waiting = caller;
       caller = NOBODY;
       body = RELEASED;
       return waiting;

@@ -9,14 +9,13 @@ import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
-import io.vertx.core.Future;
+import io.vertx.core.Completable;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -90,32 +89,30 @@ public final class Instrumentation {
     return env.span(OPERATIONS.get(kind.ordinal()), tags);
   }
 
-  /** Counts a request, on the caller's thread, and wraps the work that will carry it out on the node's. */
-  public <N> Function<N, Future<Buffer>> observed(RequestKind kind, Function<N, Future<Buffer>> request) {
-    Function<N, Future<Buffer>> work = traffic.count() ? node -> timed(() -> request.apply(node)) : request;
-    return on() ? node -> measured(kind, () -> work.apply(node)) : work;
-  }
-
-  private Future<Buffer> timed(Supplier<Future<Buffer>> work) {
-    traffic.advance(env.now());
-    long began = env.nanos();
-    return work.get().onSuccess(answer -> traffic.took(env.nanos() - began));
-  }
-
-  /** Measures a request from start to end, including one that is rejected at once. */
-  private <T> Future<T> measured(RequestKind kind, Supplier<Future<T>> work) {
-    long began = env.nanos();
-    try {
-      return work.get().onComplete(end -> ended(kind, end.succeeded() ? Outcome.OK : outcome(end.cause()), began));
-    } catch (RejectedException e) {
-      ended(kind, Outcome.REJECTED, began);
-      throw e;
+  /**
+   * Counts a request that begins on the node's thread. Returns what must receive its outcome, even an immediate
+   * rejection, and passes it on to the caller.
+   */
+  public Completable<Buffer> observed(RequestKind kind, Completable<Buffer> caller) {
+    boolean timed = traffic.count();
+    if (!timed && !on()) {
+      return caller;
     }
-  }
-
-  private void ended(RequestKind kind, Outcome outcome, long began) {
-    long nanos = env.nanos() - began;
-    tell(to -> to.requestEnded(kind, outcome, nanos));
+    if (timed) {
+      traffic.advance(env.now());
+    }
+    boolean measured = on();
+    long began = env.nanos();
+    return (result, failure) -> {
+      long nanos = env.nanos() - began;
+      if (timed && failure == null) {
+        traffic.took(nanos);
+      }
+      if (measured) {
+        tell(to -> to.requestEnded(kind, failure == null ? Outcome.OK : outcome(failure), nanos));
+      }
+      caller.complete(result, failure);
+    };
   }
 
   /** Reports the vitals after a turn; they are computed only if measurements are on. */

@@ -4,7 +4,6 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The requests to this node in the last three minutes. All are counted, but few are timed: the first after each tick
@@ -19,11 +18,11 @@ final class Traffic {
   private record Step(long number, long requests, long timed, long nanos) {
   }
 
-  private final AtomicLong requests = new AtomicLong();
   /** Only steps with requests, so that an idle group keeps nothing. */
   private final List<Step> steps = new ArrayList<>();
   private final long began;
-  private volatile boolean due = true;
+  private boolean due = true;
+  private long requests;
   private long timed;
   private long nanos;
   /** The number of the current step, and the totals at its beginning. */
@@ -33,9 +32,9 @@ final class Traffic {
     this.began = now;
   }
 
-  /** Counts a request, on any thread. True if it is to be timed. */
+  /** Counts a request. True if it is to be timed. */
   boolean count() {
-    boolean sampled = requests.incrementAndGet() % SAMPLE == 0 || due;
+    boolean sampled = ++requests % SAMPLE == 0 || due;
     if (sampled) {
       due = false;
     }
@@ -56,7 +55,7 @@ final class Traffic {
   void advance(long now) {
     long number = (now - began) / STEP_MILLIS;
     if (number > open.number()) {
-      long total = requests.get();
+      long total = requests;
       if (total > open.requests() || timed > open.timed()) {
         steps.add(new Step(open.number(), total - open.requests(), timed - open.timed(), nanos - open.nanos()));
       }
@@ -79,7 +78,7 @@ final class Traffic {
       rates.set(place, step.requests() * 1000.0 / STEP_MILLIS);
       latencies.set(place, step.timed() == 0 ? -1 : step.nanos() / step.timed() / 1000);
     }
-    return new JsonObject().put("requests", requests.get()).put("timed", timed).put("timedMicros", nanos / 1000)
+    return new JsonObject().put("requests", requests).put("timed", timed).put("timedMicros", nanos / 1000)
       .put("stepMillis", STEP_MILLIS).put("perSecond", rates).put("latencyMicros", latencies);
   }
 }

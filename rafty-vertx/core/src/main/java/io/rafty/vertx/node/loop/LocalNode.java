@@ -31,6 +31,7 @@ import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -64,6 +65,7 @@ public final class LocalNode implements RaftNode {
   private final Instrumentation instrumentation;
   private final LogLines lines;
   private final MachineLife life;
+  private final Inbox inbox;
   private final RaftEndpoint endpoint;
   private final ReplicatedMachine requests;
   private final Env.Timer home;
@@ -106,6 +108,7 @@ public final class LocalNode implements RaftNode {
       (address, why) -> context.later(() -> announcer.report(new RaftEvent.ConnectionFailing(id, address, why))));
     this.instrumentation = new Instrumentation(env, lines, id, group());
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation);
+    this.inbox = new Inbox(env, this::begin);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inspection);
     onChange(lines::changed).onEvent(lines::happened).onEvent(inspection::told);
@@ -354,25 +357,42 @@ public final class LocalNode implements RaftNode {
 
   /** Runs work on the thread of a running node, from any thread. */
   <T> Future<T> running(Function<NodeLoop, Future<T>> work) {
-    return enter(() -> {
-      if (lifecycle == Lifecycle.RUNNING) {
-        return work.apply(loop.orElseThrow());
-      }
-      return Future.failedFuture(new RejectedException(Reason.STOPPED,
-        "node '" + options.getNodeId() + "' is not running: " + announcer.latest().note()));
-    });
+    return enter(() -> lifecycle == Lifecycle.RUNNING ? work.apply(loop.orElseThrow())
+      : Future.failedFuture(notRunning()));
   }
 
   /** The same for a request of the application, which is observed from call to answer. */
-  Future<Buffer> observe(RequestKind kind, Function<NodeLoop, Future<Buffer>> request) {
-    Function<NodeLoop, Future<Buffer>> work = instrumentation.observed(kind, request);
+  Future<Buffer> observe(RequestKind kind, Inbox.Work work) {
     Env.Span span = instrumentation.span(kind);
     if (span == Env.Span.NONE) {
-      return running(work);
+      return inbox.add(kind, work);
     }
     AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
-    return running(node -> work.apply(node).onComplete(end -> position.set(node.position())))
-      .onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
+    return inbox.add(kind, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
+      position.set(node.position());
+      caller.complete(result, failure);
+    })).onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
+  }
+
+  private void begin(long now, RequestKind kind, Inbox.Work work, Completable<Buffer> caller) {
+    if (lifecycle != Lifecycle.RUNNING) {
+      caller.fail(notRunning());
+      return;
+    }
+    Completable<Buffer> observed = instrumentation.observed(kind, caller);
+    try {
+      work.begin(loop.orElseThrow(), now, observed);
+    } catch (RejectedException e) {
+      observed.fail(e);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+      caller.fail(e);
+    }
+  }
+
+  private RejectedException notRunning() {
+    return new RejectedException(Reason.STOPPED,
+      "node '" + options.getNodeId() + "' is not running: " + announcer.latest().note());
   }
 
   /** Runs work on the node's thread, and completes the result on the caller's context, if there is one. */
@@ -407,13 +427,14 @@ public final class LocalNode implements RaftNode {
     @Override
     public Future<Buffer> request(Buffer command) {
       Objects.requireNonNull(command, "command");
-      return node.observe(RequestKind.COMMAND, loop -> loop.commands().admit(name, command).request(command));
+      return node.observe(RequestKind.COMMAND, new Command(name, own(command)));
     }
 
     @Override
     public Future<Buffer> request(String key, Buffer command) {
       Objects.requireNonNull(command, "command");
-      return keyed(key, loop -> loop.commands().admit(name, command).request(key, command));
+      Buffer own = own(command);
+      return keyed(key, (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, own, caller));
     }
 
     @Override
@@ -422,10 +443,17 @@ public final class LocalNode implements RaftNode {
       if (since < 0) {
         return Future.failedFuture(new IllegalArgumentException("an index must not be negative: " + since));
       }
-      return keyed(key, loop -> loop.commands().admit(name, command).request(key, since, command));
+      Buffer own = own(command);
+      return keyed(key, (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, since, own, caller));
     }
 
-    private Future<Buffer> keyed(String key, Function<NodeLoop, Future<Buffer>> work) {
+    /** A command enters the log in a later turn, but a caller on the node's thread may reuse its buffer at once. */
+    private Buffer own(Buffer command) {
+      return node.env.callsAtOnce() && command.length() <= node.options.getMaxCommandBytes()
+        ? Buffer.buffer(command.length()).appendBuffer(command) : command;
+    }
+
+    private Future<Buffer> keyed(String key, Inbox.Work work) {
       if (!Envelope.validKey(key)) {
         return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
           + Envelope.MAX_KEY_LENGTH + " printable ASCII characters without spaces, not '" + key + "'"));
@@ -436,19 +464,31 @@ public final class LocalNode implements RaftNode {
     @Override
     public Future<Buffer> read(Buffer query) {
       Objects.requireNonNull(query, "query");
-      return node.observe(RequestKind.READ, loop -> loop.reads().read(name, query, 0, true));
+      return node.observe(RequestKind.READ, (loop, now, caller) -> loop.reads().read(name, query, 0, true)
+        .onComplete(caller));
     }
 
     @Override
     public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
       Objects.requireNonNull(query, "query");
-      return node.observe(RequestKind.STALE_READ, loop -> loop.reads().read(name, query, maxAgeMillis, true));
+      return node.observe(RequestKind.STALE_READ, (loop, now, caller) -> loop.reads()
+        .read(name, query, maxAgeMillis, true).onComplete(caller));
     }
 
     @Override
     public Future<Buffer> readLocal(Buffer query) {
       Objects.requireNonNull(query, "query");
-      return node.observe(RequestKind.LOCAL_READ, loop -> loop.reads().local(name, query));
+      return node.observe(RequestKind.LOCAL_READ, (loop, now, caller) -> loop.reads().local(name, query)
+        .onComplete(caller));
+    }
+  }
+
+  /** The most frequent request. A lambda would cost a call into the JVM until it is fully compiled. */
+  private record Command(String name, Buffer command) implements Inbox.Work {
+
+    @Override
+    public void begin(NodeLoop loop, long now, Completable<Buffer> caller) {
+      loop.commands().admit(name, command).request(now, command, caller);
     }
   }
 }

@@ -212,7 +212,7 @@ final class NodeLoop {
   }
 
   private int lingering() {
-    return commands.proposals().size() + peers.forwarded() + reads.size();
+    return commands.open() + peers.forwarded() + reads.size();
   }
 
   /** Term and applied index for traces. While a leader answers a command, the index of that command. */

@@ -1,6 +1,8 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.Pace;
@@ -12,6 +14,7 @@ import io.rafty.vertx.node.reads.Reads;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Batch;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -21,7 +24,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Applies committed entries to the state machine, in order and one call at a time (Raft paper, section 5.3). Entries
@@ -51,11 +53,9 @@ public final class Applier implements Feature {
   private final ReplicaCheck check;
   private final BlockedApply blocked;
   private final Pace pace;
-  private final Supplier<Future<Buffer>> apply;
   private Optional<Runnable> interruption = Optional.empty();
-  private List<LogEntry> batch = List.of();
+  private Entries batch = Entries.NONE;
   private int next;
-  private LogEntry applying;
   private long appliedTo;
   private long appliedBytes;
   private long appliedEntries;
@@ -83,7 +83,6 @@ public final class Applier implements Feature {
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots, commands);
     this.blocked = new BlockedApply(context);
     this.appliedTo = core.lastApplied();
-    this.apply = () -> context.machine().apply(applying.index(), applying.data());
   }
 
   @Override
@@ -169,7 +168,7 @@ public final class Applier implements Feature {
   public void restore(SnapshotMeta meta) {
     snapshots.replacedLog(meta);
     failedMachine.refuseSnapshot();
-    batch = List.of();
+    batch = Entries.NONE;
     Runnable quietly = () -> {
       reads.applying();
       snapshots.restore(this::resumeAfter);
@@ -202,7 +201,7 @@ public final class Applier implements Feature {
   }
 
   private void load() {
-    Optional<List<LogEntry>> entries = core.appliedState().inMemory(appliedTo + 1);
+    Optional<Entries> entries = core.appliedState().inMemory(appliedTo + 1);
     if (entries.isPresent()) {
       loaded(entries.get());
     } else {
@@ -226,7 +225,7 @@ public final class Applier implements Feature {
       throw new IllegalStateException("the log has no entry " + (appliedTo + 1) + ", which is committed");
     }
     long most = Math.min(writesTakeTime ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
-    batch = entries.subList(0, (int) Math.min(entries.size(), most));
+    batch = Entries.of(entries).subList(0, (int) Math.min(entries.size(), most));
     next = 0;
     pace.begin();
     applyBatch();
@@ -249,48 +248,66 @@ public final class Applier implements Feature {
    */
   private Runnable applyAtOnce() {
     while (next < batch.size()) {
-      LogEntry entry = batch.get(next);
-      if (digests.dueBefore(entry)) {
-        Future<Void> taken = digests.takeBefore(entry);
-        if (!taken.isComplete()) {
-          return () -> context.back(taken, done -> continueBatch(), never -> continueBatch());
+      EntryRun run = batch.runAt(next);
+      for (long index = batch.firstIndex() + next; next < batch.size() && index <= run.lastIndex(); index++) {
+        Optional<Runnable> pause = apply(run, index);
+        if (pause.isPresent()) {
+          return pause.get();
         }
-      }
-      Optional<Batch> together = !context.machines().batches() ? Optional.empty()
-        : context.machine().collect(batch.subList(next, batch.size()), digests::dueBefore);
-      if (together.isPresent()) {
-        return applyTogether(together.get());
-      }
-      next++;
-      if (entry.type() == EntryType.COMMAND) {
-        reads.applying();
-        applying = entry;
-        blocked.callBegins();
-        Future<Buffer> result = NodeContext.safely(apply);
-        blocked.callEnded(entry.index(), entry.index());
-        if (!result.succeeded()) {
-          return () -> await(entry, result);
-        }
-        context.machine().settle();
-        reached(entry);
-        answer(entry, result.result());
-        resultBytes += result.result().length();
-        if (resultBytes > RESULT_BYTES) {
-          resultBytes = 0;
-          return this::yieldTurn;
-        }
-        if (++inARow >= pace.slice()) {
-          return this::rest;
-        }
-      } else {
-        if (entry.type() == EntryType.NO_OP) {
-          context.machine().commandCheck().opened(entry);
-        }
-        reached(entry);
-        answer(entry, Buffer.buffer());
       }
     }
     return this::finishBatch;
+  }
+
+  /** Applies the next entry, or begins to. Returns what must follow, unless that is the entry after it. */
+  private Optional<Runnable> apply(EntryRun run, long index) {
+    if (digests.dueBefore(run, index)) {
+      Future<Void> taken = digests.takeBefore(index);
+      if (!taken.isComplete()) {
+        return Optional.of(() -> context.back(taken, done -> continueBatch(), never -> continueBatch()));
+      }
+    }
+    if (context.machines().batches()) {
+      Optional<Batch> together = context.machine().collect(batch, next, digests::dueBefore);
+      if (together.isPresent()) {
+        return Optional.of(applyTogether(together.get()));
+      }
+    }
+    next++;
+    if (run.type() == EntryType.COMMAND) {
+      return applyCommand(run, index);
+    }
+    if (run.type() == EntryType.NO_OP) {
+      context.machine().commandCheck().opened(run.entry(index));
+    }
+    reached(run, index);
+    answer(run, index, Answer.EMPTY);
+    return Optional.empty();
+  }
+
+  private Optional<Runnable> applyCommand(EntryRun run, long index) {
+    reads.applying();
+    blocked.callBegins();
+    Future<Answer> result;
+    try {
+      result = context.machine().apply(run, index);
+    } catch (RuntimeException | Error e) {
+      result = Future.failedFuture(e);
+    }
+    blocked.callEnded(index, index);
+    if (!result.succeeded()) {
+      Future<Answer> later = result;
+      return Optional.of(() -> await(run, index, later));
+    }
+    context.machine().settle();
+    reached(run, index);
+    answer(run, index, result.result());
+    resultBytes += result.result().length();
+    if (resultBytes > RESULT_BYTES) {
+      resultBytes = 0;
+      return Optional.of(this::yieldTurn);
+    }
+    return ++inARow >= pace.slice() ? Optional.of(this::rest) : Optional.empty();
   }
 
   private void yieldTurn() {
@@ -305,26 +322,26 @@ public final class Applier implements Feature {
 
   /** Passes consecutive commands to a state machine that takes them in one call. */
   private Runnable applyTogether(Batch together) {
-    List<LogEntry> entries = batch.subList(next, next + together.size());
+    Entries entries = batch.subList(next, next + together.size());
     next += entries.size();
     List<Long> skipped = core.appliedState().passedOver();
-    long last = entries.get(entries.size() - 1).index();
+    long last = entries.lastIndex();
     reads.applying();
     pace.batchCalled();
     blocked.callBegins();
     Future<Void> applied = NodeContext.safely(together::apply);
-    blocked.callEnded(entries.get(0).index(), last);
+    blocked.callEnded(entries.firstIndex(), last);
     // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
     Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
     return () -> context.back(applied, done -> {
       core.appliedState().passedOver().stream().filter(index -> index > appliedTo && index <= last
         && !skipped.contains(index)).forEach(failedMachine::applied);
-      List<Buffer> answers = together.finish();
+      List<Answer> answers = together.finish();
       core.appliedState().appliedTo(last);
       events.publish();
       for (int i = 0; i < entries.size(); i++) {
-        reached(entries.get(i));
-        answer(entries.get(i), answers.get(i));
+        reached(entries.runAt(i), entries.firstIndex() + i);
+        answer(entries.runAt(i), entries.firstIndex() + i, answers.get(i));
       }
       then.run();
     }, cause -> failed(together.failedAt(), cause));
@@ -332,7 +349,7 @@ public final class Applier implements Feature {
 
   private void finishBatch() {
     pace.end(appliedCommands);
-    batch = List.of();
+    batch = Entries.NONE;
     next = 0;
     if (interruption.isPresent()) {
       Runnable work = interruption.get();
@@ -355,17 +372,17 @@ public final class Applier implements Feature {
     }
   }
 
-  private void await(LogEntry entry, Future<Buffer> result) {
+  private void await(EntryRun run, long index, Future<Answer> result) {
     inARow = 0;
-    context.back(result, buffer -> {
-      failedMachine.applied(entry.index());
+    context.back(result, given -> {
+      failedMachine.applied(index);
       context.machine().settle();
-      reached(entry);
+      reached(run, index);
       core.appliedState().appliedTo(appliedTo);
       events.publish();
-      answer(entry, buffer);
+      answer(run, index, given);
       continueBatch();
-    }, cause -> failed(entry.index(), cause));
+    }, cause -> failed(index, cause));
   }
 
   private void failed(long index, Throwable cause) {
@@ -385,18 +402,18 @@ public final class Applier implements Feature {
     applyBatch();
   }
 
-  private void reached(LogEntry entry) {
-    if (entry.index() != appliedTo + 1) {
-      throw new IllegalStateException("entry " + entry.index() + " was about to be applied after " + appliedTo);
+  private void reached(EntryRun run, long index) {
+    if (index != appliedTo + 1) {
+      throw new IllegalStateException("entry " + index + " was about to be applied after " + appliedTo);
     }
-    appliedTo = entry.index();
-    appliedBytes += entry.size();
+    appliedTo = index;
+    appliedBytes += LogEntry.OVERHEAD + run.length(index);
     appliedEntries++;
-    appliedCommands += entry.type() == EntryType.COMMAND ? 1 : 0;
+    appliedCommands += run.type() == EntryType.COMMAND ? 1 : 0;
   }
 
-  private void answer(LogEntry entry, Buffer result) {
-    proposals.applied(entry.index(), entry.term(), result);
-    reads.applied(entry.index());
+  private void answer(EntryRun run, long index, Answer result) {
+    proposals.applied(index, run.term(), result);
+    reads.applied(index);
   }
 }

@@ -1,11 +1,11 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.divergence.Fingerprint.DigestKey;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
-import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -47,9 +47,9 @@ final class Digests {
   }
 
   /** Whether the state must be digested before this entry is applied. A replay of the log leaves most seconds out. */
-  boolean dueBefore(LogEntry entry) {
-    return !names.isEmpty() && entry.type() == EntryType.COMMAND
-      && machine.timeOf(entry.data()) / period > machine.time() / period && possibleAt(entry.index() - 1)
+  boolean dueBefore(EntryRun run, long index) {
+    return !names.isEmpty() && run.type() == EntryType.COMMAND
+      && machine.timeOf(run, index) / period > machine.time() / period && possibleAt(index - 1)
       && context.now() >= nextInLog;
   }
 
@@ -58,9 +58,9 @@ final class Digests {
   }
 
   /** Takes the digest that {@link #dueBefore} has asked for. Never fails. */
-  Future<Void> takeBefore(LogEntry entry) {
+  Future<Void> takeBefore(long index) {
     nextInLog = context.now() + period / 2;
-    return take(entry.index() - 1);
+    return take(index - 1);
   }
 
   /** The recent digests. A second call at the same entry shows that the cluster is idle. */

@@ -2,7 +2,7 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -121,7 +121,7 @@ public final class AppliedState {
   }
 
   /** Entries to apply, from {@code index} on, if they are in memory; otherwise they must be read from the log. */
-  public Optional<List<LogEntry>> inMemory(long index) {
+  public Optional<Entries> inMemory(long index) {
     return replica.log().inMemory(index) ? Optional.of(replica.log().slice(index)) : Optional.empty();
   }
 

@@ -1,9 +1,10 @@
 package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.spi.LogEntry;
 
 /** How a follower handles its leader's entries (Raft paper, section 5.3, and the receiver's rules of figure 2). */
 public final class Following {
@@ -26,7 +27,10 @@ public final class Following {
         + "' is " + log.undurableBytes() + " bytes behind");
       return;
     }
-    request.entries().forEach(this::store);
+    Entries entries = Entries.of(request.entries());
+    for (int i = 0; i < entries.runs(); i++) {
+      store(entries.run(i));
+    }
     // Rule 5 of figure 2, read strictly: an entry is known to be committed only if it is known to match the leader's.
     long matching = request.prevLogIndex() + request.entries().size();
     replica.commitTo(Math.min(request.leaderCommit(), matching));
@@ -40,15 +44,18 @@ public final class Following {
       new Ready.AppendReply(call, AppendEntriesResponse.stored(replica.term(), match, replica.applied().delay())));
   }
 
-  private void store(LogEntry entry) {
+  private void store(EntryRun run) {
     ReplicaLog log = replica.log();
-    if (log.contains(entry.index(), entry.term())) {
-      return;
+    long index = run.firstIndex();
+    while (log.contains(index, run.term())) {
+      if (index++ == run.lastIndex()) {
+        return;
+      }
     }
-    if (entry.index() <= log.lastIndex()) {
-      replica.truncateFrom(entry.index());
+    if (index <= log.lastIndex()) {
+      replica.truncateFrom(index);
     }
-    replica.append(entry);
+    replica.append(run.part(index, run.lastIndex()));
   }
 
   /** Names the place where this log diverges from the leader's, a whole term at a time (end of section 5.3). */

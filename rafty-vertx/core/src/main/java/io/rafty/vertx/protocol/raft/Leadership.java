@@ -3,6 +3,9 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryWriter;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.quorum.Quorum;
@@ -48,8 +51,8 @@ public final class Leadership {
     return replica.now() - began >= millis;
   }
 
-  /** Appends a client's command and returns its index, if at most so many bytes wait to be committed. */
-  public long propose(Buffer command, long most) {
+  /** Rejects a client's command, unless it can be appended behind at most {@code most} bytes that are not committed. */
+  public void admit(long waiting, long most) {
     if (replica.applied().failedAt() > 0) {
       throw replica.applied().refusal();
     }
@@ -58,12 +61,21 @@ public final class Leadership {
       throw new RejectedException(RejectedException.Reason.TRANSFERRING, "leadership is being handed over by server '"
         + replica.selfId() + "' to '" + target + "': retry a little later", target);
     }
-    if (uncommittedBytes() > most) {
-      throw new RejectedException(RejectedException.Reason.OVERLOADED, uncommittedBytes()
+    if (waiting > most) {
+      throw new RejectedException(RejectedException.Reason.OVERLOADED, waiting
         + " bytes wait to be committed; option maxPendingBytes allows " + replica.options().getMaxPendingBytes()
         + ". Retry a little later", replica.selfId());
     }
-    return append(EntryType.COMMAND, command);
+  }
+
+  /** Appends commands that were admitted in this turn, and returns the index of the first. */
+  public long propose(List<? extends Payload> commands) {
+    Entries entries = EntryWriter.commands(replica.log().lastIndex() + 1, replica.term(), commands);
+    for (int i = 0; i < entries.runs(); i++) {
+      replica.append(entries.run(i));
+    }
+    appending();
+    return entries.firstIndex();
   }
 
   /** The bytes of uncommitted entries of this term. Earlier entries were not accepted by this leader. */
@@ -94,13 +106,17 @@ public final class Leadership {
   public long append(EntryType type, Buffer data) {
     LogEntry entry = new LogEntry(replica.log().lastIndex() + 1, replica.term(), type, data);
     replica.append(entry);
-    quiescence.end();
-    followers.touchAll();
-    notice.appended(replica.now());
+    appending();
     if (type == EntryType.CONFIGURATION) {
       followConfiguration();
     }
     return entry.index();
+  }
+
+  private void appending() {
+    quiescence.end();
+    followers.touchAll();
+    notice.appended(replica.now());
   }
 
   /**
@@ -357,9 +373,9 @@ public final class Leadership {
       || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
     boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
     if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
-      send(member, follower, follower.heartbeatAfter(replica.now()), List.of());
+      send(member, follower, follower.heartbeatAfter(replica.now()), Entries.NONE);
       if (follower.bytes().asks(replica.now())) {
-        send(member, follower, follower.nextIndex() - 1, List.of());
+        send(member, follower, follower.nextIndex() - 1, Entries.NONE);
       }
       follower.sentEmpty(reads.round());
     }
@@ -387,7 +403,7 @@ public final class Leadership {
     follower.fetching(false);
     Optional<Member> member = replica.configuration().member(id);
     if (member.isPresent() && !entries.isEmpty() && follower.mayStream() && follower.nextIndex() == fromIndex) {
-      sendEntries(member.get(), follower, firstOf(entries, messageBytes(follower)));
+      sendEntries(member.get(), follower, Entries.of(entries).within(messageBytes(follower)));
     }
   }
 
@@ -395,21 +411,12 @@ public final class Leadership {
     return follower.bytes().messageBytes(replica.options().getMaxBytesPerAppend());
   }
 
-  private static List<LogEntry> firstOf(List<LogEntry> entries, long maxBytes) {
-    int count = 1;
-    long room = maxBytes - entries.get(0).size();
-    while (count < entries.size() && entries.get(count).size() <= room) {
-      room -= entries.get(count++).size();
-    }
-    return entries.subList(0, count);
-  }
-
-  private void sendEntries(Member member, Progress follower, List<LogEntry> entries) {
+  private void sendEntries(Member member, Progress follower, Entries entries) {
     send(member, follower, follower.nextIndex() - 1, entries);
     follower.sentEntries(replica.now(), entries);
   }
 
-  private void send(Member member, Progress follower, long after, List<LogEntry> entries) {
+  private void send(Member member, Progress follower, long after, Entries entries) {
     long prevLogIndex = Math.max(after, replica.log().baseIndex());
     boolean timeoutNow = entries.isEmpty() && transfer.filter(under -> under.tell(member.id(), follower)).isPresent();
     follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));

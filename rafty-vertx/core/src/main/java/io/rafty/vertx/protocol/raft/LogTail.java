@@ -1,26 +1,29 @@
 package io.rafty.vertx.protocol.raft;
 
-import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
+import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The newest entries of the log, in memory: a ring buffer that grows as needed and is trimmed at the front. Entry sizes
- * are stored separately, so that limits can be checked without access to the entries.
- */
+/** The newest entries of the log, in memory: a ring buffer of runs that grows as needed and is trimmed at the front. */
 final class LogTail {
 
-  private static final int SMALLEST = 64;
+  private static final int SMALLEST = 8;
 
-  private LogEntry[] ring = new LogEntry[SMALLEST];
-  /** For each entry, the bytes of it and all earlier entries, counted from some point in the past. */
+  private EntryRun[] ring = new EntryRun[SMALLEST];
+  /** For each run, the bytes of all earlier entries, counted from some point in the past. */
   private long[] totals = new long[SMALLEST];
+  /** The same, up to the last entry. */
+  private long total;
+  private int head;
+  private int runs;
   private long firstIndex;
-  private int count;
-  private long forgotten;
+  private long lastIndex;
 
   /** Creates an empty tail; the next entry has {@code nextIndex}. */
   LogTail(long nextIndex) {
     this.firstIndex = nextIndex;
+    this.lastIndex = nextIndex - 1;
   }
 
   long firstIndex() {
@@ -28,53 +31,66 @@ final class LogTail {
   }
 
   long lastIndex() {
-    return firstIndex + count - 1;
+    return lastIndex;
   }
 
   long bytes() {
-    return total(lastIndex()) - forgotten;
+    return bytesAfter(firstIndex - 1);
   }
 
   /** The bytes of the entries after {@code index} that are in the tail. */
   long bytesAfter(long index) {
-    return total(lastIndex()) - total(Math.min(index, lastIndex()));
+    long upTo = Math.max(index, firstIndex - 1);
+    if (upTo >= lastIndex) {
+      return 0;
+    }
+    int slot = slot(runWith(upTo + 1));
+    return total - totals[slot] - ring[slot].sizeUpTo(upTo);
   }
 
-  private long total(long index) {
-    return index < firstIndex ? forgotten : totals[slot(index)];
-  }
-
-  void append(LogEntry entry) {
-    Invariant.check(entry.index() == firstIndex + count, "entries are contiguous", entry.index(), firstIndex + count);
-    if (count == ring.length) {
+  void append(EntryRun run) {
+    Invariant.check(run.firstIndex() == lastIndex + 1, "entries are contiguous", run.firstIndex(), lastIndex + 1);
+    if (runs == ring.length) {
       grow();
     }
-    long before = total(lastIndex());
-    count++;
-    int slot = slot(entry.index());
-    ring[slot] = entry;
-    totals[slot] = before + entry.size();
+    int slot = slot(runs++);
+    ring[slot] = run;
+    totals[slot] = total;
+    total += run.size();
+    lastIndex = run.lastIndex();
   }
 
   /** Removes all entries from {@code index} on. Entries before the tail are not in memory anyway. */
   void truncateFrom(long index) {
-    while (count > 0 && lastIndex() >= index) {
-      ring[slot(lastIndex())] = null;
-      count--;
+    while (runs > 0 && lastIndex >= index) {
+      int slot = slot(--runs);
+      EntryRun last = ring[slot];
+      ring[slot] = null;
+      total = totals[slot];
+      lastIndex = last.firstIndex() - 1;
+      if (last.firstIndex() < index) {
+        append(last.part(last.firstIndex(), index - 1));
+      }
     }
-    if (count == 0 && firstIndex > index) {
-      firstIndex = index;
-    }
+    lastIndex = Math.min(lastIndex, index - 1);
+    firstIndex = Math.min(firstIndex, index);
   }
 
   /** Removes the oldest entries up to {@code upTo}, while the tail has more than {@code keepBytes}. */
   void trim(long upTo, long keepBytes) {
-    while (count > 0 && firstIndex <= upTo && bytes() > keepBytes) {
-      int slot = slot(firstIndex);
-      forgotten = totals[slot];
-      ring[slot] = null;
-      firstIndex++;
-      count--;
+    while (runs > 0 && firstIndex <= upTo && total - totals[head] > keepBytes) {
+      EntryRun oldest = ring[head];
+      long last = Math.min(upTo, oldest.lastWithin(total - totals[head] - keepBytes - 1) + 1);
+      if (last >= oldest.lastIndex()) {
+        firstIndex = oldest.lastIndex() + 1;
+        ring[head] = null;
+        head = slot(1);
+        runs--;
+      } else {
+        firstIndex = last + 1;
+        ring[head] = oldest.part(firstIndex, oldest.lastIndex());
+        totals[head] += oldest.sizeUpTo(last);
+      }
     }
   }
 
@@ -82,39 +98,54 @@ final class LogTail {
   void resetTo(long nextIndex) {
     truncateFrom(firstIndex);
     firstIndex = nextIndex;
+    lastIndex = nextIndex - 1;
   }
 
   /** Entries from {@code from} on, which must be in the tail: as many as both limits allow, but at least one. */
-  List<LogEntry> slice(long from, int maxEntries, long maxBytes) {
-    if (from > lastIndex()) {
-      return List.of();
+  Entries slice(long from, int maxEntries, long maxBytes) {
+    if (from > lastIndex) {
+      return Entries.NONE;
     }
-    long before = total(from - 1);
     long last = Math.min(lastIndex(), from + maxEntries - 1);
-    long end = total(last) - before <= maxBytes ? last : from;
-    while (end < last && total(end + 1) - before <= maxBytes) {
-      end++;
+    List<EntryRun> parts = new ArrayList<>();
+    long bytes = 0;
+    for (int i = runWith(from); i < runs && ring[slot(i)].firstIndex() <= last
+      && (bytes < maxBytes || bytes == 0); i++) {
+      EntryRun run = ring[slot(i)];
+      EntryRun part = run.part(Math.max(from, run.firstIndex()), Math.min(last, run.lastIndex()));
+      parts.add(part);
+      bytes += part.size();
     }
-    LogEntry[] slice = new LogEntry[(int) (end - from + 1)];
-    int untilWrapped = Math.min(slice.length, ring.length - slot(from));
-    System.arraycopy(ring, slot(from), slice, 0, untilWrapped);
-    System.arraycopy(ring, 0, slice, untilWrapped, slice.length - untilWrapped);
-    return List.of(slice);
+    return Entries.ofRuns(parts).within(maxBytes);
   }
 
-  private int slot(long index) {
-    return (int) (index & (ring.length - 1));
+  /** The number of the run that has an entry, counted from the oldest. */
+  private int runWith(long index) {
+    int low = 0;
+    for (int high = runs - 1; low < high; ) {
+      int middle = (low + high) >>> 1;
+      if (ring[slot(middle)].lastIndex() < index) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  private int slot(int number) {
+    return (head + number) & (ring.length - 1);
   }
 
   private void grow() {
-    LogEntry[] entries = new LogEntry[ring.length * 2];
-    long[] sizes = new long[entries.length];
-    for (long index = firstIndex; index <= lastIndex(); index++) {
-      int slot = (int) (index & (entries.length - 1));
-      entries[slot] = ring[slot(index)];
-      sizes[slot] = totals[slot(index)];
+    EntryRun[] more = new EntryRun[ring.length * 2];
+    long[] sizes = new long[more.length];
+    for (int i = 0; i < runs; i++) {
+      more[i] = ring[slot(i)];
+      sizes[i] = totals[slot(i)];
     }
-    ring = entries;
+    ring = more;
     totals = sizes;
+    head = 0;
   }
 }

@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -27,7 +28,7 @@ public final class Membership {
   private final Map<String, String> metAt = new TreeMap<>();
   /** For each skipped entry, the first configuration that is known to list it. */
   private final TreeMap<Long, Long> skippedBy = new TreeMap<>();
-  private final Map<LogEntry, Configuration> readInTurn = new IdentityHashMap<>();
+  private final Map<EntryRun, Configuration> readInTurn = new IdentityHashMap<>();
 
   /**
    * Reads the configurations of a recovered log.
@@ -41,7 +42,8 @@ public final class Membership {
     // the log may report only its last two configurations: one between these and the snapshot's would then be unknown
     snapshot.filter(meta -> configurations.size() < 2 || configurations.get(0).index() <= meta.configurationIndex())
       .ifPresent(this::resetTo);
-    configurations.stream().filter(entry -> entry.index() > index()).forEach(this::appended);
+    configurations.stream().filter(entry -> entry.index() > index())
+      .forEach(entry -> place(entry.index(), Configuration.fromBuffer(entry.data())));
   }
 
   /** A snapshot replaces the whole log. */
@@ -119,8 +121,8 @@ public final class Membership {
   }
 
   /** Parses an entry once, although it is first screened and then appended: with many members, that takes long. */
-  public Configuration read(LogEntry entry) {
-    return readInTurn.computeIfAbsent(entry, unread -> Configuration.fromBuffer(unread.data()));
+  public Configuration read(EntryRun entry) {
+    return readInTurn.computeIfAbsent(entry, unread -> Configuration.fromBuffer(unread.data(unread.firstIndex())));
   }
 
   void turnEnded() {
@@ -129,9 +131,9 @@ public final class Membership {
     }
   }
 
-  void appended(LogEntry entry) {
-    if (entry.type() == EntryType.CONFIGURATION) {
-      place(entry.index(), read(entry));
+  void appended(EntryRun run) {
+    if (run.type() == EntryType.CONFIGURATION) {
+      place(run.firstIndex(), read(run));
     }
   }
 

@@ -3,11 +3,10 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.spi.LogEntry;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 
 /**
  * What the leader knows of one follower (Raft paper, figure 2: nextIndex and matchIndex), and how much it may send.
@@ -138,15 +137,11 @@ public final class Progress {
     fetching = now;
   }
 
-  void sentEntries(long now, List<LogEntry> entries) {
-    long upTo = entries.get(entries.size() - 1).index();
-    long size = 0;
-    for (LogEntry entry : entries) {
-      size += entry.size();
-    }
+  void sentEntries(long now, Entries entries) {
+    long upTo = entries.lastIndex();
     // entries behind others may be stuck, so they stand for a heartbeat only once they are answered
     lastSent = inFlight.isEmpty() ? now : lastSent;
-    inFlight.add(new Sent(upTo, entries.size(), bytes.sent(now, size)));
+    inFlight.add(new Sent(upTo, entries.size(), bytes.sent(now, entries.bytes())));
     nextIndex = upTo + 1;
     waitingSince = upTo > receivedIndex ? Math.min(waitingSince, now) : waitingSince;
   }

@@ -7,6 +7,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -274,8 +276,12 @@ public final class Replica {
   }
 
   public void append(LogEntry entry) {
-    log.append(entry);
-    membership.appended(entry);
+    append(Entries.of(List.of(entry)).run(0));
+  }
+
+  void append(EntryRun run) {
+    log.append(run);
+    membership.appended(run);
   }
 
   void truncateFrom(long index) {

@@ -1,10 +1,10 @@
 package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -69,10 +69,10 @@ public final class ReplicaLog {
     return index <= lastIndex && (index < baseIndex() || terms.at(index) == term);
   }
 
-  void append(LogEntry entry) {
-    tail.append(entry);
-    terms.appended(entry.index(), entry.term());
-    lastIndex = entry.index();
+  void append(EntryRun run) {
+    tail.append(run);
+    terms.appended(run.firstIndex(), run.term());
+    lastIndex = run.lastIndex();
   }
 
   /** Removes all entries from {@code index} on. The caller appends their replacements in the same step. */
@@ -121,8 +121,8 @@ public final class ReplicaLog {
   }
 
   /** All entries that are not part of a write yet. One write takes all of them: this is the group commit. */
-  List<LogEntry> takeUnwritten() {
-    List<LogEntry> entries = tail.slice(nextToWrite, Integer.MAX_VALUE, Long.MAX_VALUE);
+  Entries takeUnwritten() {
+    Entries entries = tail.slice(nextToWrite, Integer.MAX_VALUE, Long.MAX_VALUE);
     nextToWrite = lastIndex + 1;
     writingUpTo = lastIndex;
     return entries;
@@ -159,11 +159,11 @@ public final class ReplicaLog {
   }
 
   /** Entries for one message or one step of applying; {@code from} must be in memory. */
-  List<LogEntry> slice(long from) {
+  Entries slice(long from) {
     return slice(from, options.getMaxBytesPerAppend());
   }
 
-  List<LogEntry> slice(long from, int maxBytes) {
+  Entries slice(long from, int maxBytes) {
     return tail.slice(from, options.getMaxEntriesPerAppend(), maxBytes);
   }
 }

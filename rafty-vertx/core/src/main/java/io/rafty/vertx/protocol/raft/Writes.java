@@ -97,7 +97,7 @@ public final class Writes {
     return outstanding() && now - startedAt > limit;
   }
 
-  private boolean outstanding() {
+  public boolean outstanding() {
     return started > finished;
   }
 

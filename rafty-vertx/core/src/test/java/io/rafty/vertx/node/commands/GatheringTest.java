@@ -1,46 +1,70 @@
 package io.rafty.vertx.node.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.session.Envelope;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A leader in a crowd rejects all commands, as it does when it is overloaded. */
+/** When a leader's commands enter its log. */
 class GatheringTest {
 
-  private static final int ENDLESS = 20;
+  private static final boolean WRITING = true;
 
-  private final PassingTime clock = new PassingTime();
-  private final List<String> rejected = new ArrayList<>();
-  private final Gathering gathering = new Gathering(new AtomicInteger(100), 100, (command, now) -> {
-    rejected.add(command.body().toString());
-    command.handler().fail("overloaded");
-  });
+  private final RaftOptions options = new RaftOptions().setMaxEntriesPerAppend(100);
+  private final AtomicInteger busyLeaders = new AtomicInteger();
+  private final Gathering gathering = new Gathering(busyLeaders, options);
 
-  @Test
-  void callersThatRetryNeitherOvertakeHeldCommandsNorKeepTheTurnFromEnding() {
-    gathering.turn(clock, () -> true);
-    sendUntilRejectedAtOnce("a");
-    sendUntilRejectedAtOnce("b");
-    gathering.turn(clock, () -> false);
-    assertEquals(List.of("a", "b", "a again", "b again"), rejected);
+  private void hold(String command) {
+    gathering.hold(0, new Gathering.Command(new Envelope.Writer().plain(Buffer.buffer(command)), 0, Promise.promise()));
   }
 
-  private void sendUntilRejectedAtOnce(String command) {
-    Promise<Buffer> answer = Promise.promise();
-    if (gathering.holds()) {
-      gathering.hold(clock.now(), new Gathering.Command(Buffer.buffer(command), 0, answer));
-    } else {
-      rejected.add(command);
-      answer.fail("overloaded");
+  @Test
+  void aCommandWaitsForNothingButTheWriteInProgress() {
+    assertFalse(gathering.isDue(0, !WRITING), "there is none");
+    gathering.busy(true);
+    hold("a");
+    hold("b");
+    assertFalse(gathering.isDue(0, WRITING));
+    assertTrue(gathering.isDue(0, !WRITING), "the commit of earlier entries may take a round trip");
+    assertEquals(List.of("a", "b"),
+      gathering.release().stream().map(held -> held.envelope().command().toString()).toList());
+    assertEquals(0, gathering.size());
+  }
+
+  @Test
+  void aStalledDiskHoldsCommandsForAHeartbeatAtMost() {
+    hold("a");
+    assertFalse(gathering.isDue(options.getHeartbeatInterval() - 1, WRITING));
+    assertTrue(gathering.isDue(options.getHeartbeatInterval(), WRITING));
+  }
+
+  @Test
+  void aFullMessageDoesNotWait() {
+    for (int i = 0; i < options.getMaxEntriesPerAppend(); i++) {
+      assertFalse(gathering.isDue(0, WRITING));
+      hold("small");
     }
-    if (!answer.future().failed() && rejected.size() < ENDLESS) {
-      answer.future().onFailure(later -> sendUntilRejectedAtOnce(command + " again"));
-    }
+    assertTrue(gathering.isDue(0, WRITING));
+    gathering.release();
+    hold("x".repeat(options.getMaxBytesPerAppend()));
+    assertTrue(gathering.isDue(0, WRITING));
+  }
+
+  @Test
+  void amongManyBusyGroupsCommandsWaitForTheCommit() {
+    busyLeaders.set(100);
+    gathering.busy(true);
+    hold("a");
+    assertFalse(gathering.isDue(0, !WRITING));
+    gathering.busy(false);
+    assertTrue(gathering.isDue(0, !WRITING));
+    assertEquals(100, busyLeaders.get());
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.session.Answer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -14,12 +15,12 @@ import org.junit.jupiter.api.Test;
 /** A request ends when its log index is decided. After a change of leaders, several may wait for the same index. */
 class ProposalsTest {
 
-  private static final Buffer RESULT = Buffer.buffer("done");
+  private static final Answer RESULT = Answer.read(Buffer.buffer("done"));
 
   private final Proposals proposals = new Proposals();
 
-  private Future<Buffer> add(long index, long term) {
-    Promise<Buffer> asked = Promise.promise();
+  private Future<Answer> add(long index, long term) {
+    Promise<Answer> asked = Promise.promise();
     proposals.add(index, term, 1_000, asked);
     return asked.future();
   }
@@ -27,22 +28,22 @@ class ProposalsTest {
   /** This server led term 2, lost the end of its log to the leader of term 3, and leads again. */
   @Test
   void aRequestOfAnEarlierTermDoesNotDelayOthers() {
-    Future<Buffer> replaced = add(10, 2);
-    Future<Buffer> beyond = add(12, 2);
-    Future<Buffer> anew = add(11, 4);
-    proposals.applied(10, 3, Buffer.buffer());
+    Future<Answer> replaced = add(10, 2);
+    Future<Answer> beyond = add(12, 2);
+    Future<Answer> anew = add(11, 4);
+    proposals.applied(10, 3, Answer.EMPTY);
     assertInstanceOf(RejectedException.class, replaced.cause());
     proposals.applied(11, 4, RESULT);
     assertEquals(RESULT, anew.result(), "answered as soon as it is applied");
     assertFalse(beyond.isComplete(), "the entry at its index is not known yet");
-    proposals.applied(12, 4, Buffer.buffer());
+    proposals.applied(12, 4, Answer.EMPTY);
     assertInstanceOf(RejectedException.class, beyond.cause());
     assertEquals(0, proposals.size());
   }
 
   @Test
   void theRequestWithTheEarliestDeadlineExpiresFirst() {
-    Promise<Buffer> displaced = Promise.promise();
+    Promise<Answer> displaced = Promise.promise();
     proposals.add(10, 2, 1_000, displaced);
     proposals.add(10, 4, 3_000, Promise.promise());
     assertEquals(1_000, proposals.deadline());
@@ -53,8 +54,8 @@ class ProposalsTest {
 
   @Test
   void aRequestThatASnapshotMayContainHasAnUnknownOutcome() {
-    Future<Buffer> covered = add(10, 2);
-    Future<Buffer> after = add(12, 2);
+    Future<Answer> covered = add(10, 2);
+    Future<Answer> after = add(12, 2);
     proposals.skippedTo(11);
     assertInstanceOf(UnknownOutcomeException.class, covered.cause());
     assertFalse(after.isComplete());

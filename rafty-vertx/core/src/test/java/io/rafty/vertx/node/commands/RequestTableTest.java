@@ -14,10 +14,12 @@ import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
@@ -46,19 +48,26 @@ class RequestTableTest implements Env {
   private long index;
   private boolean losing;
   private boolean leading;
-  private Completable<Buffer> handler = (result, failure) -> { };
+  private Completable<Answer> handler = (result, failure) -> { };
 
   private final class Leader implements RequestTable.Performer {
 
     /** Applies a command, and may lose the answer. */
     @Override
-    public void perform(long time, Kind kind, Buffer envelope, Completable<Buffer> outcome) {
+    public void perform(long time, Envelope command, Completable<Answer> outcome) {
+      Buffer envelope = command.toBuffer();
       handler = outcome;
-      assertTrue(Envelope.valid(envelope), () -> "no envelope: " + envelope.getBuffer(0, Envelope.MAX_OVERHEAD));
+      assertTrue(Envelope.read(envelope).isPresent(), () -> "no envelope: "
+        + envelope.getBuffer(0, Envelope.MAX_OVERHEAD));
       Buffer answer = machine.apply(++index, envelope).result();
       if (!losing) {
-        outcome.succeed(answer);
+        outcome.succeed(Answer.read(answer));
       }
+    }
+
+    @Override
+    public void perform(long time, Kind kind, Buffer body, Completable<Buffer> outcome) {
+      throw new AssertionError(kind);
     }
 
     @Override
@@ -74,9 +83,15 @@ class RequestTableTest implements Env {
 
   private Future<Buffer> lost(String command) {
     losing = true;
-    Future<Buffer> request = table.request(Buffer.buffer(command));
+    Future<Buffer> request = request(command);
     losing = false;
     return request;
+  }
+
+  private Future<Buffer> request(String command) {
+    Promise<Buffer> caller = Promise.promise();
+    table.request(now, Buffer.buffer(command), caller);
+    return caller.future();
   }
 
   /** More commands than fit into one session are applied before the hanging ones are answered. */
@@ -86,7 +101,7 @@ class RequestTableTest implements Env {
     for (int round = 0; round < 3; round++) {
       hanging.add(lost("hangs " + round));
       for (int i = 0; i < Envelope.WINDOW; i++) {
-        assertTrue(table.request(Buffer.buffer("x")).succeeded());
+        assertTrue(request("x").succeeded());
       }
     }
     assertEquals(3 + 3 * Envelope.WINDOW, applied.size());
@@ -102,7 +117,7 @@ class RequestTableTest implements Env {
   @Test
   void anAnsweredRequestIsReleasedWhileAnotherAttemptIsUnderWay() {
     Future<Buffer> request = lost("large");
-    Completable<Buffer> first = handler;
+    Completable<Answer> first = handler;
     table.leaderFound();
     WeakReference<Buffer> result = new WeakReference<>(request.result());
     request = Future.succeededFuture();

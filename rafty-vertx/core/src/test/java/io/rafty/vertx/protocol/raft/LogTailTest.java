@@ -3,10 +3,15 @@ package io.rafty.vertx.protocol.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LogTailTest {
@@ -14,7 +19,7 @@ class LogTailTest {
   private static LogTail tail(long first, long last) {
     LogTail tail = new LogTail(first);
     for (long index = first; index <= last; index++) {
-      tail.append(CoreBench.entry(index, 1));
+      tail.append(CoreBench.run(CoreBench.entry(index, 1)));
     }
     return tail;
   }
@@ -26,8 +31,8 @@ class LogTailTest {
   @Test
   void entriesAreContiguous() {
     LogTail tail = tail(5, 6);
-    assertThrows(IllegalStateException.class, () -> tail.append(CoreBench.entry(8, 1)));
-    assertThrows(IllegalStateException.class, () -> tail.append(CoreBench.entry(6, 1)));
+    assertThrows(IllegalStateException.class, () -> tail.append(CoreBench.run(CoreBench.entry(8, 1))));
+    assertThrows(IllegalStateException.class, () -> tail.append(CoreBench.run(CoreBench.entry(6, 1))));
   }
 
   @Test
@@ -46,7 +51,7 @@ class LogTailTest {
       tail.truncateFrom(row[0]);
       assertEquals(row[1], tail.firstIndex(), "first after truncating from " + row[0]);
       assertEquals(row[2], tail.lastIndex(), "last after truncating from " + row[0]);
-      tail.append(CoreBench.entry(row[2] + 1, 2));
+      tail.append(CoreBench.run(CoreBench.entry(row[2] + 1, 2)));
     }
   }
 
@@ -74,25 +79,48 @@ class LogTailTest {
     assertEquals(List.of(), tail.slice(10, 10, Long.MAX_VALUE));
   }
 
+  /** A plain list of entries does the same, one entry at a time. */
   @Test
-  void bytesAreTheTotalSizeOfTheEntries() {
+  void runsAreCutWhereverSingleEntriesWouldBe() {
     Random random = new Random(9);
     LogTail tail = new LogTail(1);
-    for (int step = 0; step < 5_000; step++) {
-      tail.append(CoreBench.entry(tail.lastIndex() + 1, 1 + random.nextInt(1_000)));
-      if (random.nextInt(20) == 0) {
-        tail.truncateFrom(tail.firstIndex() + random.nextInt(10));
+    List<LogEntry> plain = new ArrayList<>();
+    for (int step = 0; step < 3_000; step++) {
+      List<LogEntry> added = LongStream.rangeClosed(tail.lastIndex() + 1, tail.lastIndex() + 1 + random.nextInt(9))
+        .mapToObj(index -> new LogEntry(index, 1, EntryType.COMMAND, Buffer.buffer("x".repeat(random.nextInt(50)))))
+        .toList();
+      tail.append(Entries.of(added).run(0));
+      plain.addAll(added);
+      if (random.nextInt(10) == 0) {
+        long from = tail.firstIndex() + random.nextInt(40);
+        tail.truncateFrom(from);
+        plain.removeIf(entry -> entry.index() >= from);
       }
-      if (random.nextInt(20) == 0) {
-        tail.trim(tail.lastIndex() - random.nextInt(5), random.nextInt(2_000));
+      if (random.nextInt(5) == 0) {
+        long upTo = tail.lastIndex() - random.nextInt(20);
+        int keep = random.nextInt(2_000);
+        tail.trim(upTo, keep);
+        while (!plain.isEmpty() && plain.get(0).index() <= upTo && bytes(plain) > keep) {
+          plain.remove(0);
+        }
       }
-      long sum = tail.slice(tail.firstIndex(), Integer.MAX_VALUE, Long.MAX_VALUE).stream()
-        .mapToLong(LogEntry::size).sum();
-      assertEquals(sum, tail.bytes());
-      long middle = tail.firstIndex() + random.nextInt(10);
-      long after = middle >= tail.lastIndex() ? 0 : tail.slice(middle + 1, Integer.MAX_VALUE, Long.MAX_VALUE).stream()
-        .mapToLong(LogEntry::size).sum();
-      assertEquals(after, tail.bytesAfter(middle), "after " + middle);
+      assertEquals(plain, tail.slice(tail.firstIndex(), Integer.MAX_VALUE, Long.MAX_VALUE));
+      assertEquals(bytes(plain), tail.bytes());
+      if (!plain.isEmpty()) {
+        int at = random.nextInt(plain.size());
+        assertEquals(bytes(plain.subList(at + 1, plain.size())), tail.bytesAfter(plain.get(at).index()));
+        int most = 1 + random.nextInt(20);
+        int room = random.nextInt(1_000);
+        int end = at + 1;
+        while (end < Math.min(plain.size(), at + most) && bytes(plain.subList(at, end + 1)) <= room) {
+          end++;
+        }
+        assertEquals(plain.subList(at, end), tail.slice(plain.get(at).index(), most, room));
+      }
     }
+  }
+
+  private static long bytes(List<LogEntry> entries) {
+    return entries.stream().mapToLong(LogEntry::size).sum();
   }
 }

@@ -39,7 +39,7 @@ class MembershipTest {
   @Test
   void theLatestConfigurationIsInForceCommittedOrNot() {
     assertEquals(4, membership.index());
-    membership.appended(entry(7, A, B, C));
+    membership.appended(CoreBench.run(entry(7, A, B, C)));
     assertEquals(7, membership.index());
     assertEquals(List.of(B, C), membership.others());
     assertEquals(List.of("a", "b"), membership.current().voters());
@@ -48,7 +48,7 @@ class MembershipTest {
 
   @Test
   void aCommandChangesNothing() {
-    membership.appended(CoreBench.entry(5, 1));
+    membership.appended(CoreBench.run(CoreBench.entry(5, 1)));
     assertEquals(4, membership.index());
   }
 
@@ -64,7 +64,7 @@ class MembershipTest {
 
   @Test
   void anAppliedConfigurationIsKept() {
-    membership.appended(entry(7, A, B, C));
+    membership.appended(CoreBench.run(entry(7, A, B, C)));
     membership.applied(6);
     membership.truncatedFrom(7);
     assertEquals(4, membership.index(), "4 was applied, and is still there");
@@ -116,23 +116,23 @@ class MembershipTest {
   @Test
   void aNewerAddressInTheLogWins() {
     membership.met(B.serverId(), "b:2");
-    membership.appended(entry(7, A, B.at("b:2")));
+    membership.appended(CoreBench.run(entry(7, A, B.at("b:2"))));
     assertEquals("b:2", membership.addressOf(B.at("b:2")));
-    membership.appended(entry(8, A, B.at("b:3")));
+    membership.appended(CoreBench.run(entry(8, A, B.at("b:3"))));
     assertEquals("b:3", membership.addressOf(B.at("b:3")));
   }
 
   @Test
   void aChangeOfOtherMembersKeepsTheAddressWhereOneWasFound() {
     membership.met(B.serverId(), "b:2");
-    membership.appended(entry(7, A, B, C));
+    membership.appended(CoreBench.run(entry(7, A, B, C)));
     assertEquals("b:2", membership.addressOf(B));
   }
 
   @Test
   void aMemberThatWasFoundAtItsAddressInTheLogMovesWithTheLog() {
     membership.met(B.serverId(), "b:1");
-    membership.appended(entry(7, A, B.at("b:2")));
+    membership.appended(CoreBench.run(entry(7, A, B.at("b:2"))));
     assertEquals("b:2", membership.addressOf(B.at("b:2")));
   }
 
@@ -156,7 +156,7 @@ class MembershipTest {
   @Test
   void aServerHasNeverVotedIfTheLogKnowsItAsALearnerOrNotAtAll() {
     assertTrue(membership.neverVoted(C.serverId()));
-    membership.appended(entry(7, A, B.as(MemberRole.LEARNER), C));
+    membership.appended(CoreBench.run(entry(7, A, B.as(MemberRole.LEARNER), C)));
     assertTrue(membership.neverVoted(C.serverId()));
     assertFalse(membership.neverVoted(B.serverId()), "it was a voter before");
     assertTrue(membership.neverVoted(C.in(2).serverId()), "the vote was that of another incarnation");

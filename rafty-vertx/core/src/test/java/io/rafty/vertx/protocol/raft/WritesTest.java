@@ -36,7 +36,7 @@ class WritesTest {
 
   private void append(long... indexes) {
     for (long index : indexes) {
-      log.append(CoreBench.entry(index, 3));
+      log.append(CoreBench.run(CoreBench.entry(index, 3)));
     }
   }
 
@@ -114,7 +114,7 @@ class WritesTest {
     append(3, 4);
     writes.next(0);
     log.truncateFrom(4);
-    log.append(CoreBench.entry(4, 5));
+    log.append(CoreBench.run(CoreBench.entry(4, 5)));
     writes.finish();
     assertEquals(3, log.durableIndex());
     assertEquals(List.of(4L), nextIndexes());

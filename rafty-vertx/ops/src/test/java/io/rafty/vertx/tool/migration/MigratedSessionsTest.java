@@ -128,17 +128,19 @@ class MigratedSessionsTest {
   @Test
   void nobodyElseCanSendAMigratedCommand() {
     Buffer envelope = new MigratedCommand(Optional.empty(), Optional.of(Buffer.buffer("x"))).envelope(1);
-    assertFalse(server.machines().canApply(Envelope.machine(envelope)), "a leader takes it from another server");
+    assertFalse(server.machines().canApply(Envelope.read(envelope).orElseThrow().machine()),
+      "a leader takes it from another server");
     assertThrows(IllegalArgumentException.class,
-      () -> StateMachines.of(new Checksum()).with(Envelope.machine(envelope), new Checksum()));
+      () -> StateMachines.of(new Checksum()).with(Envelope.read(envelope).orElseThrow().machine(), new Checksum()));
   }
 
   @Test
   void aMigratedCommandThatIsCutShortIsMalformed() {
-    String name = Envelope.machine(new MigratedCommand(Optional.empty(), Optional.empty()).envelope(1));
+    String name = Envelope.read(new MigratedCommand(Optional.empty(), Optional.empty()).envelope(1)).orElseThrow()
+      .machine();
     for (byte[] body : new byte[][] {{}, {3, 0, 0}, {4}}) {
       assertEquals(Answer.Kind.MALFORMED,
-        Answer.kind(server.apply(1, new Envelope.Writer(name).plain(Buffer.buffer(body))).await()));
+        Answer.read(server.apply(1, new Envelope.Writer(name).plain(Buffer.buffer(body)).toBuffer()).await()).kind());
     }
   }
 }

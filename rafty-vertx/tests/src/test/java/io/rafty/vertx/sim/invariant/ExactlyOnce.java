@@ -55,7 +55,7 @@ final class ExactlyOnce implements Observer {
   @Override
   public void response(SimServer from, SimServer to, Object request, Object message) {
     if (message instanceof CommandResponse response && response.outcome() == CommandResponse.Outcome.RESULT
-      && Answer.kind(response.result()) == Answer.Kind.EXPIRED) {
+      && Answer.read(response.result()).kind() == Answer.Kind.EXPIRED) {
       coverage.count("commands of sessions that were forgotten");
     }
   }

@@ -21,10 +21,10 @@ final class ReplicationMutations {
         "!log.contains(request.prevLogIndex(), request.prevLogTerm())", "request.prevLogIndex() > log.lastIndex()",
         "log matching").byScenario("figure-7"),
       edit("A conflicting entry is kept", "Rafty 7", "protocol/raft/Following",
-        "    if (log.contains(entry.index(), entry.term())) {", "    if (entry.index() <= log.lastIndex()) {",
+        "while (log.contains(index, run.term())) {", "while (index <= log.lastIndex()) {",
         "promises", "committed entries", "state machine safety", "log matching"),
       edit("An old message cuts off what came after it", "Section 5.3", "protocol/raft/Following",
-        "    if (log.contains(entry.index(), entry.term())) {\n      return;\n    }\n", "", "fail stop", "promises",
+        "while (log.contains(index, run.term())) {", "while (index < 0) {", "fail stop", "promises",
         "committed entries"),
       edit("A message of an old term is accepted", "Section 5.1", "protocol/RaftCore",
         "    if (term < replica.term()) {", "    if (term < 0) {", "fail stop")
@@ -54,15 +54,15 @@ final class ReplicationMutations {
       edit("What is not on the own disk is applied", "Figure 2", "protocol/raft/AppliedState",
         "Math.min(replica.commitIndex(), replica.log().durableIndex())", "replica.commitIndex()", "monotonic"),
       edit("A leader takes more than it may hold", "Limits", "protocol/raft/Leadership",
-        "if (uncommittedBytes() > most) {", "if (uncommittedBytes() < 0) {",
+        "if (waiting > most) {", "if (waiting < 0) {",
         "memory bounds").by(Scripts::crowd),
       edit("A server holds whatever its callers ask for", "Limits", "node/RequestLimits",
         "bytes += body.length();", "", "memory bounds").by(Scripts::callers),
       edit("A message has more entries than it may", "Limits", "protocol/raft/LogTail",
         "Math.min(lastIndex(), from + maxEntries - 1)", "lastIndex()", "memory bounds"),
       edit("A new leader does not apply what it inherits", "Rafty 13", "node/machine/Applier",
-        "if (entry.type() == EntryType.COMMAND) {",
-        "if (entry.type() == EntryType.COMMAND && (!core.isLeader() || entry.term() == core.term())) {",
+        "if (run.type() == EntryType.COMMAND) {",
+        "if (run.type() == EntryType.COMMAND && (!core.isLeader() || run.term() == core.term())) {",
         "state machine safety", "exactly once", "equal replicas"));
   }
 }

@@ -98,7 +98,7 @@ final class Conditions {
 
   private static List<String> durableCommands(SimServer server) {
     return server.durableEntries().stream().filter(entry -> entry.type() == EntryType.COMMAND)
-      .map(entry -> Envelope.command(entry.data()).toString()).toList();
+      .map(entry -> Envelope.read(entry.data()).orElseThrow().command().toString()).toList();
   }
 
   /** Reads one condition. */

@@ -160,7 +160,7 @@ final class Transcript implements Observer {
 
   private static String entry(LogEntry entry) {
     String what = switch (entry.type()) {
-      case COMMAND -> Envelope.command(entry.data()).toString();
+      case COMMAND -> Envelope.read(entry.data()).orElseThrow().command().toString();
       case CONFIGURATION -> members(Configuration.fromBuffer(entry.data()));
       default -> "nothing";
     };
@@ -192,7 +192,7 @@ final class Transcript implements Observer {
   public void request(SimServer from, SimServer to, Object message) {
     if (message instanceof CommandRequest command) {
       say(to, "is asked by " + from.id() + switch (command.kind()) {
-        case COMMAND -> " to append " + Envelope.command(command.body());
+        case COMMAND -> " to append " + Envelope.read(command.body()).orElseThrow().command();
         case READ_INDEX -> " what a read must see";
         case TRANSFER -> " to hand leadership over to " + (command.body().length() == 0 ? "the best" : command.body());
         case CHANGE -> wish(command.body());

@@ -1,0 +1,89 @@
+package io.rafty.vertx.entries;
+
+import io.netty.buffer.ByteBuf;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/**
+ * A buffer together with the array behind it. Each access to a {@link Buffer} passes several layers of checks, which
+ * cost more than the rest of a command's work, and take long to compile. Numbers are big-endian.
+ */
+public final class Bytes {
+
+  private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+  private final Buffer buffer;
+  private final byte[] array;
+  private final int start;
+  private final int end;
+
+  private Bytes(Buffer buffer, ByteBuf inside) {
+    this.buffer = buffer;
+    this.array = inside.array();
+    this.start = inside.arrayOffset();
+    this.end = start + inside.readableBytes();
+  }
+
+  /** The bytes of a buffer, which must not change afterwards. They are copied only if they are not in an array. */
+  public static Bytes of(Buffer buffer) {
+    ByteBuf inside = inside(buffer);
+    return inside.hasArray() ? new Bytes(buffer, inside) : of(Buffer.buffer(buffer.getBytes()));
+  }
+
+  /** So many zeros, at least one. They begin at position 0 of the array. */
+  public static Bytes allocate(int length) {
+    return of(Buffer.buffer(length).setByte(length - 1, (byte) 0));
+  }
+
+  /** Empties a buffer that {@link Buffer#buffer(int)} has made, and returns how many bytes it has room for. */
+  public static int clear(Buffer buffer) {
+    return inside(buffer).unwrap().clear().capacity();
+  }
+
+  private static ByteBuf inside(Buffer buffer) {
+    return ((BufferInternal) buffer).getByteBuf();
+  }
+
+  public Buffer buffer() {
+    return buffer;
+  }
+
+  public byte[] array() {
+    return array;
+  }
+
+  /** The position of the first byte in the array. */
+  public int start() {
+    return start;
+  }
+
+  /** The position after the last byte. */
+  public int end() {
+    return end;
+  }
+
+  /** The bytes between two positions of the array, without a copy. */
+  public Buffer slice(int from, int to) {
+    return from == to ? Buffer.buffer() : buffer.slice(from - start, to - start);
+  }
+
+  public static long longAt(byte[] array, int at) {
+    return (long) LONG.get(array, at);
+  }
+
+  public static int intAt(byte[] array, int at) {
+    return (int) INT.get(array, at);
+  }
+
+  public static void putLong(byte[] array, int at, long value) {
+    LONG.set(array, at, value);
+  }
+
+  public static void putInt(byte[] array, int at, int value) {
+    INT.set(array, at, value);
+  }
+}

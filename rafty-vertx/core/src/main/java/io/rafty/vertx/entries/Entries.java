@@ -1,0 +1,183 @@
+package io.rafty.vertx.entries;
+
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.RandomAccess;
+
+/**
+ * An immutable list of entries that consists of {@link EntryRun}s. The protocol, the codec, the log in files and the
+ * applier work on the runs. For any other log or peer it is an ordinary list, whose entries are made on demand.
+ */
+public final class Entries extends AbstractList<LogEntry> implements RandomAccess {
+
+  /** No entries. */
+  public static final Entries NONE = new Entries(new EntryRun[0]);
+
+  private static final EntryType[] TYPES = EntryType.values();
+
+  private final EntryRun[] runs;
+  /** For each run, how many entries come before it, and after the last one the number of all. */
+  private final int[] before;
+  private final long bytes;
+
+  private Entries(EntryRun[] runs) {
+    this.runs = runs;
+    this.before = new int[runs.length + 1];
+    long sum = 0;
+    for (int i = 0; i < runs.length; i++) {
+      before[i + 1] = before[i] + runs[i].count();
+      sum += runs[i].size();
+    }
+    this.bytes = sum;
+  }
+
+  /** The entries of these runs. */
+  public static Entries ofRuns(List<EntryRun> runs) {
+    EntryRun[] all = new EntryRun[runs.size()];
+    for (int i = 0; i < all.length; i++) {
+      all[i] = runs.get(i);
+    }
+    return new Entries(all);
+  }
+
+  /** The list itself if it has this type, and otherwise a copy. The entries need not be contiguous. */
+  public static Entries of(List<LogEntry> entries) {
+    return entries instanceof Entries own ? own : entries.isEmpty() ? NONE : EntryWriter.copy(List.copyOf(entries));
+  }
+
+  /**
+   * Finds so many encoded entries from a position of the array on, and trusts none of the bytes. Copies nothing.
+   *
+   * @throws IllegalArgumentException if the bytes are anything else
+   */
+  public static Entries read(Bytes bytes, int from, int count) {
+    if (count > (bytes.end() - from) / EntryRun.HEAD) {
+      throw new IllegalArgumentException(count + " entries do not fit into " + (bytes.end() - from) + " bytes");
+    }
+    int[] starts = new int[count + 1];
+    starts[0] = from;
+    List<EntryRun> runs = new ArrayList<>(1);
+    for (int first = 0; first < count; first += runs.get(runs.size() - 1).count()) {
+      runs.add(readRun(bytes, starts, first));
+    }
+    return ofRuns(runs);
+  }
+
+  private static EntryRun readRun(Bytes bytes, int[] starts, int first) {
+    byte[] array = bytes.array();
+    int at = starts[first];
+    starts[first + 1] = endOfEntry(bytes, at);
+    long index = Bytes.longAt(array, at);
+    long term = Bytes.longAt(array, at + EntryRun.TERM_AT);
+    int type = Byte.toUnsignedInt(array[at + EntryRun.TYPE_AT]);
+    if (index < 1 || index > Long.MAX_VALUE - starts.length || term < 1 || type >= TYPES.length) {
+      throw new IllegalArgumentException("an entry has index " + index + ", term " + term + " and type " + type
+        + ": index and term must be 1 or more, and type must be below " + TYPES.length);
+    }
+    int count = 1;
+    for (; first + count < starts.length - 1 && TYPES[type] == EntryType.COMMAND; count++) {
+      at = starts[first + count];
+      starts[first + count + 1] = endOfEntry(bytes, at);
+      if (Bytes.longAt(array, at) != index + count || Bytes.longAt(array, at + EntryRun.TERM_AT) != term
+        || array[at + EntryRun.TYPE_AT] != type) {
+        break;
+      }
+    }
+    return new EntryRun(bytes, starts, first, count, index, term, TYPES[type]);
+  }
+
+  private static int endOfEntry(Bytes bytes, int at) {
+    int left = bytes.end() - at - EntryRun.HEAD;
+    int length = left < 0 ? 0 : Bytes.intAt(bytes.array(), at + EntryRun.LENGTH_AT);
+    if (length < 0 || length > left) {
+      throw new IllegalArgumentException("an entry needs " + (EntryRun.HEAD + Integer.toUnsignedLong(length))
+        + " bytes and " + (EntryRun.HEAD + left) + " are left");
+    }
+    return at + EntryRun.HEAD + length;
+  }
+
+  /** The number of runs. */
+  public int runs() {
+    return runs.length;
+  }
+
+  /** The run with that number, counted from 0. */
+  public EntryRun run(int number) {
+    return runs[number];
+  }
+
+  /** The run that has the entry at a position of this list. */
+  public EntryRun runAt(int position) {
+    return runs[numberAt(position)];
+  }
+
+  private int numberAt(int position) {
+    int found = Arrays.binarySearch(before, Objects.checkIndex(position, size()));
+    return found >= 0 ? found : -found - 2;
+  }
+
+  /** The index of the first entry; the list must not be empty. */
+  public long firstIndex() {
+    return runs[0].firstIndex();
+  }
+
+  /** The index of the last entry; the list must not be empty. */
+  public long lastIndex() {
+    return runs[runs.length - 1].lastIndex();
+  }
+
+  /** The sum of {@link LogEntry#size()}. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** How many bytes the entries take when they are encoded. */
+  public long encodedBytes() {
+    return bytes - (long) size() * (LogEntry.OVERHEAD - EntryRun.HEAD);
+  }
+
+  /** As many of the first entries as have at most that size, but at least one. */
+  public Entries within(long size) {
+    long room = size;
+    for (int i = 0; i < runs.length; i++) {
+      if (runs[i].size() > room) {
+        return subList(0, Math.max(1, before[i] + (int) (runs[i].lastWithin(room) + 1 - runs[i].firstIndex())));
+      }
+      room -= runs[i].size();
+    }
+    return this;
+  }
+
+  @Override
+  public int size() {
+    return before[runs.length];
+  }
+
+  @Override
+  public LogEntry get(int position) {
+    int number = numberAt(position);
+    return runs[number].entry(runs[number].firstIndex() + position - before[number]);
+  }
+
+  @Override
+  public Entries subList(int from, int to) {
+    Objects.checkFromToIndex(from, to, size());
+    if (to - from == size() || from == to) {
+      return from == to ? NONE : this;
+    }
+    int first = numberAt(from);
+    EntryRun[] parts = new EntryRun[numberAt(to - 1) + 1 - first];
+    for (int i = 0; i < parts.length; i++) {
+      EntryRun run = runs[first + i];
+      long indexAtZero = run.firstIndex() - before[first + i];
+      parts[i] = run.part(indexAtZero + Math.max(from, before[first + i]),
+        indexAtZero + Math.min(to, before[first + i + 1]) - 1);
+    }
+    return new Entries(parts);
+  }
+}

@@ -1,0 +1,123 @@
+package io.rafty.vertx.entries;
+
+import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.spi.LogEntry;
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * Consecutive commands of one term, or one entry of another type: whatever the protocol decides for the first entry
+ * holds for all. They lie in one array, each as index (8 bytes), term (8), type (1), length of the data (4) and data.
+ * Immutable. Methods name an entry by its index in the log.
+ */
+public final class EntryRun {
+
+  /** The bytes before the data of an entry. */
+  public static final int HEAD = 21;
+
+  static final int TERM_AT = 8;
+  static final int TYPE_AT = 16;
+  static final int LENGTH_AT = 17;
+
+  private final Bytes bytes;
+  /** The positions of entries in the array, and after the last one its end. Shared with neighbouring runs. */
+  private final int[] starts;
+  private final int first;
+  private final int count;
+  private final long firstIndex;
+  private final long term;
+  private final EntryType type;
+
+  /** {@code first} is the place of the first entry in {@code starts}. */
+  EntryRun(Bytes bytes, int[] starts, int first, int count, long firstIndex, long term, EntryType type) {
+    this.bytes = bytes;
+    this.starts = starts;
+    this.first = first;
+    this.count = count;
+    this.firstIndex = firstIndex;
+    this.term = term;
+    this.type = type;
+  }
+
+  public long firstIndex() {
+    return firstIndex;
+  }
+
+  public long lastIndex() {
+    return firstIndex + count - 1;
+  }
+
+  /** The number of entries, at least one. */
+  public int count() {
+    return count;
+  }
+
+  public long term() {
+    return term;
+  }
+
+  public EntryType type() {
+    return type;
+  }
+
+  /** The bytes in which the entries lie, among others. They must not be changed. */
+  public Bytes bytes() {
+    return bytes;
+  }
+
+  /** The position in the array at which an entry begins; for the one after the last, the end of the run. */
+  public int start(long index) {
+    return starts[first + (int) (index - firstIndex)];
+  }
+
+  /** The length of an entry's data. */
+  public int length(long index) {
+    return start(index + 1) - start(index) - HEAD;
+  }
+
+  /** The data of an entry. It keeps the whole array in memory. */
+  public Buffer data(long index) {
+    return bytes.slice(start(index) + HEAD, start(index + 1));
+  }
+
+  public LogEntry entry(long index) {
+    return new LogEntry(index, term, type, data(index));
+  }
+
+  /** The sum of {@link LogEntry#size()} of all entries. */
+  public long size() {
+    return sizeUpTo(lastIndex());
+  }
+
+  /** The same of the entries up to {@code index}; 0 for the index before the first. */
+  public long sizeUpTo(long index) {
+    return start(index + 1) - starts[first] + (index + 1 - firstIndex) * (LogEntry.OVERHEAD - HEAD);
+  }
+
+  /** The last index up to which the entries have at most that size; the one before the first if none fits. */
+  public long lastWithin(long size) {
+    long low = size() <= size ? lastIndex() : firstIndex - 1;
+    for (long high = lastIndex(); low < high; ) {
+      long middle = high - (high - low) / 2;
+      if (sizeUpTo(middle) <= size) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
+  /** The entries from one index up to another, both included. */
+  public EntryRun part(long from, long to) {
+    if (from < firstIndex || from > to || to > lastIndex()) {
+      throw new IndexOutOfBoundsException("entries " + from + " to " + to + " of " + this);
+    }
+    return from == firstIndex && to == lastIndex() ? this
+      : new EntryRun(bytes, starts, first + (int) (from - firstIndex), (int) (to - from + 1), from, term, type);
+  }
+
+  @Override
+  public String toString() {
+    return "entries " + firstIndex + " to " + lastIndex() + " of term " + term;
+  }
+}

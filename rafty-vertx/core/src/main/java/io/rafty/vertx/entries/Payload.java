@@ -1,0 +1,28 @@
+package io.rafty.vertx.entries;
+
+import io.vertx.core.buffer.Buffer;
+
+/** The data for a new entry. It writes itself into its place in a run, so it needs no buffer of its own. */
+public interface Payload {
+
+  /** The number of bytes. */
+  int length();
+
+  /** Writes all bytes to the array, from that position on. */
+  void copyTo(byte[] array, int at);
+
+  /** Data that is in a buffer already. */
+  static Payload of(Buffer data) {
+    return new Payload() {
+      @Override
+      public int length() {
+        return data.length();
+      }
+
+      @Override
+      public void copyTo(byte[] array, int at) {
+        data.getBytes(0, data.length(), array, at);
+      }
+    };
+  }
+}

@@ -1,0 +1,131 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import io.vertx.core.Completable;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the application's commands and reads from any thread to the node's, and their answers back. All that arrive
+ * while the node is busy share one task, and each has only the promise that its caller sees.
+ */
+final class Inbox {
+
+  /** What a request does in a running node. It gives its outcome to {@code caller} once, or throws a rejection. */
+  interface Work {
+    void begin(NodeLoop loop, long now, Completable<Buffer> caller);
+  }
+
+  /** Begins the requests, on the node's thread. Throws nothing. */
+  interface Receiver {
+    void begin(long now, RequestKind kind, Work work, Completable<Buffer> caller);
+  }
+
+  private final Env env;
+  private final Receiver receiver;
+  private final AtomicReference<@Nullable Request> newest = new AtomicReference<>();
+  private final Runnable take = this::take;
+
+  Inbox(Env env, Receiver receiver) {
+    this.env = env;
+    this.receiver = receiver;
+  }
+
+  /** Makes a request. Its result completes on the caller's context, if there is one. */
+  Future<Buffer> add(RequestKind kind, Work work) {
+    if (env.callsAtOnce()) {
+      Request request = new Request(kind, work, env.promise(), null);
+      receiver.begin(env.now(), kind, work, request);
+      return request.promise.future();
+    }
+    Request request = new Request(kind, work, env.promiseForCaller(), Vertx.currentContext());
+    Request before;
+    do {
+      before = newest.get();
+      request.next = before;
+    } while (!newest.compareAndSet(before, request));
+    return before == null ? wake(request) : request.promise.future();
+  }
+
+  private Future<Buffer> wake(Request first) {
+    try {
+      env.execute(take);
+      return first.promise.future();
+    } catch (RejectedExecutionException e) {
+      RejectedException closed = new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed");
+      for (Request each = newest.getAndSet(null); each != null; each = each.next) {
+        each.fail(closed);
+      }
+      // without a context, or its handlers could not run
+      return Future.failedFuture(closed);
+    }
+  }
+
+  private void take() {
+    Request oldest = null;
+    for (Request each = newest.getAndSet(null); each != null; ) {
+      Request older = each.next;
+      each.next = oldest;
+      oldest = each;
+      each = older;
+    }
+    long now = env.now();
+    while (oldest != null) {
+      Request request = oldest;
+      oldest = request.next;
+      request.next = null;
+      receiver.begin(now, request.kind, request.work, request);
+    }
+  }
+
+  private static final class Request implements Completable<Buffer> {
+
+    private final RequestKind kind;
+    private final Work work;
+    private final Promise<Buffer> promise;
+    /** The caller's context, unless it is the node's own. */
+    private final @Nullable Context caller;
+    private @Nullable Request next;
+
+    private Request(RequestKind kind, Work work, Promise<Buffer> promise, @Nullable Context caller) {
+      this.kind = kind;
+      this.work = work;
+      this.promise = promise;
+      this.caller = caller;
+    }
+
+    /** Runs a caller's handlers in a task of their own: the node may be in the middle of a turn on the same thread. */
+    @Override
+    public void complete(@Nullable Buffer result, @Nullable Throwable failure) {
+      try {
+        if (caller != null) {
+          caller.runOnContext(nothing -> end(result, failure));
+          return;
+        }
+      } catch (RejectedExecutionException closed) {
+        // the caller's context is closed, so the result is given on this thread
+      }
+      end(result, failure);
+    }
+
+    private void end(@Nullable Buffer result, @Nullable Throwable failure) {
+      try {
+        if (failure == null) {
+          promise.tryComplete(result);
+        } else {
+          promise.tryFail(failure);
+        }
+      } catch (RejectedExecutionException closed) {
+        // handlers that belong to the closed context can no longer run
+      }
+    }
+  }
+}
