@@ -14,9 +14,11 @@ public final class Benchmarks {
     java -jar benchmarks.jar WHAT [name=value ...]
 
       compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
-                   parts=main, which is durable,http,start,idle,client,groups,failover,follower (25 minutes)
-                   parts=more, which is loads,memory,elections,alone (15 minutes a round)
-                   rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100,1 neighbours=0 example=launcher (or java)
+                   parts=main, which is durable,http,start,idle,client,groups,failover,follower (30 minutes)
+                   parts=more, which is busy,young,loads,memory,elections,alone (20 minutes a round)
+                   rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100 idle=60 neighbours=0
+                   baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
+                   java-home=FOLDER (another JDK, on which the example's start is measured, too)
                    contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,MicroRaft,etcd out=benchmarks/target/results
       publish      writes the results in that folder into the manual and README: out=...
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
@@ -28,9 +30,9 @@ public final class Benchmarks {
       reads        linearizable reads at leader and follower;  leases: reads at the leader that trust in clocks
                    nodes=1,3,5 transport=http,inProcess log=file,memory payload=100,1024,65536
                    outstanding=1,256,1024 contenders=... rounds=1 seconds=3 warm-up=10 neighbours=0
-                   rate=0 (requests a second, for an open loop)
+                   rate=0 (requests a second, for an open loop) baseline=FOLDER
       election     the leader is frozen and killed: nodes=3,5 timeout=0,150 loss=killed,frozen log=file,memory losses=10
-                   patience=60 (seconds for a new leader) trace=false contenders=...
+                   patience=60 (seconds for a new leader) trace=false contenders=... baseline=FOLDER
       catch-up     a follower that is behind: entries=1000000, then snapshot=1024 (MiB); rounds=1
       recovery     opening a log: entries=1000000,10000000 rounds=1
       scaling      whether a log that grows makes commands slower: entries=10000000 contenders=...

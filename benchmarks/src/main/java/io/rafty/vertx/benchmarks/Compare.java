@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.machine.Limits;
 import io.rafty.vertx.benchmarks.machine.Machine;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +30,11 @@ final class Compare {
 
   private static final List<String> MAIN =
     List.of("durable", "http", "start", "idle", "client", "groups", "failover", "follower");
-  private static final List<String> MORE = List.of("loads", "memory", "elections", "alone");
+  private static final List<String> MORE = List.of("busy", "young", "loads", "memory", "elections", "alone");
   /** "goals" is another name of "main", which scripts may use. */
   private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN, "more", MORE);
-  private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client");
+  private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client", "young");
+  private static final List<String> WITH_BASELINE = List.of("durable", "start", "groups", "failover");
 
   private final List<String> parts;
   private final int rounds;
@@ -40,10 +43,13 @@ final class Compare {
   private final int neighbours;
   private final List<String> contenders;
   private final List<Integer> groups;
+  private final int idle;
+  private final Optional<Baseline> baseline;
   private final Example example;
+  private final Optional<Example> onOtherJdk;
   private final Path folder;
 
-  Compare(Choices choices) {
+  Compare(Choices choices) throws IOException {
     parts = choices.texts("parts", "main", joined(List.of("main", "goals", "more"), joined(MAIN, MORE))).stream()
       .flatMap(part -> SETS.getOrDefault(part, List.of(part)).stream()).toList();
     rounds = choices.number("rounds", 3, 1);
@@ -52,14 +58,25 @@ final class Compare {
     neighbours = choices.number("neighbours", 0, 0);
     List<String> all = joined(Contender.NAMES, List.of(Etcd.NAME));
     contenders = choices.texts("contenders", String.join(",", all), all);
-    groups = choices.numbers("groups", "100,1", 1);
-    example = choices.texts("example", "launcher", List.of("launcher", "java")).contains("java") ? Example.byJava()
-      : Example.byLauncher();
+    groups = choices.numbers("groups", "100", 1);
+    idle = choices.number("idle", 60, 0);
+    baseline = Subjects.baseline(choices);
+    example = Example.ours(!choices.texts("example", "launcher", List.of("launcher", "java")).contains("java"));
+    onOtherJdk = onJdk(example, choices.text("java-home", ""));
     folder = folder(choices);
     choices.check();
-    if (parts.stream().anyMatch(WITH_ETCD::contains) && !Files.exists(Example.JAR)) {
-      throw new UsageException("there is no " + Example.JAR + "; begin in the folder of the project, after"
+    if (parts.stream().anyMatch(WITH_ETCD::contains) && !Files.exists(example.jar())) {
+      throw new UsageException("there is no " + example.jar() + "; begin in the folder of the project, after"
         + " ./mvnw -DskipTests package");
+    }
+  }
+
+  private static Optional<Example> onJdk(Example example, String home) {
+    try {
+      return home.isEmpty() ? Optional.empty() : Optional.of(example.on(Path.of(home).toAbsolutePath()));
+    } catch (IOException e) {
+      throw new UsageException("java-home has '" + home + "', whose file 'release' cannot be read; name the folder of"
+        + " a JDK");
     }
   }
 
@@ -101,10 +118,13 @@ final class Compare {
     for (String part : parts) {
       Results results = new Results();
       results.note(machine.text());
-      results.note(machine.command() + " Baseline: " + limits + ".");
+      results.note(machine.command() + " Limits: " + limits + ".");
+      if (WITH_BASELINE.contains(part)) {
+        results.note(baseline.map(Baseline::note).orElse("The baseline was skipped, because `baseline=` names none."));
+      }
       Neighbours busy = Neighbours.start(neighbours);
       try (busy) {
-        for (int round = 0; round < (part.equals("failover") ? 1 : rounds); round++) {
+        for (int round = 0; round < rounds; round++) {
           System.out.println("== " + part + ", round " + (round + 1));
           measure(part, round, results);
         }
@@ -121,17 +141,19 @@ final class Compare {
   }
 
   private void measure(String part, int round, Results results) throws Exception {
-    LibraryParts libraries = new LibraryParts(timing,
-      inTurn(contenders.stream().filter(Contender.NAMES::contains).toList(), round), results);
+    LibraryParts libraries = new LibraryParts(timing, contenders.stream().filter(Contender.NAMES::contains).toList(),
+      baseline, round, results);
     switch (part) {
       case "durable" -> libraries.durable();
-      case "start" -> servers(round, ServerParts.Generator.HTTP, results).start();
-      case "idle" -> servers(round, ServerParts.Generator.NONE, results).idle();
+      case "start" -> servers(starters(), round, ServerParts.Generator.HTTP, results).start();
+      case "idle" -> servers(round, ServerParts.Generator.NONE, results).idle(idle);
       case "http" -> servers(round, ServerParts.Generator.HTTP, results).http();
       case "client" -> servers(round, ServerParts.Generator.GRPC, results).client();
       case "groups" -> libraries.groups(inTurn(groups, round));
-      case "failover" -> libraries.failover(losses);
+      case "failover" -> libraries.failover((losses + rounds - 1 - round) / rounds);
       case "follower" -> results.add(Contender.OURS, Names.FOLLOWER, FollowerLag.measure(timing.seconds()));
+      case "busy" -> libraries.busy();
+      case "young" -> servers(round, ServerParts.Generator.HTTP, results).young();
       case "loads" -> libraries.loads();
       case "memory" -> libraries.memory();
       case "elections" -> libraries.elections();
@@ -140,10 +162,21 @@ final class Compare {
     }
   }
 
+  /** The baseline stays on the JDK that has built it, since it would have no class data on another. */
+  private List<Example> starters() {
+    return Stream.concat(baseline.map(example::of).stream(), onOtherJdk.stream()).toList();
+  }
+
   private ServerParts servers(int round, ServerParts.Generator generator, Results results)
+    throws IOException, InterruptedException {
+    return servers(List.of(), round, generator, results);
+  }
+
+  private ServerParts servers(List<Example> further, int round, ServerParts.Generator generator, Results results)
     throws IOException, InterruptedException {
     List<Product> products = new ArrayList<>(List.of(example, new Etcd()));
     products.removeIf(product -> !contenders.contains(product.name()));
+    products.addAll(0, further);
     if (Etcd.version().isEmpty() && products.remove(new Etcd())) {
       results.note("etcd was skipped, because it is not on the PATH. Debian has it in the package `etcd-server`.");
     }
@@ -154,7 +187,7 @@ final class Compare {
     return servers;
   }
 
-  private static <T> List<T> inTurn(List<T> all, int round) {
+  static <T> List<T> inTurn(List<T> all, int round) {
     List<T> order = new ArrayList<>(all);
     if (round % 2 == 1) {
       Collections.reverse(order);

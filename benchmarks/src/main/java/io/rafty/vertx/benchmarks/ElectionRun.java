@@ -2,6 +2,7 @@ package io.rafty.vertx.benchmarks;
 
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.failover.Elections;
 import io.rafty.vertx.benchmarks.failover.Elections.Way;
 import io.rafty.vertx.benchmarks.load.Metric;
@@ -26,7 +27,7 @@ final class ElectionRun {
   static void run(Choices choices) throws Exception {
     List<Integer> nodes = choices.numbers("nodes", "3", 2);
     List<Integer> timeouts = choices.numbers("timeout", "0,150", 0);
-    List<String> contenders = choices.texts("contenders", Contender.OURS, Contender.NAMES);
+    List<Subject> contenders = Subjects.chosen(choices);
     List<String> ways = choices.texts("loss", "killed,frozen", List.of("killed", "frozen"));
     // a process that is killed has no in-process network to the others, and loses its memory
     choices.texts("transport", "http", List.of("http"));
@@ -44,7 +45,7 @@ final class ElectionRun {
       for (int timeout : timeouts) {
         for (String way : ways) {
           for (String log : logs) {
-            for (String contender : contenders) {
+            for (Subject contender : contenders) {
               String name = each + " nodes, " + log + ", "
                 + (timeout == 0 ? "default timeouts" : timeout + "-" + 2 * timeout + " ms") + ", " + way;
               Plan plan = new Plan(Way.valueOf(way.toUpperCase(Locale.ROOT)), timeout, losses, patience, trace);
@@ -66,15 +67,16 @@ final class ElectionRun {
   }
 
   /** Every loss counts, also the first: a real cluster seldom has a second one. */
-  static void lose(Results results, String contender, String name, Plan plan, int nodes, boolean durable)
+  static void lose(Results results, Subject subject, String name, Plan plan, int nodes, boolean durable)
     throws Exception {
+    String contender = subject.name();
     if (!Contender.has(contender, true, durable)) {
       System.out.println(contender + " | " + name + " | skipped: it has no network");
       return;
     }
     Sample beside = Sample.of(Metric.OTHER_LOAD, Neighbours.load());
     try (Scratch scratch = Scratch.create();
-      Elections elections = Elections.start(contender, Setup.of(nodes, true, durable, scratch.path())
+      Elections elections = Elections.start(subject, Setup.of(nodes, true, durable, scratch.path())
         .withElectionTimeout(plan.timeout()), plan.trace())) {
       for (int i = 0; i < plan.losses(); i++) {
         Elections.Loss loss = elections.lose(plan.way(), plan.patience()).orElseThrow(() ->

@@ -1,7 +1,9 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.failover.Elections;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
@@ -14,11 +16,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** One round of each part of the comparison whose servers are embedded in a JVM of this program. */
-record LibraryParts(Timing timing, List<String> contenders, Results results) {
+record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> baseline, int round, Results results) {
 
+  private static final Subject OURS = Subject.of(Contender.OURS);
   private static final Work ONE = Work.writes(1);
   private static final Work SOME = Work.writes(256);
   private static final Work MANY = Work.writes(1_024);
@@ -29,28 +33,43 @@ record LibraryParts(Timing timing, List<String> contenders, Results results) {
     return folder -> Setup.of(nodes, true, true, folder);
   }
 
-  private List<String> networked() {
-    return contenders.stream().filter(name -> Contender.has(name, true, true)).toList();
+  private List<Subject> having(boolean network, boolean durable) {
+    return Compare.inTurn(contenders.stream().filter(name -> Contender.has(name, network, durable)).map(Subject::of)
+      .toList(), round);
+  }
+
+  /** The baseline runs right before or after us, since the machine's speed drifts. */
+  private List<Subject> withBaseline(List<Subject> others, String name) {
+    List<Subject> all = new ArrayList<>(others);
+    baseline.ifPresent(old -> all.add(round % 2 == 0 ? 0 : all.size(), old.subject(name)));
+    return all;
   }
 
   void durable() throws IOException, InterruptedException {
-    List<String> close = networked().stream().filter(name -> !farBehind(name)).toList();
-    for (String contender : close) {
-      LoadProcess.measure(results, contender, onDisk(3), timing.coldToWarm(Names.durable(1_024), MANY,
+    List<Subject> close = having(true, true).stream().filter(each -> !farBehind(each.name())).toList();
+    for (Subject subject : withBaseline(close, Baseline.NAME)) {
+      LoadProcess.measure(results, subject, onDisk(3), timing.coldToWarm(Names.durable(1_024), MANY,
         timing.next(Names.durable(256), SOME),
-        timing.next(Names.durable(256) + Names.BUSY, SOME).beside(2),
-        timing.next(Names.durable(1_024) + Names.BUSY, MANY).beside(2),
-        timing.next(Names.durable(1), ONE)));
+        timing.next(Names.durable(1), ONE),
+        timing.next(Names.KIB, new Work(Kind.WRITE, 1_024, 1_024, 0))));
     }
-    for (String contender : close) {
-      LoadProcess.measure(results, contender, onDisk(3), List.of(timing.cold(Names.durable(256), SOME)));
+    for (Subject subject : close) {
+      LoadProcess.measure(results, subject, onDisk(3), List.of(timing.cold(Names.durable(256), SOME)));
     }
   }
 
-  /** Further rounds cannot make a peer the best that has less than a fifth of another peer's throughput. */
+  void busy() throws IOException, InterruptedException {
+    for (Subject subject : having(true, true)) {
+      LoadProcess.measure(results, subject, onDisk(3), List.of(timing.warmed("warm-up for busy neighbours", MANY),
+        timing.next(Names.durable(256) + Names.BUSY, SOME).beside(2),
+        timing.next(Names.durable(1_024) + Names.BUSY, MANY).beside(2)));
+    }
+  }
+
+  /** Further rounds are unlikely to make a peer the best that has less than half of another peer's throughput. */
   private boolean farBehind(String contender) {
-    return Contender.PEERS.contains(contender)
-      && Contender.PEERS.stream().anyMatch(other -> throughput(other) > 5 * throughput(contender));
+    return Contender.PEERS.contains(contender) && !Contender.RIVALS.contains(contender)
+      && Contender.PEERS.stream().anyMatch(other -> throughput(other) > 2 * throughput(contender));
   }
 
   private double throughput(String contender) {
@@ -59,18 +78,24 @@ record LibraryParts(Timing timing, List<String> contenders, Results results) {
 
   void groups(List<Integer> counts) throws IOException, InterruptedException {
     for (int count : counts) {
-      LoadProcess.measure(results, LoadProcess.groups(count), onDisk(3), timing.coldToWarm(Names.GROUPS, MANY));
+      for (Subject subject : withBaseline(List.of(Subject.of(Names.groups(count))), Names.groupsOfBaseline(count))) {
+        LoadProcess.measure(results, subject, onDisk(3), timing.coldToWarm(Names.GROUPS, MANY));
+      }
     }
   }
 
   void failover(int losses) throws Exception {
-    lose(Contender.OURS, Names.KILLED, Elections.Way.KILLED, 0, losses);
+    if (losses > 0) {
+      for (Subject subject : withBaseline(List.of(OURS), Baseline.NAME)) {
+        lose(subject, Names.KILLED, Elections.Way.KILLED, 0, losses);
+      }
+    }
   }
 
   /** All losses but those of {@link #failover}. */
   void elections() throws Exception {
-    for (String contender : networked()) {
-      if (Contender.PEERS.contains(contender)) {
+    for (Subject contender : having(true, true)) {
+      if (Contender.PEERS.contains(contender.name())) {
         lose(contender, Names.KILLED, Elections.Way.KILLED, 0, LOSSES);
       }
       lose(contender, Names.FROZEN, Elections.Way.FROZEN, 0, LOSSES);
@@ -79,7 +104,7 @@ record LibraryParts(Timing timing, List<String> contenders, Results results) {
     }
   }
 
-  private void lose(String contender, String name, Elections.Way way, int timeout, int losses) throws Exception {
+  private void lose(Subject contender, String name, Elections.Way way, int timeout, int losses) throws Exception {
     ElectionRun.lose(results, contender, name, new ElectionRun.Plan(way, timeout, losses, SECONDS_FOR_A_LEADER, false),
       3, true);
   }
@@ -87,24 +112,21 @@ record LibraryParts(Timing timing, List<String> contenders, Results results) {
   void loads() throws IOException, InterruptedException {
     List<Step> steps = new ArrayList<>(List.of(timing.warmed("warm-up for other loads", MANY)));
     Names.RATES.forEach(rate -> steps.add(timing.next(Names.offered(rate), MANY.at(rate))));
-    steps.add(timing.next(Names.KIB, new Work(Kind.WRITE, 1_024, 1_024, 0)));
     steps.add(timing.next(Names.READS, Work.of(Kind.READ, 256)));
     steps.add(timing.next(Names.LARGE, new Work(Kind.WRITE, 65_536, 256, 0)));
-    for (String contender : networked()) {
+    for (Subject contender : having(true, true)) {
       LoadProcess.measure(results, contender, onDisk(3), steps);
     }
   }
 
   void memory() throws IOException, InterruptedException {
-    for (String contender : networked()) {
+    for (Subject contender : having(true, false)) {
       LoadProcess.measure(results, contender, folder -> Setup.of(3, true, false, folder),
         List.of(timing.warmed(Names.memory(1_024), MANY), timing.next(Names.memory(256), SOME)));
     }
-    for (String contender : contenders) {
-      if (Contender.has(contender, false, false)) {
-        LoadProcess.measure(results, contender, folder -> Setup.of(3, false, false, folder),
-          List.of(timing.warmed(Names.IN_PROCESS, MANY)));
-      }
+    for (Subject contender : having(false, false)) {
+      LoadProcess.measure(results, contender, folder -> Setup.of(3, false, false, folder),
+        List.of(timing.warmed(Names.IN_PROCESS, MANY)));
     }
   }
 
@@ -127,7 +149,7 @@ record LibraryParts(Timing timing, List<String> contenders, Results results) {
   private void alone(String name, Function<Path, Setup> setup, Kind kind, int outstanding)
     throws IOException, InterruptedException {
     Results ours = new Results();
-    LoadProcess.measure(ours, Contender.OURS, setup, List.of(
+    LoadProcess.measure(ours, OURS, setup, List.of(
       timing.warmed(name + ", " + outstanding + " in flight", Work.of(kind, outstanding)),
       timing.next(name + ", 1 in flight", Work.of(kind, 1))));
     results.addAll(Names.ALONE, ours);

@@ -1,20 +1,24 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Cluster;
 import io.rafty.vertx.benchmarks.contenders.Groups;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.load.Step;
 import io.rafty.vertx.benchmarks.load.Work;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.report.Names;
 import io.rafty.vertx.benchmarks.report.Results;
 import io.rafty.vertx.benchmarks.servers.Example;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,23 +29,19 @@ import java.util.regex.Pattern;
 /**
  * A new JVM that measures some steps, so that the first of them finds nothing compiled.
  *
- * @param subject a library, whose servers run in that JVM; so many {@link #groups}; or rafty-vertx as a client
+ * @param subject a library, whose servers run in that JVM; so many {@link Names#groups}; or rafty-vertx as a client
  * @param servers for a client, the ids of the servers' processes
  */
-record LoadProcess(String subject, Setup setup, List<Step> steps, List<Long> servers) {
+record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> servers) {
 
   /** The memory is touched at the start. Otherwise the kernel does so later, at the cost of who allocates most. */
   private static final List<String> FOR_A_CLUSTER = List.of("-Xms3g", "-Xmx3g", "-XX:+AlwaysPreTouch");
 
-  private static final Pattern GROUPS = Pattern.compile("(\\d+) groups?");
+  private static final Pattern GROUPS = Pattern.compile("(\\d+) groups?.*");
   private static final long PATIENCE_SECONDS = 120;
 
-  static String groups(int count) {
-    return count + (count == 1 ? " group" : " groups");
-  }
-
   /** Measures a new cluster, whose setup is made for a new folder. */
-  static void measure(Results results, String subject, Function<Path, Setup> setup, List<Step> steps)
+  static void measure(Results results, Subject subject, Function<Path, Setup> setup, List<Step> steps)
     throws IOException, InterruptedException {
     try (Scratch scratch = Scratch.create()) {
       new LoadProcess(subject, setup.apply(scratch.path()), steps, List.of()).measure(results);
@@ -50,23 +50,25 @@ record LoadProcess(String subject, Setup setup, List<Step> steps, List<Long> ser
 
   /** Adds a sample for each step, also for those that fail. */
   void measure(Results results) throws IOException, InterruptedException {
-    JsonObject task = JsonObject.of("subject", subject, "setup", setup.toJson(), "servers", new JsonArray(servers),
-      "steps", new JsonArray(steps.stream().map(Step::toJson).toList()));
+    JsonObject task = JsonObject.of("subject", subject.name(), "setup", setup.toJson(),
+      "servers", new JsonArray(servers), "steps", new JsonArray(steps.stream().map(Step::toJson).toList()));
     Queue<Step> open = new ConcurrentLinkedQueue<>(steps);
-    try (Child child = Child.start(LoadProcess.class, servers.isEmpty() ? FOR_A_CLUSTER : List.of(),
-      List.of(task.encode()), result -> results.add(subject, open.remove().name(), Sample.of(result)))) {
+    List<String> jvm = new ArrayList<>(servers.isEmpty() ? FOR_A_CLUSTER : List.of());
+    jvm.addAll(subject.jvm());
+    try (Child child = Child.start(LoadProcess.class, jvm, List.of(task.encode()),
+      result -> results.add(subject.name(), open.remove().name(), Sample.of(result)))) {
       if (!child.ended(PATIENCE_SECONDS + steps.stream().mapToLong(step -> step.lead() + step.seconds()).sum())) {
-        System.err.println(subject + " did not finish; " + Child.ADVICE);
+        System.err.println(subject.name() + " did not finish; " + Child.ADVICE);
       }
     }
-    open.forEach(step -> results.add(subject, step.name(), Sample.FAILED));
+    open.forEach(step -> results.add(subject.name(), step.name(), Sample.FAILED));
   }
 
   /** The new JVM. Its servers end with it. */
   public static void main(String[] args) {
     Child.run(() -> {
       JsonObject task = new JsonObject(args[0]);
-      new LoadProcess(task.getString("subject"), Setup.of(task.getJsonObject("setup")),
+      new LoadProcess(Subject.of(task.getString("subject")), Setup.of(task.getJsonObject("setup")),
         task.getJsonArray("steps").stream().map(JsonObject.class::cast).map(Step::of).toList(),
         task.getJsonArray("servers").stream().map(pid -> ((Number) pid).longValue()).toList()).run();
     });
@@ -80,9 +82,10 @@ record LoadProcess(String subject, Setup setup, List<Step> steps, List<Long> ser
   }
 
   private Function<Work, Request> start() throws Exception {
-    Matcher groups = GROUPS.matcher(subject);
+    Baseline.checkLoaded(subject.name());
+    Matcher groups = GROUPS.matcher(subject.name());
     if (servers.isEmpty() && !groups.matches()) {
-      return Cluster.start(subject, setup)::request;
+      return Cluster.start(subject.name(), setup)::request;
     }
     Request only = groups.matches() ? Groups.start(setup, Integer.parseInt(groups.group(1))) : Example.client(setup);
     return work -> only;

@@ -2,6 +2,7 @@ package io.rafty.vertx.benchmarks;
 
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.load.Step;
 import io.rafty.vertx.benchmarks.load.Work;
 import io.rafty.vertx.benchmarks.load.Work.Kind;
@@ -37,7 +38,7 @@ final class LoadRun {
     List<String> logs = choices.texts("log", FILE, List.of(FILE, "memory"));
     List<Integer> payloads = choices.numbers("payload", "100", 1);
     List<Integer> outstanding = choices.numbers("outstanding", "1,256,1024", 1);
-    List<String> contenders = choices.texts("contenders", Contender.OURS, Contender.NAMES);
+    List<Subject> contenders = Subjects.chosen(choices);
     int rounds = choices.number("rounds", 1, 1);
     int warmUp = choices.number("warm-up", 10, 0);
     int seconds = choices.number("seconds", 3, 1);
@@ -51,9 +52,9 @@ final class LoadRun {
       for (int each : nodes) {
         for (String transport : transports) {
           for (String log : logs) {
-            for (String contender : contenders) {
+            for (Subject contender : contenders) {
               String cluster = each + " nodes, " + transport + ", " + log + (leases ? ", leases, " : ", ");
-              List<Work> works = works(contender, payloads, outstanding, rate);
+              List<Work> works = works(contender.name(), payloads, outstanding, rate);
               measure(contender, each, transport, log, steps(cluster, works, warmUp, seconds, neighbours));
             }
           }
@@ -71,12 +72,12 @@ final class LoadRun {
       .map(work -> new Step(cluster + work.name(), work, Math.min(1, warmUp), seconds, neighbours))).toList();
   }
 
-  private void measure(String contender, int nodes, String transport, String log, List<Step> steps)
+  private void measure(Subject contender, int nodes, String transport, String log, List<Step> steps)
     throws IOException, InterruptedException {
     boolean network = transport.equals(HTTP);
     boolean durable = log.equals(FILE);
-    if (!Contender.has(contender, network, durable) || steps.isEmpty()) {
-      System.out.println(contender + " | skipped: it does not have transport " + transport + " with log " + log
+    if (!Contender.has(contender.name(), network, durable) || steps.isEmpty()) {
+      System.out.println(contender.name() + " | skipped: it does not have transport " + transport + " with log " + log
         + ", or none of " + kinds);
       return;
     }
@@ -88,7 +89,7 @@ final class LoadRun {
     List<Work> works = new ArrayList<>();
     for (Kind kind : kinds) {
       if (!Contender.does(contender, kind)) {
-        System.out.println(contender + " | " + kind + " | skipped: it does not do this at a follower");
+        System.out.println(contender + " | " + kind + " | skipped: it has no such requests");
         continue;
       }
       for (int payload : payloads) {

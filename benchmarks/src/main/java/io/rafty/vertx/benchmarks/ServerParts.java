@@ -1,5 +1,7 @@
 package io.rafty.vertx.benchmarks;
 
+import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Sample;
@@ -14,6 +16,7 @@ import io.rafty.vertx.benchmarks.servers.GrpcPuts;
 import io.rafty.vertx.benchmarks.servers.Product;
 import io.rafty.vertx.benchmarks.servers.Servers;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** One round of each part of the comparison that runs the example or etcd as three processes. */
@@ -34,18 +37,20 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
 
   /**
    * Warms up the load generator on clusters that do not count, which also brings the programs into the cache of the
-   * file system.
+   * file system, and lets a launcher make what it makes at its first use.
    */
   void prepare(Generator generator) throws IOException, InterruptedException {
     for (Product product : products) {
       try (Servers servers = Servers.start(product)) {
-        servers.checkClassData();
         boolean etcd = product instanceof Etcd;
-        results.note(etcd ? "etcd has the version " + Etcd.version().orElseThrow() + "."
-          : "The example runs as `" + ("java " + String.join(" ", servers.jvmOptions())).strip() + "`.");
+        if (etcd) {
+          results.note("etcd has the version " + Etcd.version().orElseThrow() + ".");
+        } else if (product.name().equals(Contender.OURS)) {
+          results.note("The example runs as `" + ("java " + String.join(" ", servers.jvmOptions())).strip() + "`.");
+        }
         int seconds = switch (generator) {
           case NONE -> 0;
-          case HTTP -> 2 * timing.seconds();
+          case HTTP -> etcd || product.name().equals(Contender.OURS) ? 2 * timing.seconds() : 0;
           case GRPC -> etcd ? 3 * timing.warmUp() / 2 : 0;
         };
         // with new connections each time, or the first ones of a measurement would discard the compiled code
@@ -59,28 +64,53 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
   }
 
   void start() throws IOException, InterruptedException {
-    steady(Names.STEADY, 0);
-    steady(Names.STEADY_LATER, SETTLED_SECONDS);
-  }
-
-  private void steady(String name, int age) throws IOException, InterruptedException {
     double otherLoad = Neighbours.load();
     withEach((product, servers) -> {
       results.add(product.name(), Names.START,
         Sample.of(Metric.MILLIS, servers.millisToFirstWrite()).with(Metric.OTHER_LOAD, otherLoad));
-      servers.awaitAge(age);
-      measure(product, servers, servers.puts(), List.of(new Step(name, STEADY, 0, timing.cold(), 0)));
+      steady(product, servers, Names.STEADY);
     });
   }
 
-  void idle() throws IOException, InterruptedException {
+  void young() throws IOException, InterruptedException {
     withEach((product, servers) -> {
-      servers.awaitAge((int) Math.round(servers.millisToFirstWrite() / 1_000) + SETTLED_SECONDS);
-      Usage used = Usage.during(2_000L * timing.seconds(), servers.pids());
-      Sample beside = Sample.of(Metric.OTHER_LOAD, used.otherLoad());
-      results.add(product.name(), Names.IDLE, beside.with(Metric.BUSY, used.percentOfCore(used.servers())));
-      results.add(product.name(), Names.AT_REST, beside.with(Metric.RESIDENT, servers.residentMib()));
+      servers.awaitAge(SETTLED_SECONDS);
+      steady(product, servers, Names.STEADY_LATER);
     });
+    withEach((product, servers) ->
+      measure(product, servers, servers.puts(), List.of(timing.cold(Names.http(64), FEW))));
+  }
+
+  private void steady(Product product, Servers servers, String name) throws IOException, InterruptedException {
+    measure(product, servers, servers.puts(), List.of(new Step(name, STEADY, 0, timing.cold(), 0)));
+  }
+
+  /** The clusters start one after the other, and then wait side by side, since neither needs much of a core. */
+  void idle(int age) throws IOException, InterruptedException {
+    List<Servers> all = new ArrayList<>();
+    try {
+      for (Product product : products) {
+        all.add(Servers.start(product));
+      }
+      for (Servers servers : all) {
+        servers.checkClassData();
+        servers.awaitAge(age);
+      }
+      List<Usage> before = all.stream().map(servers -> Usage.now(servers.pids())).toList();
+      Sample beside = Sample.of(Metric.OTHER_LOAD, Usage.during(1_000L * timing.cold(),
+        all.stream().flatMap(servers -> servers.pids().stream()).toList()).otherLoad());
+      for (int i = 0; i < all.size(); i++) {
+        Servers servers = all.get(i);
+        Usage used = Usage.now(servers.pids()).since(before.get(i));
+        servers.checkAlive();
+        results.add(products.get(i).name(), Names.IDLE, beside.with(Metric.BUSY, used.percentOfCore(used.servers())));
+        results.add(products.get(i).name(), Names.AT_REST, beside.with(Metric.RESIDENT, servers.residentMib()));
+      }
+    } finally {
+      for (Servers servers : all) {
+        servers.close();
+      }
+    }
   }
 
   void http() throws IOException, InterruptedException {
@@ -89,8 +119,6 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
         timing.coldToWarm(Names.http(256), MANY, timing.next(Names.http(64), FEW)));
       results.add(product.name(), Names.AFTER_LOAD, Sample.of(Metric.RESIDENT, servers.residentMib()));
     });
-    withEach((product, servers) ->
-      measure(product, servers, servers.puts(), List.of(timing.cold(Names.http(64), FEW))));
   }
 
   /** Our client starts in a new JVM. That of etcd is warm, since its users may have one in Go. */
@@ -100,7 +128,7 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
       if (product instanceof Etcd) {
         measure(product, servers, new GrpcPuts(servers.leader()), steps);
       } else {
-        new LoadProcess(product.name(), servers.setup(), steps, servers.pids()).measure(results);
+        new LoadProcess(Subject.of(product.name()), servers.setup(), steps, servers.pids()).measure(results);
       }
     });
   }
@@ -110,6 +138,7 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
       try (Servers servers = Servers.start(product)) {
         use.of(product, servers);
         servers.checkAlive();
+        servers.checkClassData();
       }
     }
   }

@@ -17,11 +17,14 @@ public interface Contender extends AutoCloseable {
 
   List<String> PEERS = NAMES.subList(1, NAMES.size());
 
+  /** The peers that every round measures. */
+  List<String> RIVALS = List.of("jgroups-raft");
+
   /** Whether a contender supports this: not all forward commands from a follower, or read there. */
   static boolean does(String name, Work.Kind kind) {
     return switch (kind) {
       case WRITE, READ -> true;
-      case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", "jgroups-raft").contains(name);
+      case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
       case READ_AT_FOLLOWER -> !name.equals("MicroRaft");
     };
   }
@@ -29,7 +32,7 @@ public interface Contender extends AutoCloseable {
   /** Whether a contender supports this combination of network and durable log. */
   static boolean has(String name, boolean network, boolean durable) {
     return switch (name) {
-      case "rafty-vertx" -> true;
+      case "rafty-vertx", Baseline.NAME -> true;
       case "MicroRaft" -> !network && !durable;
       default -> network;
     };
@@ -86,11 +89,11 @@ public interface Contender extends AutoCloseable {
   /**
    * A contender.
    *
-   * @throws IllegalArgumentException for another name than those of {@link #NAMES}
+   * @throws IllegalArgumentException for another name than those of {@link #NAMES} and the baseline
    */
   static Contender named(String name) {
     return switch (name) {
-      case "rafty-vertx" -> new RaftyContender();
+      case "rafty-vertx", Baseline.NAME -> new RaftyContender();
       case "SOFAJRaft" -> new SofaContender();
       case "Ratis" -> new RatisContender();
       case "jgroups-raft" -> new JgroupsContender();

@@ -1,6 +1,7 @@
 package io.rafty.vertx.benchmarks.failover;
 
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.report.Spread;
 import io.vertx.core.json.JsonObject;
@@ -14,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A cluster with a process for each server, whose leader is frozen ({@code kill -STOP}) or killed ({@code kill -9})
@@ -49,7 +51,7 @@ public final class Elections implements AutoCloseable {
   public record Loss(double millis, double beyond, List<String> trace) {
   }
 
-  private final String contender;
+  private final Subject contender;
   private final Setup setup;
   private final boolean trace;
   private final List<Child> servers = new ArrayList<>();
@@ -59,13 +61,13 @@ public final class Elections implements AutoCloseable {
   private int lost;
   private long leads;
 
-  private Elections(String contender, Setup setup, boolean trace) {
+  private Elections(Subject contender, Setup setup, boolean trace) {
     this.contender = contender;
     this.setup = setup;
     this.trace = trace;
   }
 
-  public static Elections start(String contender, Setup setup, boolean trace)
+  public static Elections start(Subject contender, Setup setup, boolean trace)
     throws IOException, InterruptedException {
     Elections elections = new Elections(contender, setup, trace);
     try {
@@ -82,7 +84,8 @@ public final class Elections implements AutoCloseable {
   }
 
   private Child server(int number) throws IOException {
-    return Child.start(ServerProcess.class, HEAP, List.of(contender, Integer.toString(number), setup.toJson().encode()),
+    return Child.start(ServerProcess.class, Stream.concat(HEAP.stream(), contender.jvm().stream()).toList(),
+      List.of(contender.name(), Integer.toString(number), setup.toJson().encode()),
       result -> events.add(of(number, result)));
   }
 
@@ -123,7 +126,7 @@ public final class Elections implements AutoCloseable {
 
   private void expect(String otherwise, Predicate<Event> wanted) throws InterruptedException {
     next(wanted, within(START_SECONDS)).orElseThrow(() ->
-      new IllegalStateException(contender + " " + otherwise + " in " + START_SECONDS + " s"));
+      new IllegalStateException(contender.name() + " " + otherwise + " in " + START_SECONDS + " s"));
   }
 
   private static long within(long seconds) {

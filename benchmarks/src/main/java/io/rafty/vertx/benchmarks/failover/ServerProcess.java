@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks.failover;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.load.Answer;
@@ -36,6 +37,7 @@ final class ServerProcess {
   }
 
   private static void run(String contender, int number, Setup setup) throws Exception {
+    Baseline.checkLoaded(contender);
     ServerProcess process = new ServerProcess(Contender.named(contender).start(number, setup));
     process.say("started");
     boolean told = process.server.onChange(process::look);

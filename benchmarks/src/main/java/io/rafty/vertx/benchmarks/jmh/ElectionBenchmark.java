@@ -2,6 +2,7 @@ package io.rafty.vertx.benchmarks.jmh;
 
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.failover.Elections;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,7 @@ public class ElectionBenchmark {
   public void start() throws Exception {
     way = Elections.Way.valueOf(leader);
     scratch = Scratch.create();
-    elections = Elections.start(Contender.OURS, Setup.of(nodes, true, true, scratch.path()), false);
+    elections = Elections.start(Subject.of(Contender.OURS), Setup.of(nodes, true, true, scratch.path()), false);
   }
 
   /** Measured. */

@@ -54,7 +54,7 @@ public final class Child implements AutoCloseable {
   /**
    * Starts a child process.
    *
-   * @param jvm     options of its JVM
+   * @param jvm     options of its JVM, which may name another class path
    * @param results called for each result, on a thread of its own
    */
   public static Child start(Class<?> main, List<String> jvm, List<String> args, Consumer<JsonObject> results)
@@ -66,11 +66,12 @@ public final class Child implements AutoCloseable {
   public static Child start(List<String> launcher, Class<?> main, List<String> jvm, List<String> args,
                             Consumer<JsonObject> results) throws IOException {
     List<String> command = new ArrayList<>(launcher);
-    command.addAll(List.of(JAVA, "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir")));
+    command.addAll(List.of(JAVA, "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
+      "-cp", System.getProperty("java.class.path")));
     command.addAll(jvm);
     command.addAll(Stream.of(System.getProperty("rafty.benchmarks.jvm", "").split(" "))
       .filter(each -> !each.isBlank()).toList());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.add(main.getName());
     command.addAll(args);
     Process process = new ProcessBuilder(command).redirectError(CHATTER).start();
     Child child = new Child(process, results);

@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks.report;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import java.util.List;
 
 /** The names under which a comparison keeps its results. They are also the labels in the tables. */
@@ -36,6 +37,9 @@ public final class Names {
   /** The subject of the results that have no peer. */
   public static final String ALONE = "rafty-vertx alone";
 
+  /** With a version after it, the subject of the example on another JDK. */
+  public static final String ON_JAVA = "rafty-vertx on Java ";
+
   /** The commands a second that all libraries are offered. */
   public static final List<Integer> RATES = List.of(2_000, 20_000, 50_000, 100_000, 200_000, 400_000);
 
@@ -44,6 +48,15 @@ public final class Names {
 
   public static String durable(int outstanding) {
     return "durable, " + outstanding + " in flight";
+  }
+
+  /** A subject of {@link #GROUPS}. */
+  public static String groups(int count) {
+    return count + (count == 1 ? " group" : " groups");
+  }
+
+  public static String groupsOfBaseline(int count) {
+    return groups(count) + " of the " + Baseline.NAME;
   }
 
   public static String memory(int outstanding) {

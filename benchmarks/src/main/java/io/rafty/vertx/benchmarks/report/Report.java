@@ -19,10 +19,12 @@ public record Report(Results results) {
   private static final String LOAD = "generator; other load, %";
   private static final String END = "<!-- end of benchmarks -->\n";
 
-  /** The rows that were measured, for the console. */
+  /** The rows that were measured, for the console. A row of the libraries has a line for each peer. */
   public String summary() {
     Rows rows = new Rows(results);
-    return Stream.of(rows.libraries(), rows.servers(), rows.withoutPeers()).flatMap(Report::attempted).distinct()
+    List<Row> libraries = libraryRows().stream().flatMap(row -> row.rival().isEmpty() ? Stream.of(row)
+      : row.rivals().stream().filter(row::tried).map(row::against)).toList();
+    return Stream.of(libraries, rows.servers(), rows.baseline(), rows.withoutPeers()).flatMap(Report::attempted)
       .map(row -> String.join(" | ", comparison(row))).collect(Collectors.joining("\n", "\n", "\n"));
   }
 
@@ -47,7 +49,8 @@ public record Report(Results results) {
     return "// written by: java -jar benchmarks/target/benchmarks.jar publish\n\n"
       + libraries() + comparisons("The key-value example and etcd", new Rows(results).servers())
       + plots().map(Report::image).collect(Collectors.joining())
-      + comparisons("Failover, followers and groups", new Rows(results).withoutPeers()) + alone() + notes();
+      + comparisons("Against the baseline", new Rows(results).baseline())
+      + comparisons("Without a peer", new Rows(results).withoutPeers()) + alone() + notes();
   }
 
   static String image(Plot plot) {
@@ -83,20 +86,28 @@ public record Report(Results results) {
       .collect(Collectors.joining("; "));
   }
 
+  private List<Row> libraryRows() {
+    return new Rows(results).libraries().stream()
+      .filter(row -> !row.rival().isEmpty() || !row.name().equals(Names.KILLED)).toList();
+  }
+
   /** A library that was not measured has no column. */
   private String libraries() {
-    List<Row> rows = new Rows(results).libraries().stream()
-      .filter(row -> !row.rival().isEmpty() || !row.name().equals(Names.KILLED)).toList();
-    List<String> names = Contender.NAMES.stream()
-      .filter(name -> attempted(rows).anyMatch(row -> !row.of(name).values().isEmpty())).toList();
-    return table("Java libraries", "4" + ",2".repeat(names.size() + 2), cells("", names.stream(), "ratio", LOAD),
-      attempted(rows).map(row -> cells(row.label(), names.stream().map(name -> library(row, name)), row.ratio(),
+    List<Row> rows = libraryRows();
+    List<String> names = Contender.NAMES.stream().filter(name -> attempted(rows).anyMatch(row -> row.tried(name)))
+      .toList();
+    return table("Java libraries", "3" + ",2".repeat(names.size() + 1), cells("", names.stream(), LOAD),
+      attempted(rows).map(row -> cells(row.label(), names.stream().map(name -> library(row, name)),
         row.metric() == Metric.PER_SECOND ? load(row) : "")).toList());
   }
 
+  /** Below the figure of each peer is our ratio to it. */
   private static String library(Row row, String name) {
-    boolean counts = name.equals(row.ours()) || row.rivals().contains(name);
-    return row.figure(name) + (counts || !row.of(name).measured() ? "" : ", not comparable");
+    if (name.equals(row.ours()) || !row.of(name).measured()) {
+      return row.figure(name);
+    }
+    return row.figure(name) + (row.rivals().contains(name) ? " +\n*" + row.against(name).ratio() + "*"
+      : ", not comparable");
   }
 
   private static List<String> cells(String first, Stream<String> middle, String... last) {

@@ -53,6 +53,10 @@ public final class Results {
     return notes;
   }
 
+  Stream<String> subjects() {
+    return all.stream().map(Result::subject).distinct();
+  }
+
   List<String> names(String subject) {
     return all.stream().filter(each -> each.subject.equals(subject)).map(Result::name).distinct().toList();
   }

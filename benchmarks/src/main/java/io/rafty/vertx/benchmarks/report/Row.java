@@ -39,7 +39,18 @@ record Row(Results results, String name, Metric metric, String ours, List<String
   }
 
   String rival() {
-    return best().map(rival -> figure(rival) + ", " + rival).orElse("");
+    return best().or(() -> rivals.stream().filter(this::tried).findFirst()).map(rival -> figure(rival) + ", " + rival)
+      .orElse("");
+  }
+
+  /** The same figure beside one rival alone. */
+  Row against(String rival) {
+    return new Row(results, name, metric, ours, List.of(rival));
+  }
+
+  /** Whether this rival was tried, with or without success. */
+  boolean tried(String rival) {
+    return !of(rival).values().isEmpty();
   }
 
   private double ratioOfMedians() {

@@ -1,17 +1,19 @@
 package io.rafty.vertx.benchmarks.report;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.servers.Etcd;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rows of the tables. Each figure is in one table of the manual. */
+/** The rows of the tables. Only those against the baseline repeat a figure of another table. */
 record Rows(Results results) {
 
+  private static final int GROUPS = 100;
+
   List<Row> servers() {
-    return List.of(
-      etcd(Names.START, Metric.MILLIS),
+    return Stream.concat(starts(Etcd.NAME), Stream.of(
       etcd(Names.STEADY, Metric.P99),
       etcd(Names.STEADY, Metric.MAX),
       etcd(Names.STEADY_LATER, Metric.P99),
@@ -24,17 +26,40 @@ record Rows(Results results) {
       etcd(Names.CLIENT, Metric.PER_SECOND),
       etcd(Names.IDLE, Metric.BUSY),
       etcd(Names.AT_REST, Metric.RESIDENT),
-      etcd(Names.AFTER_LOAD, Metric.RESIDENT));
+      etcd(Names.AFTER_LOAD, Metric.RESIDENT))).toList();
   }
 
-  /** Failover is among the {@link #libraries()} instead, once a peer has been measured. */
+  /** On the JDK of the run, and on any other. */
+  private Stream<Row> starts(String rival) {
+    return Stream.concat(Stream.of(Contender.OURS), results.subjects().filter(name -> name.startsWith(Names.ON_JAVA)))
+      .map(subject -> new Row(results, Names.START, Metric.MILLIS, subject, List.of(rival)));
+  }
+
+  /** Failover and groups are in another table instead, once a peer or the baseline has been measured. */
   List<Row> withoutPeers() {
+    List<Row> compared = Stream.concat(libraries().stream(), baseline().stream()).filter(row -> !row.rival().isEmpty())
+      .toList();
     return Stream.of(
-      peers(Names.KILLED, Metric.MILLIS),
+      alone(Names.KILLED, Metric.MILLIS),
       alone(Names.FOLLOWER, Metric.P50),
       alone(Names.FOLLOWER, Metric.MAX),
-      groups(Metric.PER_SECOND),
-      groups(Metric.CPU)).filter(row -> !row.name().equals(Names.KILLED) || row.rival().isEmpty()).toList();
+      groups(Metric.PER_SECOND, Names.groups(1)),
+      groups(Metric.CPU, Names.groups(1)))
+      .filter(row -> !row.rival().isEmpty() || compared.stream().noneMatch(other -> other.name().equals(row.name())))
+      .toList();
+  }
+
+  /** Only the rows for which the baseline was tried. */
+  List<Row> baseline() {
+    return Stream.of(
+      Stream.of(
+        before(Names.durable(1_024), Metric.PER_SECOND),
+        before(Names.KIB, Metric.PER_SECOND),
+        groups(Metric.PER_SECOND, Names.groupsOfBaseline(GROUPS))),
+      starts(Baseline.NAME),
+      Stream.of(
+        before(Names.STEADY, Metric.P99),
+        before(Names.KILLED, Metric.MILLIS))).flatMap(rows -> rows).filter(row -> !row.rival().isEmpty()).toList();
   }
 
   /** For README: chosen by what readers ask, whoever wins. */
@@ -84,8 +109,12 @@ record Rows(Results results) {
     return new Row(results, name, metric, Contender.OURS, List.of(Etcd.NAME));
   }
 
-  private Row groups(Metric metric) {
-    return new Row(results, Names.GROUPS, metric, "100 groups", List.of("1 group"));
+  private Row before(String name, Metric metric) {
+    return new Row(results, name, metric, Contender.OURS, List.of(Baseline.NAME));
+  }
+
+  private Row groups(Metric metric, String rival) {
+    return new Row(results, Names.GROUPS, metric, Names.groups(GROUPS), List.of(rival));
   }
 
   private Row alone(String name, Metric metric) {

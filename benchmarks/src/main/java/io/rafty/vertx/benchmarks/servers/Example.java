@@ -1,9 +1,10 @@
 package io.rafty.vertx.benchmarks.servers;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.load.Request;
-import io.rafty.vertx.benchmarks.machine.Child;
+import io.rafty.vertx.benchmarks.report.Names;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.client.TypedClient;
@@ -13,8 +14,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,29 +26,42 @@ import java.util.stream.Stream;
 /**
  * The key-value example of rafty-vertx.
  *
- * @param program the command line before the example's arguments
+ * @param checkout the folder of the project, after its build
+ * @param launcher true for {@code bin/example}, false for {@code java -jar} without any option
  */
-public record Example(List<String> program) implements Product {
+public record Example(String name, Path checkout, Path javaHome, boolean launcher) implements Product {
 
-  public static final Path JAR = Path.of("rafty-vertx-examples", "target", "example.jar");
-
-  public static Example byLauncher() {
-    return new Example(List.of("rafty-vertx-examples/bin/example"));
+  /** The example of the current folder, on the JDK of this program. */
+  public static Example ours(boolean launcher) {
+    return new Example(Contender.OURS, Path.of(""), Path.of(System.getProperty("java.home")), launcher);
   }
 
-  /** Without any option for the JVM. */
-  public static Example byJava() {
-    return new Example(List.of(Child.JAVA, "-jar", JAR.toString()));
+  public Example of(Baseline baseline) {
+    return new Example(Baseline.NAME, baseline.folder(), javaHome, launcher);
   }
 
-  @Override
-  public String name() {
-    return Contender.OURS;
+  /** The same on another JDK, whose version becomes part of the name. */
+  public Example on(Path jdk) throws IOException {
+    Properties release = new Properties();
+    try (Reader text = Files.newBufferedReader(jdk.resolve("release"))) {
+      release.load(text);
+    }
+    String version = release.getProperty("JAVA_VERSION", "").replaceFirst("\\D*(\\d+).*", "$1");
+    return new Example(Names.ON_JAVA + version, checkout, jdk, launcher);
+  }
+
+  public Path jar() {
+    return checkout.resolve(Path.of("rafty-vertx-examples", "target", "example.jar"));
+  }
+
+  private Stream<String> program() {
+    return launcher ? Stream.of(checkout.resolve("rafty-vertx-examples/bin/example").toString())
+      : Stream.of(javaHome.resolve("bin/java").toString(), "-jar", jar().toString());
   }
 
   @Override
   public List<List<String>> commands(Setup setup) {
-    return IntStream.range(0, setup.nodes()).mapToObj(number -> Stream.concat(program.stream(), Stream.of(
+    return IntStream.range(0, setup.nodes()).mapToObj(number -> Stream.concat(program(), Stream.of(
       "--id", Setup.id(number), "--host", Setup.HOST, "--port", setup.ports().get(number).toString(),
       "--peers", String.join(",", setup.addresses()), "--data", setup.folderOf(number).toString())).toList()).toList();
   }

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Three processes of a product that have founded a new cluster and acknowledged one put. */
@@ -25,6 +26,7 @@ public final class Servers implements AutoCloseable {
   private static final int COUNT = 3;
   private static final int PATIENCE_SECONDS = 60;
   private static final int POLL_MILLIS = 10;
+  private static final Pattern ARCHIVE = Pattern.compile("/example[^/\\n]*\\.(jsa|aot)");
 
   private final Product product;
   private final Scratch scratch = Scratch.create();
@@ -61,8 +63,9 @@ public final class Servers implements AutoCloseable {
     begin = System.nanoTime();
     for (List<String> command : commands) {
       ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Child.CHATTER);
-      // the JDK that the report names
-      builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+      if (product instanceof Example example) {
+        builder.environment().put("JAVA_HOME", example.javaHome().toString());
+      }
       processes.add(builder.start());
     }
   }
@@ -102,9 +105,11 @@ public final class Servers implements AutoCloseable {
   /** The JVM silently ignores an archive that does not fit, and then starts half as fast. Only Linux shows this. */
   public void checkClassData() throws IOException {
     Path maps = Path.of("/proc/" + pids().get(0) + "/maps");
-    if (product.equals(Example.byLauncher()) && Files.exists(maps) && !Files.readString(maps).contains("example.jsa")) {
-      throw new IllegalStateException("the example runs without its class-data archive; run ./mvnw -DskipTests package"
-        + " in this folder with this JDK, or choose example=java");
+    if (product instanceof Example example && example.launcher() && Files.exists(maps)
+      && !ARCHIVE.matcher(Files.readString(maps)).find()) {
+      throw new IllegalStateException("the example of " + example.name() + " runs without its class-data archive or"
+        + " AOT cache; run ./mvnw -DskipTests package in " + example.checkout().toAbsolutePath() + " with JAVA_HOME="
+        + example.javaHome() + ", or choose example=java");
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +63,60 @@ class ReportTest {
       assertEquals(round == 1, page.contains("Ratis"), page);
       results.add("Ratis", Names.KILLED, Sample.of(Metric.MILLIS, 900));
     }
+  }
+
+  private static Results throughputs(Map<String, Integer> bySubject) {
+    Results results = new Results();
+    bySubject.forEach((subject, rate) ->
+      results.add(subject, Names.durable(1_024), Sample.of(Metric.PER_SECOND, rate)));
+    return results;
+  }
+
+  private static void assertHas(String text, String... parts) {
+    for (String part : parts) {
+      assertTrue(text.contains(part), () -> part + " is not in " + text);
+    }
+  }
+
+  @Test
+  void eachPeerHasItsOwnRatio() {
+    Report report = new Report(throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Ratis", 100)));
+    assertHas(report.page(), "| 300 +\n*2.00 x*", "| 100 +\n*6.00 x*");
+    assertHas(report.summary(), "300, jgroups-raft | 2.00 x", "100, Ratis | 6.00 x");
+  }
+
+  @Test
+  void theBaselineHasItsOwnRowsAndIsNeverTheBestOfTheOthers() {
+    Report report = new Report(throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, Baseline.NAME, 400)));
+    assertHas(report.headlines(), "| 600 | 300, jgroups-raft | 2.00 x |");
+    assertHas(report.page(), "=== Against the baseline", "| 600 | 400, baseline | 1.50 x |");
+  }
+
+  @Test
+  void withoutABaselineItsTableIsLeftOut() {
+    assertFalse(new Report(throughputs(Map.of(Contender.OURS, 600))).page().contains("baseline"));
+  }
+
+  @Test
+  void aBaselineThatFailedIsShown() {
+    Results results = throughputs(Map.of(Contender.OURS, 600));
+    results.add(Baseline.NAME, Names.durable(1_024), Sample.FAILED);
+    assertHas(new Report(results).page(), "| 600 | 1 of 1 failed, baseline |  |");
+  }
+
+  @Test
+  void groupsFailoverAndEachJdkStandOnceBesideTheBaseline() {
+    Results results = new Results();
+    results.add(Names.groups(100), Names.GROUPS, Sample.of(Metric.PER_SECOND, 777));
+    results.add(Names.groupsOfBaseline(100), Names.GROUPS, Sample.of(Metric.PER_SECOND, 111));
+    results.add(Contender.OURS, Names.KILLED, Sample.of(Metric.MILLIS, 444));
+    results.add(Baseline.NAME, Names.KILLED, Sample.of(Metric.MILLIS, 888));
+    results.add(Names.ON_JAVA + 25, Names.START, Sample.of(Metric.MILLIS, 500));
+    results.add(Baseline.NAME, Names.START, Sample.of(Metric.MILLIS, 2_500));
+    String page = new Report(results).page();
+    assertHas(page, "777, 100 groups | 111, 100 groups of the baseline | 7.00 x", "444 | 888, baseline | 2.00 x",
+      "500, rafty-vertx on Java 25 | 2500, baseline | 5.00 x");
+    assertEquals(List.of(2, 2), List.of(page.split("777").length, page.split("444").length), page);
   }
 
   @Test

@@ -1,0 +1,59 @@
+package io.rafty.vertx.benchmarks.contenders;
+
+import io.rafty.vertx.RaftNode;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Another commit of rafty-vertx, whose library runs under this harness.
+ *
+ * @param folder a checkout that has been built, as a real path
+ */
+public record Baseline(Path folder) {
+
+  public static final String NAME = "baseline";
+
+  /** Tells a child process where its library must come from. */
+  private static final String EXPECTED = "rafty.benchmarks.library";
+
+  /** The jars of the library, and of Vert.x in the version that it was built with. */
+  public Path jars() {
+    return folder.resolve(Path.of("benchmarks", "target", "lib"));
+  }
+
+  /** A subject whose JVM finds those jars before this program's own. */
+  public Subject subject(String name) {
+    return new Subject(name, List.of("-D" + EXPECTED + "=" + jars(), "-cp",
+      jars() + File.separator + "*" + File.pathSeparator + System.getProperty("java.class.path")));
+  }
+
+  /** A sentence for the report. */
+  public String note() {
+    ProcessBuilder git = new ProcessBuilder("git", "--git-dir=.git", "describe", "--always", "--dirty", "--abbrev=8",
+      "--exclude=*").directory(folder.toFile());
+    try (BufferedReader said = git.start().inputReader()) {
+      return said.lines().findFirst().map(commit -> "The baseline is commit " + commit + ".")
+        .orElse("The baseline is not a checkout of git, so its commit is unknown.");
+    } catch (IOException e) {
+      return "The baseline's commit is unknown, because git is not on the PATH.";
+    }
+  }
+
+  /**
+   * Called in a child process before it measures anything.
+   *
+   * @throws IllegalStateException if the subject is of the baseline, but the library comes from elsewhere
+   */
+  public static void checkLoaded(String subject) throws URISyntaxException {
+    Path loaded = Path.of(RaftNode.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    String expected = System.getProperty(EXPECTED, "the folder that baseline= names");
+    if (subject.endsWith(NAME) && !loaded.startsWith(expected)) {
+      throw new IllegalStateException("the baseline runs " + loaded + " instead of the library in " + expected
+        + "; run ./mvnw -DskipTests package in its checkout");
+    }
+  }
+}
