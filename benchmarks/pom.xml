@@ -73,6 +73,11 @@
       <version>1.1.4.Final</version>
     </dependency>
     <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-all</artifactId>
+      <version>1.47.4</version>
+    </dependency>
+    <dependency>
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
       <version>0.7</version>

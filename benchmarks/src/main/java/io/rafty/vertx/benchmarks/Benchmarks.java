@@ -19,7 +19,8 @@ public final class Benchmarks {
                    rounds=3 cold=10 warm-up=20 seconds=3 losses=20 groups=100 idle=60 neighbours=0
                    baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
                    java-home=FOLDER (another JDK, on which the example's start is measured, too)
-                   contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,MicroRaft,etcd out=benchmarks/target/results
+                   contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,Aeron,MicroRaft,etcd
+                   out=benchmarks/target/results
       publish      writes the results in that folder into the manual and README: out=...
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
                    parts=faults,costs nodes=10 faults=restart,kill,freeze,cut rounds=3 registrations=100000 patience=60

@@ -74,6 +74,11 @@ final class ElectionRun {
       System.out.println(contender + " | " + name + " | skipped: it has no network");
       return;
     }
+    if (contender.equals(Contender.AERON)) {
+      System.out.println(contender + " | " + name + " | skipped: this harness runs it only in one process, without"
+        + " elections");
+      return;
+    }
     Sample beside = Sample.of(Metric.OTHER_LOAD, Neighbours.load());
     try (Scratch scratch = Scratch.create();
       Elections elections = Elections.start(subject, Setup.of(nodes, true, durable, scratch.path())

@@ -115,7 +115,11 @@ record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> b
     steps.add(timing.next(Names.READS, Work.of(Kind.READ, 256)));
     steps.add(timing.next(Names.LARGE, new Work(Kind.WRITE, 65_536, 256, 0)));
     for (Subject contender : having(true, true)) {
-      LoadProcess.measure(results, contender, onDisk(3), steps);
+      if (!Contender.does(contender.name(), Kind.READ)) {
+        System.out.println(contender.name() + " | " + Names.READS + " | skipped: it has no such requests");
+      }
+      LoadProcess.measure(results, contender, onDisk(3),
+        steps.stream().filter(step -> Contender.does(contender.name(), step.work().kind())).toList());
     }
   }
 

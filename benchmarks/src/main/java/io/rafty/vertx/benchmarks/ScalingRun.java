@@ -3,6 +3,7 @@ package io.rafty.vertx.benchmarks;
 import io.rafty.vertx.benchmarks.contenders.Cluster;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.Subject;
 import io.rafty.vertx.benchmarks.load.Batch;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.machine.Scratch;
@@ -30,6 +31,9 @@ final class ScalingRun {
     choices.check();
     if (!Contender.has(contender, true, true)) {
       throw new UsageException("contenders has '" + contender + "', which has no log in files");
+    }
+    if (!Subject.of(contender).jvm().isEmpty()) {
+      throw new UsageException("contenders has '" + contender + "', which needs a JVM of its own; use 'throughput'");
     }
     System.out.println("last quarter / first quarter: " + Spread.number(lateToEarly(contender, entries)));
   }

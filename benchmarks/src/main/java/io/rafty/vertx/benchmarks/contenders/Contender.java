@@ -12,20 +12,23 @@ public interface Contender extends AutoCloseable {
 
   String OURS = "rafty-vertx";
 
+  String AERON = "Aeron";
+
   /** Every name that {@link #named} knows, ours first. */
-  List<String> NAMES = List.of(OURS, "SOFAJRaft", "Ratis", "jgroups-raft", "MicroRaft");
+  List<String> NAMES = List.of(OURS, "SOFAJRaft", "Ratis", "jgroups-raft", AERON, "MicroRaft");
 
   List<String> PEERS = NAMES.subList(1, NAMES.size());
 
   /** The peers that every round measures. */
-  List<String> RIVALS = List.of("jgroups-raft");
+  List<String> RIVALS = List.of("jgroups-raft", AERON);
 
-  /** Whether a contender supports this: not all forward commands from a follower, or read there. */
+  /** Whether a contender supports this: not all read, or take requests at a follower. */
   static boolean does(String name, Work.Kind kind) {
     return switch (kind) {
-      case WRITE, READ -> true;
+      case WRITE -> true;
+      case READ -> !name.equals(AERON);
       case WRITE_AT_FOLLOWER -> List.of("rafty-vertx", Baseline.NAME, "jgroups-raft").contains(name);
-      case READ_AT_FOLLOWER -> !name.equals("MicroRaft");
+      case READ_AT_FOLLOWER -> !List.of(AERON, "MicroRaft").contains(name);
     };
   }
 
@@ -34,6 +37,7 @@ public interface Contender extends AutoCloseable {
     return switch (name) {
       case "rafty-vertx", Baseline.NAME -> true;
       case "MicroRaft" -> !network && !durable;
+      case AERON -> network && durable;
       default -> network;
     };
   }
@@ -97,6 +101,7 @@ public interface Contender extends AutoCloseable {
       case "SOFAJRaft" -> new SofaContender();
       case "Ratis" -> new RatisContender();
       case "jgroups-raft" -> new JgroupsContender();
+      case AERON -> new AeronContender();
       case "MicroRaft" -> new MicroraftContender();
       default -> throw new IllegalArgumentException("contender is '" + name + "'; allowed: "
         + String.join(", ", NAMES));

@@ -11,6 +11,6 @@ import java.util.List;
 public record Subject(String name, List<String> jvm) {
 
   public static Subject of(String name) {
-    return new Subject(name, List.of());
+    return new Subject(name, name.equals(Contender.AERON) ? AeronContender.JVM : List.of());
   }
 }

@@ -17,6 +17,7 @@ public record Scratch(Path path) implements AutoCloseable {
 
   /** The system property for another parent folder, to measure another disk. */
   private static final String ELSEWHERE = "rafty.benchmarks.folder";
+  private static final Path MEMORY = Path.of("/dev/shm");
 
   public static Scratch create() throws IOException {
     return new Scratch(Files.createTempDirectory(Files.createDirectories(parent()), "run"));
@@ -33,6 +34,15 @@ public record Scratch(Path path) implements AutoCloseable {
     });
   }
 
+  /**
+   * A folder for files that only share memory, deleted with this one at the latest. It is in memory where the system
+   * has such folders, and may not exist yet.
+   */
+  public Scratch inMemory() {
+    return new Scratch(Files.isDirectory(MEMORY) ? MEMORY.resolve("rafty-benchmarks-" + path.getFileName())
+      : path.resolve("memory"));
+  }
+
   /** The type of the file system: ext4, say. */
   public String fileSystem() throws IOException {
     return Files.getFileStore(path).type();
@@ -47,8 +57,16 @@ public record Scratch(Path path) implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    delete(inMemory().path);
+    delete(path);
+  }
+
+  private static void delete(Path folder) throws IOException {
+    if (!Files.exists(folder)) {
+      return;
+    }
     List<Path> all;
-    try (Stream<Path> files = Files.walk(path)) {
+    try (Stream<Path> files = Files.walk(folder)) {
       all = files.sorted(Comparator.reverseOrder()).toList();
     }
     for (Path each : all) {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  */
 record Plot(String file, String title, String across, boolean logarithmic, List<Curve> curves) {
 
-  private static final List<String> COLOURS = List.of("#6b3fd4", "#d9822b", "#3b82c4", "#2f9e5b", "#b0457b");
+  private static final List<String> COLOURS = List.of("#6b3fd4", "#d9822b", "#3b82c4", "#2f9e5b", "#b0457b",
+    "#8a8a2e");
   private static final String SECONDS = "seconds since the first request";
   private static final int WIDTH = 720;
   private static final int HEIGHT = 360;

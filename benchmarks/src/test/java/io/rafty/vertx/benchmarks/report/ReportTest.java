@@ -80,9 +80,9 @@ class ReportTest {
 
   @Test
   void eachPeerHasItsOwnRatio() {
-    Report report = new Report(throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Ratis", 100)));
+    Report report = new Report(throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Aeron", 100)));
     assertHas(report.page(), "| 300 +\n*2.00 x*", "| 100 +\n*6.00 x*");
-    assertHas(report.summary(), "300, jgroups-raft | 2.00 x", "100, Ratis | 6.00 x");
+    assertHas(report.summary(), "300, jgroups-raft | 2.00 x", "100, Aeron | 6.00 x");
   }
 
   @Test
