@@ -36,8 +36,14 @@ public record Machine(String date, String hardware, String software, String argu
         processor() + ", " + SYSTEM.getAvailableProcessors() + " cores, "
           + Math.round(SYSTEM.getTotalMemorySize() / (double) (1 << 30)) + " GiB of memory",
         SYSTEM.getName() + " " + SYSTEM.getVersion() + ", files on " + fileSystem + ", JDK " + Runtime.version(),
-        arguments.stream().filter(each -> !each.startsWith("out=")).collect(Collectors.joining(" ")));
+        withoutFolders(arguments));
     }
+  }
+
+  /** The command is published, and its folders mean nothing on another machine. */
+  static String withoutFolders(List<String> arguments) {
+    return arguments.stream().filter(each -> !each.startsWith("out="))
+      .map(each -> each.replaceFirst("^(baseline|java-home)=.+", "$1=FOLDER")).collect(Collectors.joining(" "));
   }
 
   /** The same for all runs on one machine, so that a report has it once. */
