@@ -153,6 +153,13 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     return this;
   }
 
+  /** These entries, followed by others. */
+  public Entries then(Entries others) {
+    EntryRun[] all = Arrays.copyOf(runs, runs.length + others.runs.length);
+    System.arraycopy(others.runs, 0, all, runs.length, others.runs.length);
+    return new Entries(all);
+  }
+
   @Override
   public int size() {
     return before[runs.length];

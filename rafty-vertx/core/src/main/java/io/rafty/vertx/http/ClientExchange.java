@@ -3,7 +3,6 @@ package io.rafty.vertx.http;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -68,9 +67,11 @@ final class ClientExchange {
   }
 
   private static final int SILENT_TICKS = 2;
-  /** A larger request gets a buffer of its own size, and is written at once. */
+  /** A larger request gets a buffer of its own, and is written at once. */
   private static final int SMALL = 8 << 10;
   private static final int LARGE = 256 << 10;
+  /** Never written to. */
+  private static final Buffer NOTHING = Buffer.buffer();
 
   private final Vertx vertx;
   private final Context context;
@@ -81,7 +82,7 @@ final class ClientExchange {
   private final FrameReader frames;
   private final Map<Long, Request> outstanding = new LinkedHashMap<>();
   private int version = WireCodec.OLDEST;
-  private Buffer out = Buffer.buffer();
+  private Buffer out = NOTHING;
   private long lastId = Frames.FAREWELL;
   private long lastWritten = Frames.FAREWELL;
   private HttpClientRequest request;
@@ -224,19 +225,18 @@ final class ClientExchange {
   private void makeRoom(int bytes) {
     if (bytes > SMALL || out.length() + bytes > LARGE) {
       flush();
-      out = out.length() == 0 ? SpareBuffer.take(bytes) : out;
+    }
+    if (out.length() == 0) {
+      out = SpareBuffers.take(bytes);
     }
   }
 
   private void flush() {
     if (open && !over && out.length() > 0 && !request.writeQueueFull()) {
       Buffer turn = out;
-      out = Frames.next(turn.length() > SMALL ? 0 : turn.length());
+      out = NOTHING;
       lastWritten = lastId;
-      Future<Void> written = request.write(turn);
-      if (turn.length() > SMALL) {
-        written.onSuccess(sent -> SpareBuffer.giveBack(turn));
-      }
+      request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn));
     }
   }
 

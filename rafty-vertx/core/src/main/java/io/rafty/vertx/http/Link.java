@@ -111,14 +111,20 @@ final class Link implements ClientExchange.Owner {
   }
 
   <Q, A> Future<A> call(PendingCall<Q, A> pending) {
-    onContext(() -> {
-      (bypasses(pending) ? bypass : this).submit(pending);
-      if (isCongested()) {
-        // at once, since connecting takes some round trips
-        openBypass();
-      }
-    });
+    if (isOnContext()) {
+      route(pending);
+    } else {
+      context.runOnContext(hop -> route(pending));
+    }
     return pending.promise().future();
+  }
+
+  private void route(PendingCall<?, ?> pending) {
+    (bypasses(pending) ? bypass : this).submit(pending);
+    if (isCongested()) {
+      // at once, since connecting takes some round trips
+      openBypass();
+    }
   }
 
   /** A bypass that cannot be opened is not used: a late heartbeat is better than none. */
@@ -170,11 +176,15 @@ final class Link implements ClientExchange.Owner {
   }
 
   private void onContext(Runnable task) {
-    if (Vertx.currentContext() == context && Context.isOnEventLoopThread()) {
+    if (isOnContext()) {
       task.run();
     } else {
       context.runOnContext(hop -> task.run());
     }
+  }
+
+  private boolean isOnContext() {
+    return Vertx.currentContext() == context && Context.isOnEventLoopThread();
   }
 
   private void submit(PendingCall<?, ?> call) {
@@ -197,8 +207,12 @@ final class Link implements ClientExchange.Owner {
           followName();
         }
       });
-      // batches that share a slow link arrive in any order
-      awaited.ifPresentOrElse(before -> before.promise().future().onComplete(over -> send(call)), () -> send(call));
+      if (awaited.isPresent()) {
+        // batches that share a slow link arrive in any order
+        awaited.get().promise().future().onComplete(over -> send(call));
+      } else {
+        send(call);
+      }
     }
   }
 

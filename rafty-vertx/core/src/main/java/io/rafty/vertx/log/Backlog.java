@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -43,10 +44,19 @@ record Backlog(String owner, long ticket, List<JournalRecord> records) {
    *
    * @throws io.rafty.vertx.CorruptLogException if entries are neither in the files nor here
    */
-  List<LogEntry> after(long lastIndex, Disk folder) {
-    List<LogEntry> entries = new ArrayList<>();
-    read(lastIndex + 1, ReadLimit.none(), entries);
-    if (!entries.isEmpty() && entries.get(entries.size() - 1).index() != lastIndex + entries.size()) {
+  Entries after(long lastIndex, Disk folder) {
+    List<EntryRun> runs = new ArrayList<>();
+    for (JournalRecord record : records) {
+      Entries recorded = record.entries();
+      for (int i = 0; i < recorded.runs(); i++) {
+        EntryRun run = recorded.run(i);
+        if (run.lastIndex() > lastIndex) {
+          runs.add(run.part(Math.max(run.firstIndex(), lastIndex + 1), run.lastIndex()));
+        }
+      }
+    }
+    Entries entries = Entries.ofRuns(runs);
+    if (!entries.isEmpty() && entries.lastIndex() != lastIndex + entries.size()) {
       throw Damage.at(folder, HardStateFile.NAME, 0, "the files end with entry " + lastIndex + ", and the journal of"
         + " the server does not continue them without a gap");
     }
@@ -56,8 +66,8 @@ record Backlog(String owner, long ticket, List<JournalRecord> records) {
   /** Completes the files of a log that was just opened, so that it needs no journal. Returns what it has then. */
   RecoveredLog replay(Storage storage, Disk folder) throws IOException {
     RecoveredLog found = storage.recovered();
-    List<LogEntry> entries = after(found.lastIndex(), folder);
-    storage.append(found.hardState(), Entries.of(entries));
+    Entries entries = after(found.lastIndex(), folder);
+    storage.append(found.hardState(), entries);
     storage.ticket(StateRecord.NO_TICKET);
     return new RecoveredLog(found.hardState(), found.baseIndex(), found.baseTerm(), storage.lastIndex(),
       termRuns(found.termRuns(), entries), Stream.concat(found.configurations().stream(),

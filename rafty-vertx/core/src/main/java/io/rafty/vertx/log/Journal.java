@@ -4,11 +4,10 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.spi.EntryType;
+import io.rafty.vertx.entries.EntryWriter;
+import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
-import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.WorkerExecutor;
@@ -275,7 +274,7 @@ public final class Journal {
 
   /** Makes records durable, and returns the checkpoints that have become due. */
   private List<Runnable> write(Storage storage, List<Request> batch) throws IOException {
-    List<LogEntry> entries = new ArrayList<>(batch.size());
+    List<Payload> entries = new ArrayList<>(batch.size());
     for (Request request : batch) {
       JournalRecord record = request.record;
       long before = storage.lastIndex() + entries.size();
@@ -285,10 +284,10 @@ public final class Journal {
         tickets.remove(record.ticket());
         asked.remove(record.ticket());
       }
-      entries.add(new LogEntry(before + 1, TERM, EntryType.COMMAND, record.bytes()));
+      entries.add(Payload.of(record.bytes()));
       written += record.weight();
     }
-    storage.append(STATE, Entries.of(entries));
+    storage.append(STATE, EntryWriter.commands(storage.lastIndex() + 1, TERM, entries));
     oldestNeeded = oldest().map(Beginning::position).orElse(written);
     if (oldestNeeded - compacted >= limit / SEGMENTS) {
       compact(storage);

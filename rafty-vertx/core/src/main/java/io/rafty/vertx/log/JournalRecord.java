@@ -1,12 +1,11 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.UnknownFormatException;
-import io.rafty.vertx.spi.EntryType;
-import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * One record of a {@link Journal}: format (1 byte), kind (1), ticket (8), and what the kind says. A record stays
@@ -23,42 +22,45 @@ record JournalRecord(Buffer bytes) {
     END
   }
 
+  private static final Kind[] KINDS = Kind.values();
   private static final byte FORMAT = 1;
   private static final int TICKET_AT = 2;
   private static final int HEADER = 10;
-  private static final int TYPE_AT = 8;
   private static final int LENGTH_AT = 9;
   private static final int ENTRY_HEADER = 13;
   /** Covers the objects around the bytes in memory, and the frame around them on the disk. */
   private static final int OVERHEAD = 128;
-  private static final List<EntryType> TYPES = List.of(EntryType.values());
 
   static JournalRecord begin(long ticket, String owner) {
-    return new JournalRecord(Buffer.buffer(header(Kind.BEGIN, ticket, 0).array()).appendString(owner));
+    return new JournalRecord(Buffer.buffer(header(Kind.BEGIN, ticket).array()).appendString(owner));
   }
 
   static JournalRecord end(long ticket) {
-    return new JournalRecord(Buffer.buffer(header(Kind.END, ticket, 0).array()));
+    return new JournalRecord(Buffer.buffer(header(Kind.END, ticket).array()));
   }
 
-  /** Encodes contiguous entries, at least one. */
-  static JournalRecord of(long ticket, List<LogEntry> entries) {
-    int size = Long.BYTES;
-    for (LogEntry entry : entries) {
-      size += ENTRY_HEADER + entry.data().length();
+  /** Encodes contiguous entries, at least one. An entry is as in its run, but without its index. */
+  static JournalRecord of(long ticket, Entries entries) {
+    Bytes to = Bytes.allocate((int) (HEADER + entries.encodedBytes() - (entries.size() - 1L) * Long.BYTES));
+    byte[] array = to.array();
+    array[0] = FORMAT;
+    array[1] = (byte) Kind.ENTRIES.ordinal();
+    Bytes.putLong(array, TICKET_AT, ticket);
+    Bytes.putLong(array, HEADER, entries.firstIndex());
+    int at = HEADER + Long.BYTES;
+    for (int i = 0; i < entries.runs(); i++) {
+      EntryRun run = entries.run(i);
+      for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
+        int length = ENTRY_HEADER + run.length(index);
+        System.arraycopy(run.bytes().array(), run.start(index) + Long.BYTES, array, at, length);
+        at += length;
+      }
     }
-    ByteBuffer to = header(Kind.ENTRIES, ticket, size).putLong(entries.get(0).index());
-    for (LogEntry entry : entries) {
-      int length = entry.data().length();
-      to.putLong(entry.term()).put((byte) entry.type().ordinal()).putInt(length);
-      entry.data().getBytes(0, length, to.array(), to.position());
-      to.position(to.position() + length);
-    }
-    return new JournalRecord(Buffer.buffer(to.array()));
+    return new JournalRecord(to.buffer());
   }
 
-  private static ByteBuffer header(Kind kind, long ticket, int more) {
-    return ByteBuffer.allocate(HEADER + more).put(FORMAT).put((byte) kind.ordinal()).putLong(ticket);
+  private static ByteBuffer header(Kind kind, long ticket) {
+    return ByteBuffer.allocate(HEADER).put(FORMAT).put((byte) kind.ordinal()).putLong(ticket);
   }
 
   /** A record from a file whose checksum was right. */
@@ -70,7 +72,7 @@ record JournalRecord(Buffer bytes) {
   }
 
   Kind kind() {
-    return Kind.values()[bytes.getByte(1)];
+    return KINDS[bytes.getByte(1)];
   }
 
   long ticket() {
@@ -90,15 +92,22 @@ record JournalRecord(Buffer bytes) {
     return bytes.getLong(HEADER);
   }
 
-  List<LogEntry> entries() {
-    List<LogEntry> entries = new ArrayList<>();
-    long index = firstIndex();
-    for (int at = HEADER + Long.BYTES; at < bytes.length(); index++) {
-      int end = at + ENTRY_HEADER + bytes.getInt(at + LENGTH_AT);
-      entries.add(new LogEntry(index, bytes.getLong(at), TYPES.get(bytes.getByte(at + TYPE_AT)),
-        bytes.slice(at + ENTRY_HEADER, end)));
-      at = end;
+  Entries entries() {
+    Bytes from = Bytes.of(bytes);
+    int first = from.start() + HEADER + Long.BYTES;
+    int count = 0;
+    for (int at = first; at < from.end(); count++) {
+      at += ENTRY_HEADER + Bytes.intAt(from.array(), at + LENGTH_AT);
     }
-    return entries;
+    Bytes to = Bytes.allocate(from.end() - first + count * Long.BYTES);
+    long index = firstIndex();
+    for (int at = first, end = 0; at < from.end(); index++) {
+      int length = ENTRY_HEADER + Bytes.intAt(from.array(), at + LENGTH_AT);
+      Bytes.putLong(to.array(), end, index);
+      System.arraycopy(from.array(), at, to.array(), end + Long.BYTES, length);
+      at += length;
+      end += Long.BYTES + length;
+    }
+    return Entries.read(to, 0, count);
   }
 }

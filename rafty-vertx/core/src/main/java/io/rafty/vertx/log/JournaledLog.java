@@ -6,10 +6,10 @@ import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -124,13 +124,13 @@ final class JournaledLog implements Log {
     return sharedAppends >= BUSY_APPENDS && journal.works() && journal.hasRoom();
   }
 
-  private Future<?> toJournal(List<LogEntry> entries) {
+  private Future<?> toJournal(Entries entries) {
     Backlog own = backlog.orElseThrow();
     JournalRecord record = JournalRecord.of(own.ticket(), entries);
     return journal.add(record).map(durable -> own.records().add(record));
   }
 
-  private Future<?> toFiles(HardState next, List<LogEntry> entries) {
+  private Future<?> toFiles(HardState next, Entries entries) {
     return files.change(storage -> {
       flush(storage, next, entries);
       return true;
@@ -138,11 +138,8 @@ final class JournaledLog implements Log {
   }
 
   /** Appends the backlog and further entries to the group's files. */
-  private void flush(Storage storage, HardState next, List<LogEntry> further) throws IOException {
-    List<LogEntry> entries = new ArrayList<>();
-    backlog.ifPresent(own -> entries.addAll(own.after(storage.lastIndex(), disk)));
-    entries.addAll(further);
-    storage.append(next, Entries.of(entries));
+  private void flush(Storage storage, HardState next, Entries further) throws IOException {
+    storage.append(next, backlog.map(own -> own.after(storage.lastIndex(), disk).then(further)).orElse(further));
     backlog.ifPresent(own -> own.records().clear());
   }
 
@@ -163,7 +160,7 @@ final class JournaledLog implements Log {
 
   private Future<Void> switchTo(Optional<Backlog> next) {
     return files.change(storage -> {
-      flush(storage, hardState, List.of());
+      flush(storage, hardState, Entries.NONE);
       storage.ticket(next.map(Backlog::ticket).orElse(StateRecord.NO_TICKET));
       return true;
     }).compose(switched -> {
@@ -219,15 +216,61 @@ final class JournaledLog implements Log {
 
   /** Runs an operation whose failure is final. */
   private <T> Future<T> change(Supplier<Future<T>> operation) {
-    return inTurn(() -> failure.isPresent() ? Future.failedFuture(failure.get())
-      : Future.succeededFuture().compose(now -> operation.get())
-        .recover(cause -> end(cause).transform(ended -> Future.failedFuture(cause))));
+    return new Operation<>(operation, true).queue();
   }
 
   private <T> Future<T> inTurn(Supplier<Future<T>> operation) {
-    Promise<T> result = Promise.promise();
-    // without the result, which would keep the entries of a read in memory
-    lastOperation.getAndSet(result.future().mapEmpty()).transform(before -> operation.get()).onComplete(result);
-    return result.future();
+    return new Operation<>(operation, false).queue();
+  }
+
+  /** An operation that begins when the one before it has ended. */
+  private final class Operation<T> implements Completable<T> {
+
+    private final Supplier<Future<T>> work;
+    private final boolean changes;
+    /** Without the result, which would keep the entries of a read in memory. */
+    private final Promise<Void> ended = Promise.promise();
+    private final Promise<T> result = Promise.promise();
+
+    private Operation(Supplier<Future<T>> work, boolean changes) {
+      this.work = work;
+      this.changes = changes;
+    }
+
+    private Future<T> queue() {
+      Future<?> before = lastOperation.getAndSet(ended.future());
+      if (before.isComplete()) {
+        begin();
+      } else {
+        before.onComplete(over -> begin());
+      }
+      return result.future();
+    }
+
+    private void begin() {
+      if (changes && failure.isPresent()) {
+        finish(null, failure.get());
+        return;
+      }
+      try {
+        work.get().onComplete(this);
+      } catch (RuntimeException | Error e) {
+        complete(null, e);
+      }
+    }
+
+    @Override
+    public void complete(T value, Throwable cause) {
+      if (cause != null && changes) {
+        end(cause).onComplete(over -> finish(null, cause));
+      } else {
+        finish(value, cause);
+      }
+    }
+
+    private void finish(T value, Throwable cause) {
+      ended.complete();
+      result.complete(value, cause);
+    }
   }
 }

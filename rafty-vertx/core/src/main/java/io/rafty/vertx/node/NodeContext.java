@@ -6,10 +6,12 @@ import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all features of a node share, and the only way onto its thread. Whatever a log, peer or state machine of the
@@ -142,15 +144,18 @@ public final class NodeContext {
 
   /** Handles an answer on the node's thread. */
   public <T> void back(Future<T> answer, Consumer<T> success, Consumer<Throwable> failure) {
-    answer.onComplete(result -> {
-      Runnable handle = result.succeeded() ? () -> success.accept(result.result())
-        : () -> failure.accept(result.cause());
-      if (env.inContext()) {
-        run(handle);
+    back(answer, (result, cause) -> {
+      if (cause == null) {
+        success.accept(result);
       } else {
-        later(handle);
+        failure.accept(cause);
       }
     });
+  }
+
+  /** The same with one handler. */
+  public <T> void back(Future<T> answer, Completable<T> handler) {
+    answer.onComplete(new Back<>(handler));
   }
 
   private void run(Runnable task) {
@@ -161,6 +166,40 @@ public final class NodeContext {
       task.run();
     } catch (RuntimeException | Error e) {
       broken.accept(e);
+    }
+  }
+
+  /** An answer on its way to the node's thread. Each message and each write has one, so it is a single object. */
+  private final class Back<T> implements Completable<T>, Runnable {
+
+    private final Completable<T> handler;
+    private @Nullable T result;
+    private @Nullable Throwable failure;
+
+    private Back(Completable<T> handler) {
+      this.handler = handler;
+    }
+
+    @Override
+    public void complete(@Nullable T value, @Nullable Throwable cause) {
+      result = value;
+      failure = cause;
+      if (env.inContext()) {
+        run();
+      } else {
+        env.execute(this);
+      }
+    }
+
+    @Override
+    public void run() {
+      try {
+        if (!closed) {
+          handler.complete(result, failure);
+        }
+      } catch (RuntimeException | Error e) {
+        broken.accept(e);
+      }
     }
   }
 }

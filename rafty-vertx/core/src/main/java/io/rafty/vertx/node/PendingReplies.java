@@ -84,7 +84,9 @@ public final class PendingReplies implements Feature {
 
   @Override
   public void turn(Ready ready) {
-    ready.replies().forEach(reply -> calls.remove(reply.call()).end(reply));
+    for (int i = 0; i < ready.replies().size(); i++) {
+      calls.remove(ready.replies().get(i).call()).end(ready.replies().get(i));
+    }
   }
 
   /** The node stops: all open calls fail with an unknown outcome. */

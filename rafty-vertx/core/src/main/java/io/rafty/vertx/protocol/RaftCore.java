@@ -79,7 +79,8 @@ public final class RaftCore {
 
   /** The latest time at which {@link #tick} must be called. */
   public long deadline() {
-    return Math.min(leadership.map(Leadership::deadline).orElse(electionTimer.deadline()), members.deadline());
+    return Math.min(leadership.isPresent() ? leadership.get().deadline() : electionTimer.deadline(),
+      members.deadline());
   }
 
   /** Time has passed. */
@@ -253,8 +254,8 @@ public final class RaftCore {
   public void answered(long now, Ready.SendAppend sent, AppendEntriesResponse response) {
     replica.now(now);
     members.settled(sent.message());
-    if (screening.believes(sent.message().to(), response.term())) {
-      leadership.ifPresent(leader -> leader.answered(sent, response));
+    if (screening.believes(sent.message().to(), response.term()) && leadership.isPresent()) {
+      leadership.get().answered(sent, response);
     }
     replica.checkInvariants();
   }
@@ -396,7 +397,7 @@ public final class RaftCore {
 
   /** The lowest match index of the live followers, if this server leads: the log should keep all later entries. */
   public long laggard() {
-    return leadership.map(Leadership::laggard).orElse(Long.MAX_VALUE);
+    return leadership.isPresent() ? leadership.get().laggard() : Long.MAX_VALUE;
   }
 
   /** The last entry that may be applied: committed, and durable on this server. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.quorum;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -33,9 +34,9 @@ public final class Quorum {
 
   /** The highest index that a quorum of the voters has reached. */
   public static long reached(Configuration configuration, ToLongFunction<String> index) {
-    long reached = majorityReached(configuration.voters(), index);
+    long reached = majorityReached(configuration.members(), false, index);
     return configuration.joint()
-      ? Math.min(reached, majorityReached(configuration.outgoingVoters(), index)) : reached;
+      ? Math.min(reached, majorityReached(configuration.outgoing(), true, index)) : reached;
   }
 
   private static int spare(List<String> voters, Predicate<String> condition) {
@@ -48,15 +49,16 @@ public final class Quorum {
     return agreeing - majority(voters.size());
   }
 
-  private static long majorityReached(List<String> voters, ToLongFunction<String> index) {
-    if (voters.isEmpty()) {
-      return 0;
+  private static long majorityReached(List<Member> members, boolean allVote, ToLongFunction<String> index) {
+    long[] all = new long[members.size()];
+    int voters = 0;
+    for (int i = 0; i < all.length; i++) {
+      if (allVote || members.get(i).role().votes()) {
+        all[voters++] = index.applyAsLong(members.get(i).id());
+      }
     }
-    long[] reached = new long[voters.size()];
-    for (int i = 0; i < reached.length; i++) {
-      reached[i] = index.applyAsLong(voters.get(i));
-    }
+    long[] reached = voters == all.length ? all : Arrays.copyOf(all, voters);
     Arrays.sort(reached);
-    return reached[reached.length - majority(reached.length)];
+    return voters == 0 ? 0 : reached[reached.length - majority(reached.length)];
   }
 }

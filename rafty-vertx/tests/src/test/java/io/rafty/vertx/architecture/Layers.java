@@ -38,7 +38,7 @@ final class Layers {
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),
-    new Row(".quorum.*", ".Configuration java.util.."),
+    new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),
     new Row(".session.*", BASE + ".divergence.*"),

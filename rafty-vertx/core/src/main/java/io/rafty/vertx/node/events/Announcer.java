@@ -6,6 +6,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.Role;
 import io.vertx.core.Handler;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -107,6 +108,6 @@ public final class Announcer {
   private static boolean differs(NodeState state, NodeState before) {
     return state.role() != before.role() || state.term() != before.term() || state.running() != before.running()
       || !state.leaderId().equals(before.leaderId()) || !state.note().equals(before.note())
-      || !state.configuration().equals(before.configuration());
+      || !Objects.equals(state.configuration(), before.configuration());
   }
 }

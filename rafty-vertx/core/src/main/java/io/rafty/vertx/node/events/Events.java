@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Supplier;
@@ -83,7 +84,7 @@ public final class Events implements Feature {
     announcer.publish(state);
     if (state.role() != was.role() || state.term() != was.term()) {
       know(Stream.empty());
-    } else if (!marks.isEmpty() && !state.configuration().equals(was.configuration())) {
+    } else if (!marks.isEmpty() && !Objects.equals(state.configuration(), was.configuration())) {
       know(state.configuration().everybody().stream().map(Member::id));
     }
   }

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.events;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.spi.LogEntry;
@@ -27,6 +28,8 @@ public final class Instrumentation {
 
   private static final List<String> OPERATIONS = Stream.of(RequestKind.values())
     .map(kind -> "rafty." + kind.name().toLowerCase(Locale.ROOT)).toList();
+
+  private static final long UNTIMED = Long.MIN_VALUE;
 
   private final Env env;
   private final Supplier<Map<String, String>> tags;
@@ -57,31 +60,25 @@ public final class Instrumentation {
     return measurements != RaftMeasurements.NONE;
   }
 
-  /** Wraps {@code then}, which runs once these entries are durable, to measure the write that is about to begin. */
-  public <T> Consumer<T> writing(List<LogEntry> entries, Consumer<T> then) {
-    if (!on()) {
-      return then;
-    }
-    long began = env.nanos();
-    return durable -> {
-      long nanos = env.nanos() - began;
-      long bytes = entries.stream().mapToLong(LogEntry::size).sum();
-      tell(to -> to.logWritten(entries.size(), bytes, nanos));
-      then.accept(durable);
-    };
+  /** The time at which a write or a message begins, to be passed to {@link #written} or {@link #answered}. */
+  public long begin() {
+    return on() ? env.nanos() : UNTIMED;
   }
 
-  /** Wraps {@code then}, which runs once a member has answered, to measure the message that is about to be sent. */
-  public <T> Consumer<T> asking(String memberId, int entries, Consumer<T> then) {
-    if (!on()) {
-      return then;
+  /** Entries are durable. */
+  public void written(List<LogEntry> entries, long began) {
+    if (began != UNTIMED) {
+      long nanos = env.nanos() - began;
+      tell(to -> to.logWritten(entries.size(), Entries.of(entries).bytes(), nanos));
     }
-    long began = env.nanos();
-    return answer -> {
+  }
+
+  /** A member has answered a message with so many entries. */
+  public void answered(String memberId, int entries, long began) {
+    if (began != UNTIMED) {
       long nanos = env.nanos() - began;
       tell(to -> to.peerAnswered(memberId, entries, nanos));
-      then.accept(answer);
-    };
+    }
   }
 
   /** Begins the span of a request, on the caller's thread. */

@@ -357,8 +357,18 @@ public final class LocalNode implements RaftNode {
 
   /** Runs work on the thread of a running node, from any thread. */
   <T> Future<T> running(Function<NodeLoop, Future<T>> work) {
-    return enter(() -> lifecycle == Lifecycle.RUNNING ? work.apply(loop.orElseThrow())
-      : Future.failedFuture(notRunning()));
+    if (!env.callsAtOnce()) {
+      return env.call(() -> whileRunning(work));
+    }
+    return whileRunning(work);
+  }
+
+  private <T> Future<T> whileRunning(Function<NodeLoop, Future<T>> work) {
+    try {
+      return lifecycle == Lifecycle.RUNNING ? work.apply(loop.orElseThrow()) : Future.failedFuture(notRunning());
+    } catch (RuntimeException | Error e) {
+      return failed(e);
+    }
   }
 
   /** The same for a request of the application, which is observed from call to answer. */
@@ -413,12 +423,17 @@ public final class LocalNode implements RaftNode {
   private <T> Future<T> guarded(Supplier<Future<T>> work) {
     try {
       return work.get();
-    } catch (RejectedException e) {
-      return Future.failedFuture(e);
     } catch (RuntimeException | Error e) {
-      fail(e);
-      return Future.failedFuture(e);
+      return failed(e);
     }
+  }
+
+  /** Anything but a rejection is a bug of the node. */
+  private <T> Future<T> failed(Throwable thrown) {
+    if (!(thrown instanceof RejectedException)) {
+      fail(thrown);
+    }
+    return Future.failedFuture(thrown);
   }
 
   /** The application's requests to one of the node's state machines, passed to the node's thread. */

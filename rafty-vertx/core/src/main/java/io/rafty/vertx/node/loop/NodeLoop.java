@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -34,7 +35,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A running node. Each input goes to the protocol at once, and schedules a turn if none is pending; the turn carries
@@ -58,6 +59,7 @@ final class NodeLoop {
   private final Farewell farewell;
   /** In the order of a turn: messages leave before the disk is asked, and events tell of all that has happened. */
   private final Feature[] features;
+  private final Supplier<NodeVitals> vitals = this::vitals;
   private long alarm = Long.MAX_VALUE;
   private Env.Timer timer = () -> { };
 
@@ -101,7 +103,7 @@ final class NodeLoop {
     for (Feature feature : features) {
       feature.turn(ready);
     }
-    instrumentation.turned(this::vitals);
+    instrumentation.turned(vitals);
     rearm();
   }
 
@@ -143,23 +145,33 @@ final class NodeLoop {
 
   /** The log's share of a turn. */
   private void store(Ready ready) {
-    ready.write().ifPresent(this::write);
-    ready.fetches().forEach(this::fetch);
+    if (ready.write().isPresent()) {
+      write(ready.write().get());
+    }
+    for (int i = 0; i < ready.fetches().size(); i++) {
+      fetch(ready.fetches().get(i));
+    }
   }
 
   private void write(Ready.Write write) {
     Log log = context.log();
-    Consumer<Void> done = instrumentation.writing(write.entries(), durable -> {
+    long began = instrumentation.begin();
+    Future<Void> written = NodeContext.safely(() -> write.reset().isEmpty()
+      ? log.append(write.hardState(), write.entries())
+      : log.compact(write.reset().get().lastIncludedIndex(), write.reset().get().lastIncludedTerm())
+        .compose(replaced -> log.append(write.hardState(), write.entries())));
+    applier.writesTakeTime(!written.isComplete());
+    context.back(written, (durable, failure) -> {
+      if (failure != null) {
+        throw new NodeFailedException("the log failed: " + failure.getMessage(), failure);
+      }
+      instrumentation.written(write.entries(), began);
       core.persisted(env.now());
-      write.reset().ifPresent(applier::restore);
+      if (write.reset().isPresent()) {
+        applier.restore(write.reset().get());
+      }
       context.wake();
     });
-    Future<Void> written = NodeContext.safely(() -> write.reset()
-      .map(meta -> log.compact(meta.lastIncludedIndex(), meta.lastIncludedTerm())
-        .compose(replaced -> log.append(write.hardState(), write.entries())))
-      .orElseGet(() -> log.append(write.hardState(), write.entries())));
-    applier.writesTakeTime(!written.isComplete());
-    context.demand(() -> written, done, "the log failed");
   }
 
   private void fetch(Ready.Fetch fetch) {

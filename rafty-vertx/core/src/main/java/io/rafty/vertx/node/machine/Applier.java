@@ -149,18 +149,18 @@ public final class Applier implements Feature {
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
     if (context.machines().isAheadOf(core.lastApplied())
-      || !pausesFor(snapshots.consider(appliedBytes), this::applyBatch)) {
-      pausesFor(digests.takeIfIdle(appliedTo), this::applyBatch);
+      || !pausesFor(snapshots.consider(appliedBytes))) {
+      pausesFor(digests.takeIfIdle(appliedTo));
     }
   }
 
-  /** Returns true if the next command must wait for {@code work}; {@code then} follows it. */
-  private boolean pausesFor(Future<?> work, Runnable then) {
+  /** Returns true if the next command must wait for {@code work}. */
+  private boolean pausesFor(Future<?> work) {
     if (work.isComplete()) {
       return false;
     }
     busy = true;
-    context.back(work, done -> then.run(), failed -> then.run());
+    context.back(work, (done, failed) -> applyBatch());
     return true;
   }
 

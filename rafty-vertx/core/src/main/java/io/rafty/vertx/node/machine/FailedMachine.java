@@ -84,6 +84,9 @@ final class FailedMachine {
 
   /** Called once a turn. An operator's decision to skip an entry may require this node to stop. */
   void settle() {
+    if (state.passedOver().isEmpty()) {
+      return;
+    }
     for (long skipped : state.passedOver()) {
       if (state.failedAt() == 0 && isStored(skipped)) {
         ending = true;

@@ -54,7 +54,8 @@ public final class PeerCache {
 
   /** The peer at an address. Exceptions of the provider are passed on. */
   public Peer at(String address, long now) {
-    Connection connection = connections.computeIfAbsent(address, key -> {
+    Connection known = connections.get(address);
+    Connection connection = known != null ? known : connections.computeIfAbsent(address, key -> {
       Connection made = new Connection(provider.connect(key));
       made.peer.onFailing(why -> {
         made.trouble = why;

@@ -5,7 +5,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -104,7 +103,9 @@ public final class Peers implements Feature {
 
   @Override
   public void turn(Ready ready) {
-    ready.sends().forEach(this::send);
+    for (int i = 0; i < ready.sends().size(); i++) {
+      send(ready.sends().get(i));
+    }
   }
 
   private void send(Ready.Send message) {
@@ -124,28 +125,37 @@ public final class Peers implements Feature {
   /** A late answer counts like any other. */
   private void append(Ready.SendAppend append) {
     int entries = append.message().entries().size();
-    Runnable lost = () -> {
-      core.lost(env.now(), append);
-      context.wake();
-    };
-    Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), lost)) : Optional.empty();
-    Consumer<AppendEntriesResponse> answered = instrumentation.asking(append.to(), entries,
-      response -> core.answered(env.now(), append, response));
-    context.ask(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message()), response -> {
-      timed.ifPresent(messages::end);
-      answered.accept(response);
-      context.wake();
-    }, failure -> {
-      Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
-      if (reason == Reason.FOREIGN_CLUSTER) {
-        invite(append.address());
-      } else if (reason == Reason.OVERLOADED) {
-        core.overloaded(append);
-      }
-      if (timed.map(messages::end).orElse(true)) {
-        lost.run();
-      }
-    });
+    Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), () -> lost(append)))
+      : Optional.empty();
+    long began = instrumentation.begin();
+    context.back(NodeContext.safely(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message())),
+      (response, failure) -> {
+        boolean inTime = timed.isEmpty() || messages.end(timed.get());
+        if (failure != null) {
+          failed(append, failure, inTime);
+          return;
+        }
+        instrumentation.answered(append.to(), entries, began);
+        core.answered(env.now(), append, response);
+        context.wake();
+      });
+  }
+
+  private void failed(Ready.SendAppend append, Throwable failure, boolean inTime) {
+    Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
+    if (reason == Reason.FOREIGN_CLUSTER) {
+      invite(append.address());
+    } else if (reason == Reason.OVERLOADED) {
+      core.overloaded(append);
+    }
+    if (inTime) {
+      lost(append);
+    }
+  }
+
+  private void lost(Ready.SendAppend append) {
+    core.lost(env.now(), append);
+    context.wake();
   }
 
   /**

@@ -138,7 +138,9 @@ public final class Snapshots implements Feature {
 
   @Override
   public void turn(Ready ready) {
-    ready.installs().forEach(sender::install);
+    for (int i = 0; i < ready.installs().size(); i++) {
+      sender.install(ready.installs().get(i));
+    }
   }
 
   @Override

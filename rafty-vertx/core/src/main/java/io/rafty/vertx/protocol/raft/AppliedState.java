@@ -113,8 +113,11 @@ public final class AppliedState {
   /** Every entry up to {@code index} was applied, or skipped as decided. */
   public void appliedTo(long index) {
     Invariant.check(index > lastApplied, "entries are applied in order", index, lastApplied);
-    passedOver().stream().filter(skipped -> skipped > lastApplied && skipped <= index && !restored(skipped))
-      .forEach(lacking::add);
+    for (long skipped : passedOver()) {
+      if (skipped > lastApplied && skipped <= index && !restored(skipped)) {
+        lacking.add(skipped);
+      }
+    }
     lastApplied = index;
     replica.membership().applied(index);
     replica.checkInvariants();

@@ -88,7 +88,8 @@ public final class Handover {
    * Answers the operator's request once its outcome is decided. Called at the end of each turn, on leaders and others.
    */
   public void settle(Optional<Leadership> leadership) {
-    request.ifPresent(pending -> {
+    if (request.isPresent()) {
+      Request pending = request.get();
       boolean leads = leadership.isPresent() && replica.term() == pending.term();
       if (leads && !leadership.get().transferring()) {
         fail(pending, "server '" + pending.target() + "' did not take over in time, and '" + replica.selfId()
@@ -99,7 +100,7 @@ public final class Handover {
       } else if (!leads && (!replica.leaderId().isEmpty() || replica.now() >= pending.deadline())) {
         fail(pending, "leadership was given up, but server '" + pending.target() + "' did not take over");
       }
-    });
+    }
   }
 
   private void fail(Request pending, String why) {

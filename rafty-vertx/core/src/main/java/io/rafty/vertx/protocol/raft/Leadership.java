@@ -12,6 +12,7 @@ import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -216,8 +217,11 @@ public final class Leadership {
 
   /** What this leader knows about the other members. */
   public List<NodeVitals.Follower> describe() {
-    return followers.all().stream().map(follower ->
-      follower.describe(follower.server().name(), replica.recent(began) || heardRecently(follower))).toList();
+    List<NodeVitals.Follower> all = new ArrayList<>();
+    for (Progress follower : followers.all()) {
+      all.add(follower.describe(follower.server().name(), replica.recent(began) || heardRecently(follower)));
+    }
+    return List.copyOf(all);
   }
 
   public boolean heardRecently(String id) {
@@ -333,9 +337,9 @@ public final class Leadership {
   }
 
   public long matchIndex(String id) {
+    Optional<Progress> follower = progress(id);
     return id.equals(replica.selfId())
-      ? replica.log().durableIndex()
-      : progress(id).map(Progress::matchIndex).orElse(0L);
+      ? replica.log().durableIndex() : follower.isPresent() ? follower.get().matchIndex() : 0;
   }
 
   private void followConfiguration() {
@@ -371,7 +375,7 @@ public final class Leadership {
     }
     boolean due = quiescence.dueAfter(follower.lastSent()) <= dueBy || follower.mustBeCalled()
       || (follower.awaitsNotice(replica.commitIndex()) && replica.now() >= notice.due());
-    boolean ripe = transfer.filter(under -> under.ripe(member.id(), follower)).isPresent();
+    boolean ripe = transfer.isPresent() && transfer.get().ripe(member.id(), follower);
     if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
       send(member, follower, follower.heartbeatAfter(replica.now()), Entries.NONE);
       if (follower.bytes().asks(replica.now())) {
@@ -418,7 +422,7 @@ public final class Leadership {
 
   private void send(Member member, Progress follower, long after, Entries entries) {
     long prevLogIndex = Math.max(after, replica.log().baseIndex());
-    boolean timeoutNow = entries.isEmpty() && transfer.filter(under -> under.tell(member.id(), follower)).isPresent();
+    boolean timeoutNow = entries.isEmpty() && transfer.isPresent() && transfer.get().tell(member.id(), follower);
     follower.told(Math.min(replica.commitIndex(), prevLogIndex + entries.size()));
     long commit = replica.membership().commitFor(prevLogIndex + entries.size(), replica.commitIndex());
     replica.send(new Ready.SendAppend(reads.round(), replica.membership().addressOf(member),

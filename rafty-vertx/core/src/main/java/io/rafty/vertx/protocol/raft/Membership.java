@@ -20,7 +20,8 @@ import java.util.TreeMap;
  */
 public final class Membership {
 
-  private record Placed(long index, Configuration configuration, Configuration electorate, List<Member> others) {
+  private record Placed(long index, Configuration configuration, Configuration electorate, List<Member> others,
+    Optional<Member> voting) {
   }
 
   private final String selfId;
@@ -75,6 +76,12 @@ public final class Membership {
   /** The index of the configuration in force, 0 if there is none. */
   public long index() {
     return placed.isEmpty() ? 0 : latest().index();
+  }
+
+  /** True if this server, in the given incarnation, votes in the configuration in force. Each turn asks. */
+  boolean isVoter(ServerId self) {
+    Optional<Member> voting = placed.isEmpty() ? Optional.empty() : latest().voting();
+    return voting.isPresent() && voting.get().incarnation() == self.incarnation();
   }
 
   /** True if a server was a voter before the latest change. */
@@ -142,7 +149,8 @@ public final class Membership {
     Configuration electorate = voters.size() == configuration.members().size() ? configuration
       : new Configuration(configuration.clusterId(), voters, configuration.outgoing(), List.of(), List.of());
     placed.add(new Placed(index, configuration, electorate,
-      configuration.everybody().stream().filter(member -> !member.id().equals(selfId)).toList()));
+      configuration.everybody().stream().filter(member -> !member.id().equals(selfId)).toList(),
+      configuration.member(selfId).filter(self -> configuration.isVoter(selfId))));
     listSkipped(index, configuration);
     metAt.entrySet().removeIf(met -> configuration.member(met.getKey())
       .filter(member -> !member.address().equals(met.getValue())).isEmpty());

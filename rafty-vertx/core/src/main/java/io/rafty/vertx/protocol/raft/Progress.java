@@ -76,8 +76,13 @@ public final class Progress {
 
   /** Describes the follower for operators. */
   NodeVitals.Follower describe(String id, boolean alive) {
-    return new NodeVitals.Follower(id, matchIndex, alive, inFlight.stream().mapToInt(Sent::entries).sum(),
-      inFlight.stream().mapToLong(sent -> sent.flight().bytes()).sum());
+    int entries = 0;
+    long size = 0;
+    for (Sent sent : inFlight) {
+      entries += sent.entries();
+      size += sent.flight().bytes();
+    }
+    return new NodeVitals.Follower(id, matchIndex, alive, entries, size);
   }
 
   boolean probing() {

@@ -264,7 +264,7 @@ public final class Replica {
   }
 
   private boolean votes() {
-    return member(self()).isPresent() && configuration().isVoter(selfId());
+    return membership.isVoter(self());
   }
 
   boolean diskSilentFor(long millis) {
@@ -341,7 +341,9 @@ public final class Replica {
 
   /** Sends a reply once the current hard state, and the log up to {@code index}, are durable. */
   public void replyWhenDurable(long index, Ready.Reply reply) {
-    writes.gate(index, reply).ifPresent(replies::add);
+    if (writes.gate(index, reply).isPresent()) {
+      replies.add(reply);
+    }
   }
 
   public void refuse(long call, RejectedException.Reason reason, String message) {
@@ -368,15 +370,19 @@ public final class Replica {
    * @param laggard the last entry that all live followers have
    */
   public Ready drain(long laggard) {
-    Ready ready = new Ready(writes.next(now), new ArrayList<>(sends), new ArrayList<>(replies),
-      new ArrayList<>(fetches), new ArrayList<>(installs));
-    sends.clear();
-    replies.clear();
-    fetches.clear();
-    installs.clear();
+    Ready ready = new Ready(writes.next(now), take(sends), take(replies), take(fetches), take(installs));
     membership.turnEnded();
     log.trim(commitIndex, Math.min(applied.lastApplied(), laggard));
     return ready;
+  }
+
+  private static <T> List<T> take(List<T> output) {
+    if (output.isEmpty()) {
+      return List.of();
+    }
+    List<T> taken = List.copyOf(output);
+    output.clear();
+    return taken;
   }
 
   /** Describes the state of this server. */

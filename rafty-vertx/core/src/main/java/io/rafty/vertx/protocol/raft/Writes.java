@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -49,7 +50,7 @@ public final class Writes {
 
   /** The next write, if there is something to write and no write is outstanding. */
   Optional<Ready.Write> next(long now) {
-    if (outstanding() || (current.equals(durable) && !log.hasUnwritten())) {
+    if (outstanding() || (Objects.equals(current, durable) && !log.hasUnwritten())) {
       return Optional.empty();
     }
     started++;
@@ -79,7 +80,7 @@ public final class Writes {
    */
   Optional<Ready.Reply> gate(long index, Ready.Reply reply) {
     long write = 0;
-    if (!current.equals(durable)) {
+    if (!Objects.equals(current, durable)) {
       write = outstanding() && current.equals(handed) ? started : started + 1;
     }
     if (index > log.durableIndex()) {
