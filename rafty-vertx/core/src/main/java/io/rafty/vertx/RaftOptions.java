@@ -333,7 +333,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Most messages with entries that a leader sends to one follower without waiting for an answer. */
+  /**
+   * Most full messages with entries that a leader sends to one follower without waiting for an answer. Up to 256
+   * smaller ones share the room of these, unless this is 1.
+   */
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;
   }

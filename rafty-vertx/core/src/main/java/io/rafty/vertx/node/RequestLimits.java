@@ -91,6 +91,11 @@ public final class RequestLimits {
     }
   }
 
+  /** True if a request need not be urgent to be admitted. */
+  public boolean hasRoom(Buffer body) {
+    return open() < options.getMaxPendingRequests() && bytes + body.length() <= options.getMaxPendingBytes();
+  }
+
   public int open() {
     return Math.max(open, lingering.getAsInt());
   }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands, from their caller to the protocol and back to their answer. The {@link RequestTable} of a state machine
@@ -39,6 +40,8 @@ import java.util.function.BooleanSupplier;
  * operators take the same way.
  */
 public final class Commands implements Feature, RequestTable.Performer {
+
+  private static final BooleanSupplier NEVER = () -> false;
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -74,7 +77,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   /** Rejects a command for the state machine {@code name}, or returns the table that will take it to the leader. */
   public RequestTable admit(String name, Buffer command) {
     limits.admitToCluster();
-    limits.admit(name, command, new Urgent(machine, name, command));
+    limits.admit(name, command, limits.hasRoom(command) ? NEVER : () -> machine.isUrgent(name, command));
     RequestTable known = tables.get(name);
     return known != null ? known
       : tables.computeIfAbsent(name, added -> new RequestTable(name, context, limits, this));
@@ -82,7 +85,7 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   /** A request of an operator. */
   public Future<Buffer> operate(Kind kind, Buffer body) {
-    limits.admit(body, 0, () -> false);
+    limits.admit(body, 0, NEVER);
     return operations.request(kind, body);
   }
 
@@ -100,11 +103,11 @@ public final class Commands implements Feature, RequestTable.Performer {
       if (!context.machines().canApply(envelope.machine())) {
         throw limits.unknownMachine(envelope.machine());
       }
-      limits.admit(request.body(), Envelope.MAX_OVERHEAD, urgent(envelope));
+      limits.admit(request.body(), Envelope.MAX_OVERHEAD, new Urgency().of(envelope));
       perform(context.now(), envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
     } else {
-      limits.admit(request.body(), 0, () -> false);
+      limits.admit(request.body(), 0, NEVER);
       perform(context.now(), request.kind(), request.body(), request.hops(), outcome);
     }
     return limits.hold(request.body(), outcome.future());
@@ -148,6 +151,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     List<Envelope> admitted = new ArrayList<>(commands.size());
     // callers may act on a rejection at once, so they get it when the log is in order again
     List<Runnable> rejections = new ArrayList<>();
+    Urgency urgency = new Urgency();
     long index = core.lastIndex();
     long waiting = core.uncommittedBytes();
     long time = clusterTime.of(core.term(), now, machine.time());
@@ -159,7 +163,7 @@ public final class Commands implements Feature, RequestTable.Performer {
           rejections.add(() -> command.handler().succeed(refusal.get()));
           continue;
         }
-        admit(now, envelope, admitted.size(), waiting);
+        admit(now, envelope, urgency.of(envelope), admitted.size(), waiting);
       } catch (RejectedException e) {
         rejections.add(() -> command.handler().fail(e));
         continue;
@@ -223,8 +227,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   }
 
   /** Rejects a command behind so many others of its turn, and so many bytes that wait to be committed. */
-  private void admit(long now, Envelope envelope, int before, long waiting) {
-    BooleanSupplier urgent = urgent(envelope);
+  private void admit(long now, Envelope envelope, BooleanSupplier urgent, int before, long waiting) {
     if (core.takesCommands()) {
       overload.admitToMachine(now, core.appliedState().backlog() + before, proposals.deadline(), urgent);
       overload.admitToCommit(now, core.term(), waiting, urgent);
@@ -236,10 +239,6 @@ public final class Commands implements Feature, RequestTable.Performer {
       most += (long) FixedLimits.URGENT_REQUESTS * RequestLimits.URGENT_BYTES;
     }
     core.admit(waiting, most);
-  }
-
-  private BooleanSupplier urgent(Envelope envelope) {
-    return new Urgent(machine, envelope.machine(), envelope.command());
   }
 
   /** The commands that are gathered, or wait in the log. */
@@ -302,12 +301,19 @@ public final class Commands implements Feature, RequestTable.Performer {
     return all;
   }
 
-  /** Asks the state machine only on demand. A lambda would cost a call into the JVM until it is fully compiled. */
-  private record Urgent(SessionMachine machine, String name, Buffer command) implements BooleanSupplier {
+  /** Asks the state machine about one command after the other, and only about those that would be rejected. */
+  private final class Urgency implements BooleanSupplier {
+
+    private @Nullable Envelope envelope;
+
+    private Urgency of(Envelope next) {
+      envelope = next;
+      return this;
+    }
 
     @Override
     public boolean getAsBoolean() {
-      return machine.isUrgent(name, command);
+      return envelope != null && machine.isUrgent(envelope.machine(), envelope.command());
     }
   }
 }

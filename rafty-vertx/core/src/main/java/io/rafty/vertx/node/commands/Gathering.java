@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Collects a leader's commands, so that they enter the log together: as one run, one write, and one message for each
- * follower. They wait for the next turn, and beyond it while the log is busy with a write, for which their answers
+ * follower. They wait for the next turn, and briefly for the end of a write in progress, for which their answers
  * would have to wait anyway. If many groups of the server are busy, they even wait until the earlier entries are
  * committed: load that is spread over many groups otherwise gives each command its own messages and turns, which cost
  * several times as much as the command. To the protocol, a held command is one that arrives later.
@@ -19,6 +19,9 @@ final class Gathering {
 
   /** With fewer leaders at work, it is faster not to wait for a commit. */
   private static final int CROWD = 16;
+
+  /** Behind a longer write, commands go ahead: the followers then store them meanwhile. */
+  private static final int WRITE_MILLIS = 2;
 
   /** So many commands, or bytes, are worth their own messages in a crowd. */
   private static final int ENOUGH_COMMANDS = 64;
@@ -63,7 +66,8 @@ final class Gathering {
     if (busy && busyLeaders.get() >= CROWD) {
       return held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES;
     }
-    return !writing || held.size() >= options.getMaxEntriesPerAppend() || bytes >= options.getMaxBytesPerAppend();
+    return !writing || now - since >= WRITE_MILLIS || held.size() >= options.getMaxEntriesPerAppend()
+      || bytes >= options.getMaxBytesPerAppend();
   }
 
   /** Sets whether this leader waits for a commit. */

@@ -370,7 +370,7 @@ public final class Leadership {
       follower.beginInstall();
       replica.install(installAt(member));
     }
-    while (follower.mayStream() && follower.nextIndex() <= replica.log().lastIndex()) {
+    while (follower.mayStream(replica.now()) && follower.nextIndex() <= replica.log().lastIndex()) {
       stream(member, follower);
     }
     boolean due = quiescence.dueAfter(follower.lastSent()) <= dueBy || follower.mustBeCalled()
@@ -406,7 +406,8 @@ public final class Leadership {
     }
     follower.fetching(false);
     Optional<Member> member = replica.configuration().member(id);
-    if (member.isPresent() && !entries.isEmpty() && follower.mayStream() && follower.nextIndex() == fromIndex) {
+    if (member.isPresent() && !entries.isEmpty() && follower.mayStream(replica.now())
+      && follower.nextIndex() == fromIndex) {
       sendEntries(member.get(), follower, Entries.of(entries).within(messageBytes(follower)));
     }
   }

@@ -22,6 +22,9 @@ public final class Progress {
 
   public static final long NEVER = Long.MIN_VALUE / 2;
 
+  /** However small they are, each message takes memory on both sides, and has room in a connection. */
+  private static final int MOST_MESSAGES = 256;
+
   /** A message with entries that is not answered yet. */
   private record Sent(long upTo, int entries, Window.Flight flight) {
   }
@@ -29,6 +32,9 @@ public final class Progress {
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private final ServerId server;
   private final int window;
+  /** What may be in flight if the window is still to have room for one full message. */
+  private final long sharedEntries;
+  private final long sharedBytes;
   private final Window bytes;
   private long nextIndex;
   private long matchIndex;
@@ -56,6 +62,8 @@ public final class Progress {
   Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing) {
     this.server = server;
     this.window = options.getMaxAppendsInFlight();
+    this.sharedEntries = (window - 1L) * options.getMaxEntriesPerAppend();
+    this.sharedBytes = (window - 1L) * options.getMaxBytesPerAppend();
     this.bytes = new Window(options);
     this.nextIndex = nextIndex;
     this.probing = probing;
@@ -90,8 +98,18 @@ public final class Progress {
   }
 
   /** True if one more message with entries may be sent. */
-  boolean mayStream() {
-    return !probing && !fetching && inFlight.size() < window && bytes.hasRoom();
+  boolean mayStream(long now) {
+    return !probing && !fetching && (inFlight.size() < window || sharesRoom(now)) && bytes.hasRoom();
+  }
+
+  /**
+   * Small messages share the room of full ones, or a long round trip would hold a few commands back. They leave at most
+   * once a millisecond, so that their number lasts for the whole round trip.
+   */
+  private boolean sharesRoom(long now) {
+    long entries = inFlight.getLast().upTo() - inFlight.getFirst().upTo() + inFlight.getFirst().entries();
+    return inFlight.size() < MOST_MESSAGES && now > inFlight.getLast().flight().sentAt() && entries <= sharedEntries
+      && bytes.inFlight() <= sharedBytes;
   }
 
   Window bytes() {
@@ -176,7 +194,7 @@ public final class Progress {
 
   /** True if the follower has committed entries without knowing it, and no entries are on their way. */
   boolean awaitsNotice(long commitIndex) {
-    return toldCommit < Math.min(commitIndex, matchIndex) && inFlight.isEmpty() && mayStream();
+    return toldCommit < Math.min(commitIndex, matchIndex) && inFlight.isEmpty() && !probing && !fetching;
   }
 
   void sentEmpty(Ready.Round round) {

@@ -50,6 +50,11 @@ public final class Window {
     return messages < 2 || bytes < limit;
   }
 
+  /** The bytes of all messages without an answer. */
+  long inFlight() {
+    return bytes;
+  }
+
   /** The size for the next message, if the options allow {@code most}. */
   public int messageBytes(int most) {
     return (int) Math.min(most, limit / PARTS);

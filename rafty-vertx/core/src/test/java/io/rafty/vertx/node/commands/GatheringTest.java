@@ -39,10 +39,10 @@ class GatheringTest {
   }
 
   @Test
-  void aStalledDiskHoldsCommandsForAHeartbeatAtMost() {
+  void aSlowDiskHoldsCommandsOnlyBriefly() {
     hold("a");
-    assertFalse(gathering.isDue(options.getHeartbeatInterval() - 1, WRITING));
-    assertTrue(gathering.isDue(options.getHeartbeatInterval(), WRITING));
+    assertFalse(gathering.isDue(1, WRITING));
+    assertTrue(gathering.isDue(2, WRITING));
   }
 
   @Test
@@ -62,7 +62,8 @@ class GatheringTest {
     busyLeaders.set(100);
     gathering.busy(true);
     hold("a");
-    assertFalse(gathering.isDue(0, !WRITING));
+    assertFalse(gathering.isDue(options.getHeartbeatInterval() - 1, !WRITING));
+    assertTrue(gathering.isDue(options.getHeartbeatInterval(), !WRITING), "but not for ever");
     gathering.busy(false);
     assertTrue(gathering.isDue(0, !WRITING));
     assertEquals(100, busyLeaders.get());

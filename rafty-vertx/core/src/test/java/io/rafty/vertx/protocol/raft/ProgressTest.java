@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ProgressTest {
 
   private final Progress follower = new Progress(CoreBench.server("b"),
-    new RaftOptions().setMaxAppendsInFlight(2), 10, false);
+    new RaftOptions().setMaxAppendsInFlight(2).setMaxEntriesPerAppend(3), 10, false);
 
   /** Sends all entries up to an index, of ten bytes each, that were not sent yet. */
   private void send(long now, long upTo) {
@@ -49,12 +49,22 @@ class ProgressTest {
   @Test
   void entriesAreSentAheadUpToTheWindow() {
     send(1, 12);
-    assertTrue(follower.mayStream());
+    assertTrue(follower.mayStream(2));
     send(1, 15);
-    assertFalse(follower.mayStream(), "two messages are in flight");
+    assertFalse(follower.mayStream(2), "two messages are in flight");
     assertEquals(16, follower.nextIndex());
     follower.matched(12);
-    assertTrue(follower.mayStream(), "one has arrived");
+    assertTrue(follower.mayStream(2), "one has arrived");
+  }
+
+  @Test
+  void smallMessagesShareTheRoomOfFullOnes() {
+    for (long index = 10; index < 14; index++) {
+      assertTrue(follower.mayStream(2), "a full message fits behind " + (index - 10) + " entries");
+      send(1, index);
+      assertEquals(index == 10, follower.mayStream(1), "beyond the window, one a millisecond");
+    }
+    assertFalse(follower.mayStream(2), "a full message would make it seven entries, of six");
   }
 
   @Test
@@ -63,7 +73,7 @@ class ProgressTest {
     send(1, 15);
     follower.matched(15);
     send(2, 16);
-    assertTrue(follower.mayStream());
+    assertTrue(follower.mayStream(2));
     assertEquals(15, follower.matchIndex());
   }
 
@@ -81,12 +91,12 @@ class ProgressTest {
     follower.goBackTo(4);
     assertEquals(4, follower.nextIndex());
     assertTrue(follower.probing());
-    assertFalse(follower.mayStream());
+    assertFalse(follower.mayStream(2));
     assertTrue(follower.mayProbe());
     follower.sentEmpty(new Ready.Round(0, 2));
     assertFalse(follower.mayProbe(), "one probe at a time");
     follower.matched(3);
-    assertTrue(follower.mayStream());
+    assertTrue(follower.mayStream(2));
     assertFalse(follower.probing());
   }
 
@@ -103,7 +113,7 @@ class ProgressTest {
     send(1, 12);
     follower.lost(10);
     assertEquals(10, follower.nextIndex());
-    assertFalse(follower.mayStream());
+    assertFalse(follower.mayStream(2));
     assertFalse(follower.mayProbe());
   }
 
@@ -122,9 +132,9 @@ class ProgressTest {
   @Test
   void nothingIsSentWhileEntriesAreRead() {
     follower.fetching(true);
-    assertFalse(follower.mayStream());
+    assertFalse(follower.mayStream(2));
     follower.fetching(false);
-    assertTrue(follower.mayStream());
+    assertTrue(follower.mayStream(2));
   }
 
   @Test
