@@ -2,7 +2,6 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.log.BackupStream;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
@@ -50,8 +49,10 @@ public interface RaftNode extends ReplicatedMachine {
    */
   static RaftNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                          PeersProvider peers) {
-    return LocalNode.create(Env.of(vertx), options, log, snapshots, machines, peers,
-      Hosting.alone().after(WarmUp.once()));
+    Env env = Env.of(vertx);
+    RaftNode node = LocalNode.create(env, options, log, snapshots, machines, peers);
+    WarmUp.after(env, node);
+    return node;
   }
 
   /**

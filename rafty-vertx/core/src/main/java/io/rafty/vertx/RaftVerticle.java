@@ -195,11 +195,12 @@ public final class RaftVerticle extends VerticleBase {
     if (authentication.isPresent() && !bound.getSecurity().guardsPeers()) {
       return Future.failedFuture(SecurityRules.unguarded(bound));
     }
-    Future<Void> warm = WarmUp.once();
     // first, so that an invalid address leaves no log to close
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
-    LocalNode made = LocalNode.create(Env.of(vertx), bound, ownLog.orElseGet(resources.log()), snapshots(resources),
-      machines, peers, resources.hosting().after(warm));
+    Env env = Env.of(vertx);
+    LocalNode made = LocalNode.create(env, bound, ownLog.orElseGet(resources.log()), snapshots(resources), machines,
+      peers, resources.hosting());
+    WarmUp.after(env, made);
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, ports().security());

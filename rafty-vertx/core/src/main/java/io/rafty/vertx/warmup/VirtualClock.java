@@ -34,4 +34,10 @@ final class VirtualClock {
       next.task().run();
     }
   }
+
+  void runFor(long millis) {
+    boolean[] over = {false};
+    after(millis, () -> over[0] = true);
+    runUntil(() -> over[0]);
+  }
 }

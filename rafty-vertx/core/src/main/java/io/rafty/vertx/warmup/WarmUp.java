@@ -1,8 +1,10 @@
 package io.rafty.vertx.warmup;
 
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,6 @@ import java.util.stream.Stream;
 public final class WarmUp {
 
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
-  private static final Promise<Void> OVER = Promise.promise();
   private static final Buffer LINE = Buffer.buffer("a line");
 
   private final VirtualClock clock = new VirtualClock();
@@ -29,22 +30,22 @@ public final class WarmUp {
   }
 
   /**
-   * Runs the warm-up on a thread of its own, unless it has run in this process before. It takes a fraction of a
-   * second. May be called from any thread.
-   *
-   * @return succeeds when the warm-up is over, even if it has failed: only the first election then takes longer
+   * Runs the warm-up on a thread of its own at the first {@link Lull} of this node, unless it has run in this process
+   * before. It takes a fraction of a second. If it fails, only the first election takes longer.
    */
-  public static Future<Void> once() {
+  public static void after(Env env, RaftNode node) {
+    if (!BEGUN.get()) {
+      Lull.await(env, node, WarmUp::begin);
+    }
+  }
+
+  private static void begin() {
     if (BEGUN.compareAndSet(false, true)) {
-      Thread thread = new Thread(() -> {
-        run();
-        OVER.complete();
-      }, "rafty-warm-up");
+      Thread thread = new Thread(WarmUp::run, "rafty-warm-up");
       thread.setDaemon(true);
-      thread.setUncaughtExceptionHandler((ended, failure) -> OVER.tryComplete());
+      thread.setUncaughtExceptionHandler((ended, failure) -> { });
       thread.start();
     }
-    return OVER.future();
   }
 
   /** Runs the warm-up. Returns how many commands and reads were answered; empty if a leader was missing. */
@@ -57,7 +58,10 @@ public final class WarmUp {
     return leader().flatMap(first -> {
       int answered = sendRequests(first);
       kill(first);
-      return leader().map(second -> answered + sendRequests(second));
+      Optional<Integer> all = leader().map(second -> answered + sendRequests(second));
+      // a real leader's timers fall due while it commits its first entry
+      clock.runFor(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL);
+      return all;
     });
   }
 

@@ -2,7 +2,6 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.spi.PeersProvider;
-import io.vertx.core.Future;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -10,14 +9,12 @@ import java.util.function.BooleanSupplier;
 /**
  * What the owner of a node knows about the server around it.
  *
- * @param warmUp      keeps the node out of its cluster, and so from being ready, until it is over
  * @param busyLeaders counts the nodes of the server that wait for a commit
  * @param idleLeaders whether an idle leader may have yet to call a node without peers, asked on the node's thread;
  *                    empty if the node may found a cluster at once
  * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
  */
-public record Hosting(Future<Void> warmUp, AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders,
-                      boolean quiet) {
+public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet) {
 
   /** The only node of its server. */
   public static Hosting alone() {
@@ -26,21 +23,16 @@ public record Hosting(Future<Void> warmUp, AtomicInteger busyLeaders, Optional<B
 
   /** One of the groups of a server. */
   public static Hosting among(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
-    return new Hosting(Future.succeededFuture(), busyLeaders, Optional.of(idleLeaders), false);
+    return new Hosting(busyLeaders, Optional.of(idleLeaders), false);
   }
 
   /** A node whose owner decides when to found a cluster, and what happens when two of them meet. */
   public static Hosting managed() {
-    return new Hosting(Future.succeededFuture(), new AtomicInteger(), Optional.empty(), true);
-  }
-
-  /** The same with a warm-up. */
-  public Hosting after(Future<Void> warm) {
-    return new Hosting(warm, busyLeaders, idleLeaders, quiet);
+    return new Hosting(new AtomicInteger(), Optional.empty(), true);
   }
 
   /** No cluster outside this process can know a node whose peers are all within it. */
   Hosting reaching(PeersProvider peers) {
-    return peers instanceof InProcessPeers ? new Hosting(warmUp, busyLeaders, Optional.empty(), quiet) : this;
+    return peers instanceof InProcessPeers ? new Hosting(busyLeaders, Optional.empty(), quiet) : this;
   }
 }

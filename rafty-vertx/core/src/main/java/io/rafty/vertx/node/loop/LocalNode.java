@@ -80,7 +80,7 @@ public final class LocalNode implements RaftNode {
   /** Completes when another node may use the log. */
   private Future<Void> released = Future.succeededFuture();
 
-  /** Creates the only node of a server, without a warm-up. */
+  /** Creates the only node of a server. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                                  PeersProvider peers) {
     return create(env, options, log, snapshots, machines, peers, Hosting.alone());
@@ -123,7 +123,7 @@ public final class LocalNode implements RaftNode {
           + "' was started before: create a new one"));
       }
       lifecycle = Lifecycle.STARTING;
-      new Start(context, provider, peerCache).run(hosting.warmUp(), begin -> {
+      new Start(context, provider, peerCache).run(begin -> {
         if (!options.isWitness()) {
           life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
         }

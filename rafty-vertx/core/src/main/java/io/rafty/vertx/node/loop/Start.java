@@ -43,13 +43,12 @@ final class Start {
     this.peerCache = peerCache;
   }
 
-  /** The steps do not wait for the warm-up; only their success does. */
-  void run(Future<Void> warmUp, Consumer<Beginning> success, Consumer<Throwable> failure) {
+  void run(Consumer<Beginning> success, Consumer<Throwable> failure) {
     Future<Beginning> steps = openLog().compose(recovered -> step(context.store()::open).compose(snapshot -> {
       checkTogether(recovered, snapshot);
       return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
     }));
-    context.back(steps.compose(beginning -> step(() -> warmUp).map(beginning)), success, failure);
+    context.back(steps, success, failure);
   }
 
   /** What follows a step runs on the node's thread, and not at all if the node has stopped meanwhile. */
