@@ -14,17 +14,23 @@ import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.spi.RaftRequests;
 import io.vertx.core.Future;
+import io.vertx.core.http.StreamResetException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A node of the same process, but every message to it is encoded and decoded, as on a network. */
-record EncodingNode(RaftRequests node) implements RaftRequests {
+record EncodingNode(RaftRequests node, BooleanSupplier killed) implements RaftRequests {
 
   private static <T> T transferred(MessageKind<T> kind, T message) {
     return WireCodec.decode(kind, WireCodec.encode(kind, message));
   }
 
-  private static <Q, A> Future<A> call(MessageKind<Q> requestKind, MessageKind<A> answerKind, Q request,
-                                       Function<Q, Future<A>> method) {
+  private <Q, A> Future<A> call(MessageKind<Q> requestKind, MessageKind<A> answerKind, Q request,
+                                Function<Q, Future<A>> method) {
+    if (killed.getAsBoolean()) {
+      // Vert.x makes one when a link breaks, and the JVM generates six classes for the message of the first
+      return Future.failedFuture(new StreamResetException(0));
+    }
     return method.apply(transferred(requestKind, request)).map(answer -> transferred(answerKind, answer));
   }
 

@@ -21,7 +21,6 @@ final class WarmUpNode implements Env {
     TypedStateMachine.create(Codec.text(), Codec.text(), command -> command, query -> query);
 
   private final VirtualClock clock;
-  private final InProcessPeers network;
   private final String id;
   private final RandomGenerator random;
   private final RaftNode node;
@@ -30,12 +29,11 @@ final class WarmUpNode implements Env {
 
   WarmUpNode(VirtualClock clock, InProcessPeers network, String id, long seed) {
     this.clock = clock;
-    this.network = network;
     this.id = id;
     this.random = new SplittableRandom(seed);
     this.node = LocalNode.create(this, new RaftOptions().setNodeId(id).setAddress(id), InMemoryLog.create(),
       SnapshotStore.none(), StateMachines.of(ECHO), network);
-    network.register(id, new EncodingNode(node.endpoint()));
+    network.register(id, new EncodingNode(node.endpoint(), this::isKilled));
   }
 
   RaftNode node() {
@@ -53,7 +51,6 @@ final class WarmUpNode implements Env {
   /** Ends the node as if its process had been killed. */
   void kill() {
     killed = true;
-    network.unregister(id);
   }
 
   @Override
