@@ -1,8 +1,12 @@
 package io.rafty.vertx.examples;
 
+import static io.vertx.core.http.HttpResponseExpectation.SC_BAD_REQUEST;
+import static io.vertx.core.http.HttpResponseExpectation.SC_SUCCESS;
+
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.kv.KvCommand;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -17,15 +21,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * What servers do in their first minute, so that the build can archive the classes that they load: three found a
- * cluster in the current folder, answer requests, take snapshots and restart. Each further class costs every server
- * memory, so TLS and metrics are left out.
+ * cluster in the current folder, answer and refuse requests, take snapshots, restart and rest. Each further class
+ * costs every server memory, so TLS and metrics are left out.
  */
 final class TrainingRun {
 
   private static final Buffer VALUE = Buffer.buffer("a value");
+  private static final int COMMANDS = 1_000;
+  /** Long enough for the warm-up, and for a comparison of the replicas. */
+  private static final long REST_MILLIS = 1_500;
 
   private TrainingRun() {
   }
@@ -45,6 +53,7 @@ final class TrainingRun {
     Set.copyOf(vertx.deploymentIDs()).forEach(id -> vertx.undeploy(id).await());
     servers.forEach(server -> KeyValueExample.main(options(server, servers)));
     use(vertx, servers);
+    vertx.timer(REST_MILLIS).await();
     Runtime.getRuntime().halt(0);
   }
 
@@ -63,21 +72,24 @@ final class TrainingRun {
 
   private static void use(Vertx vertx, List<String> servers) {
     RaftClient client = RaftClient.create(vertx, new RaftClientOptions().setServers(servers));
-    client.request(KvCommand.CODEC.encode(KvCommand.put("key", VALUE, KvCommand.ANY))).await();
+    Buffer put = KvCommand.CODEC.encode(KvCommand.put("key", VALUE, KvCommand.ANY));
+    client.request(put).await();
+    Future.all(Stream.generate(() -> client.request(put)).limit(COMMANDS).toList()).await();
     client.close().await();
     HttpClient http = vertx.createHttpClient();
     for (String server : servers) {
-      call(http, HttpMethod.PUT, server + "/kv/key", VALUE);
-      call(http, HttpMethod.GET, server + "/kv/key", Buffer.buffer());
-      call(http, HttpMethod.GET, server + "/status", Buffer.buffer());
-      call(http, HttpMethod.POST, server + "/snapshot", Buffer.buffer());
+      call(http, HttpMethod.PUT, server + "/kv/key", VALUE, SC_SUCCESS);
+      call(http, HttpMethod.GET, server + "/kv/key", Buffer.buffer(), SC_SUCCESS);
+      call(http, HttpMethod.GET, server + "/status", Buffer.buffer(), SC_SUCCESS);
+      call(http, HttpMethod.POST, server + "/snapshot", Buffer.buffer(), SC_SUCCESS);
+      call(http, HttpMethod.PUT, server + "/kv/key/", VALUE, SC_BAD_REQUEST);
     }
     http.close().await();
   }
 
-  private static void call(HttpClient http, HttpMethod method, String target, Buffer body) {
+  private static void call(HttpClient http, HttpMethod method, String target, Buffer body,
+                           HttpResponseExpectation status) {
     http.request(new RequestOptions().setMethod(method).setAbsoluteURI("http://" + target))
-      .compose(request -> request.send(body).expecting(HttpResponseExpectation.SC_SUCCESS)
-        .compose(HttpClientResponse::body)).await();
+      .compose(request -> request.send(body).expecting(status).compose(HttpClientResponse::body)).await();
   }
 }
