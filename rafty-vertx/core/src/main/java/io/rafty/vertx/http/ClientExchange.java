@@ -43,6 +43,11 @@ final class ClientExchange {
     /** Fails a request that was certainly not sent. */
     void notSent(Reason reason, String why);
 
+    /** True if no other request of the same turn is likely, for which this one should wait. */
+    default boolean travelsAlone() {
+      return false;
+    }
+
     /** Fails a request that cannot be encoded. */
     default void unwritable(RuntimeException why) {
       notSent(Reason.MALFORMED, why.toString());
@@ -210,7 +215,7 @@ final class ClientExchange {
     }
     lastId = id;
     outstanding.put(id, call);
-    if (size > SMALL) {
+    if (size > SMALL || call.travelsAlone()) {
       flush();
     } else if (open && !flushScheduled) {
       flushScheduled = true;

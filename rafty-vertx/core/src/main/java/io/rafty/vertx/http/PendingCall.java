@@ -25,6 +25,12 @@ record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weigh
     return Frames.append(out, version, id, group, call.request(), request);
   }
 
+  /** A single node has one message for a peer in a turn, but may forward any number of commands. */
+  @Override
+  public boolean travelsAlone() {
+    return group.equals(NO_GROUP) && call != RaftCall.COMMAND;
+  }
+
   @Override
   public void answered(Buffer message) {
     WireCodec.decodeAnswer(call.answer(), message).onComplete(promise);

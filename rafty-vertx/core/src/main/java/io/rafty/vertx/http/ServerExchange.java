@@ -58,6 +58,7 @@ final class ServerExchange {
   private int answeredUnwritten;
   private long answeredBytesUnwritten;
   private boolean paused;
+  private boolean reading;
   /** True once the other server sends nothing more. Read by any thread. */
   private volatile boolean requestEnded;
   private boolean ending;
@@ -178,6 +179,7 @@ final class ServerExchange {
   }
 
   private void read() {
+    reading = true;
     try {
       while (!over && !full() && frames.next()) {
         if (frames.id() == Frames.FAREWELL) {
@@ -189,6 +191,8 @@ final class ServerExchange {
       }
     } catch (MalformedMessageException e) {
       refuse(e);
+    } finally {
+      reading = false;
     }
     if (!over && !paused && full()) {
       paused = true;
@@ -207,7 +211,12 @@ final class ServerExchange {
       append(kind, id, answer, failure);
       answeredUnwritten++;
       answeredBytesUnwritten += size;
-      scheduleFlush();
+      if (answeredUnwritten == unanswered && !client && !reading && !paused) {
+        // no other answer can join it, and the node may go on to apply entries in this turn
+        flush();
+      } else {
+        scheduleFlush();
+      }
     }
   }
 

@@ -11,10 +11,13 @@ final class Lull {
   static final long QUIET = 500;
 
   /**
-   * A busy node waits for so many milliseconds at most. Its leader may be lost, too; and the later new classes are
-   * loaded, the more compiled code the JVM discards for them.
+   * A node that always has some work waits until that was light for so many milliseconds. Under heavy load, new classes
+   * make the JVM discard compiled code that it needs.
    */
   static final long PATIENCE = 3_000;
+
+  /** So many entries in a step are heavy load. */
+  static final long MANY = 100;
 
   static final long STEP = 100;
 
@@ -24,6 +27,7 @@ final class Lull {
   private boolean watching;
   private long lastIndex;
   private long grownAt;
+  private long busyAt;
 
   private Lull(Env env, RaftNode node, Runnable work) {
     this.env = env;
@@ -41,24 +45,26 @@ final class Lull {
       watching = true;
       lastIndex = state.lastIndex();
       grownAt = env.now();
-      watch(grownAt + PATIENCE);
+      busyAt = grownAt;
+      watch();
     }
   }
 
-  private void watch(long latest) {
+  private void watch() {
     env.schedule(STEP, () -> {
       NodeState state = node.state();
       if (!state.running()) {
         return;
       }
       if (state.lastIndex() != lastIndex) {
+        busyAt = state.lastIndex() - lastIndex >= MANY ? env.now() : busyAt;
         lastIndex = state.lastIndex();
         grownAt = env.now();
       }
-      if (env.now() >= Math.min(grownAt + QUIET, latest)) {
+      if (env.now() >= Math.min(grownAt + QUIET, busyAt + PATIENCE)) {
         work.run();
       } else {
-        watch(latest);
+        watch();
       }
     });
   }
