@@ -29,7 +29,8 @@ public interface StateMachine {
    * instead. The next command waits for that Future.
    *
    * @param index   the position of the command in the log; it grows, with gaps
-   * @param command the bytes that were passed to {@link RaftNode#request}
+   * @param command the bytes that were passed to {@link RaftNode#request}. They share memory with other commands, so do
+   *                not change them, and {@link Buffer#copy() copy} what the state keeps
    * @return the answer for the caller, where null means an empty one; completes when the command is applied, on any
    *     thread
    * @throws CommandFailedException if the state machine refuses the command, and has changed nothing; the Future may

@@ -44,10 +44,24 @@ class LullTest {
   }
 
   @Test
-  void aNodeThatIsAlwaysBusyDoesNotWaitForEver() {
+  void aNodeThatAlwaysHasALittleWorkDoesNotWaitForEver() {
     long elected = elect();
     sendFor(2 * Lull.PATIENCE);
     assertEquals(List.of(elected + Lull.PATIENCE), lulls);
+  }
+
+  @Test
+  void heavyLoadHasNoneUntilItIsOver() {
+    elect();
+    for (long step = 0; step < 2 * Lull.PATIENCE / Lull.STEP; step++) {
+      for (int i = 0; i < 2 * Lull.MANY; i++) {
+        server.node().request(Buffer.buffer("a command"));
+      }
+      clock.runFor(Lull.STEP);
+    }
+    assertEquals(List.of(), lulls);
+    clock.runFor(2 * Lull.QUIET);
+    assertEquals(1, lulls.size());
   }
 
   @Test

@@ -41,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Commands implements Feature, RequestTable.Performer {
 
-  private static final BooleanSupplier NEVER = () -> false;
-
   private final NodeContext context;
   private final RaftOptions options;
   private final SessionMachine machine;
@@ -77,7 +75,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   /** Rejects a command for the state machine {@code name}, or returns the table that will take it to the leader. */
   public RequestTable admit(String name, Buffer command) {
     limits.admitToCluster();
-    limits.admit(name, command, limits.hasRoom(command) ? NEVER : () -> machine.isUrgent(name, command));
+    limits.admit(name, command, limits.hasRoom(command) ? () -> false : () -> machine.isUrgent(name, command));
     RequestTable known = tables.get(name);
     return known != null ? known
       : tables.computeIfAbsent(name, added -> new RequestTable(name, context, limits, this));
@@ -85,7 +83,7 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   /** A request of an operator. */
   public Future<Buffer> operate(Kind kind, Buffer body) {
-    limits.admit(body, 0, NEVER);
+    limits.admit(body, 0, () -> false);
     return operations.request(kind, body);
   }
 
@@ -107,7 +105,7 @@ public final class Commands implements Feature, RequestTable.Performer {
       perform(context.now(), envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
     } else {
-      limits.admit(request.body(), 0, NEVER);
+      limits.admit(request.body(), 0, () -> false);
       perform(context.now(), request.kind(), request.body(), request.hops(), outcome);
     }
     return limits.hold(request.body(), outcome.future());

@@ -13,6 +13,7 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -221,7 +222,7 @@ public final class Leadership {
     for (Progress follower : followers.all()) {
       all.add(follower.describe(follower.server().name(), replica.recent(began) || heardRecently(follower)));
     }
-    return List.copyOf(all);
+    return Collections.unmodifiableList(all);
   }
 
   public boolean heardRecently(String id) {

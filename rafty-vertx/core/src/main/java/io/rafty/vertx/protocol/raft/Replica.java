@@ -380,7 +380,7 @@ public final class Replica {
     if (output.isEmpty()) {
       return List.of();
     }
-    List<T> taken = List.copyOf(output);
+    List<T> taken = new ArrayList<>(output);
     output.clear();
     return taken;
   }

@@ -1,0 +1,100 @@
+package io.rafty.vertx.node.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Requests reach a node from any thread. */
+class InboxTest {
+
+  private final Vertx vertx = Vertx.vertx();
+  private final Context context = vertx.getOrCreateContext();
+  private final List<String> applied = new ArrayList<>();
+  private RaftNode node;
+
+  @BeforeEach
+  void start() {
+    node = Future.<RaftNode>future(created -> context.runOnContext(own -> created.complete(RaftNode.create(vertx,
+      new RaftOptions().setNodeId("a").setAddress("a"), InMemoryLog.create(), SnapshotStore.none(),
+      (index, command) -> {
+        applied.add(command.toString());
+        return Future.succeededFuture(command);
+      }, InProcessPeers.create())))).await();
+    node.start().await();
+    node.request(Buffer.buffer("first")).await();
+    applied.clear();
+  }
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @Test
+  void eachThreadsCommandsAreAppliedInItsOrderAndAnswered() {
+    List<CompletableFuture<List<Future<Buffer>>>> callers = IntStream.range(0, 4).mapToObj(caller ->
+      CompletableFuture.supplyAsync(() -> commands(caller).stream().map(Buffer::buffer).map(node::request).toList(),
+        task -> new Thread(task).start())).toList();
+    for (int caller = 0; caller < callers.size(); caller++) {
+      assertEquals(commands(caller), callers.get(caller).join().stream().map(each -> each.await().toString()).toList());
+    }
+    for (int caller = 0; caller < callers.size(); caller++) {
+      String own = caller + " ";
+      assertEquals(commands(caller), applied.stream().filter(command -> command.startsWith(own)).toList());
+    }
+  }
+
+  private static List<String> commands(int caller) {
+    return IntStream.range(0, 5_000).mapToObj(number -> caller + " " + number).toList();
+  }
+
+  @Test
+  void aCallerOnTheNodesThreadMayReuseItsBufferAtOnce() {
+    Promise<Object> done = Promise.promise();
+    context.runOnContext(start -> {
+      Buffer reused = Buffer.buffer("one");
+      Future.all(node.request(reused), node.request("key", reused.setString(0, "two")),
+        node.request(reused.setString(0, "six"))).<Object>mapEmpty().onComplete(done);
+      reused.setString(0, "ten");
+    });
+    done.future().await();
+    assertEquals(List.of("one", "two", "six"), applied);
+  }
+
+  @Test
+  void anAnswerReturnsToTheCallersContext() {
+    Promise<List<Context>> contexts = Promise.promise();
+    vertx.deployVerticle(own -> node.request(Buffer.buffer("x"))
+      .onSuccess(answer -> contexts.complete(List.of(own, Vertx.currentContext())))).await();
+    assertSame(contexts.future().await().get(0), contexts.future().await().get(1));
+  }
+
+  @Test
+  void everyRequestIsRejectedOnceVertxIsClosed() {
+    vertx.close().await();
+    for (int i = 0; i < 3; i++) {
+      Throwable why = node.request(Buffer.buffer("late")).toCompletionStage().handle((result, failure) -> failure)
+        .toCompletableFuture().join();
+      assertEquals(RejectedException.Reason.STOPPED, assertInstanceOf(RejectedException.class, why).reason());
+    }
+  }
+}
