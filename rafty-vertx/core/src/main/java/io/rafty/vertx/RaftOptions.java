@@ -335,7 +335,7 @@ public final class RaftOptions {
 
   /**
    * Most full messages with entries that a leader sends to one follower without waiting for an answer. Up to 256
-   * smaller ones share the room of these, unless this is 1.
+   * smaller ones share the room of these while no queue builds, unless this is 1.
    */
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;

@@ -29,8 +29,7 @@ public interface StateMachine {
    * instead. The next command waits for that Future.
    *
    * @param index   the position of the command in the log; it grows, with gaps
-   * @param command the bytes that were passed to {@link RaftNode#request}. They share memory with other commands, so do
-   *                not change them, and {@link Buffer#copy() copy} what the state keeps
+   * @param command the bytes that were passed to {@link RaftNode#request}
    * @return the answer for the caller, where null means an empty one; completes when the command is applied, on any
    *     thread
    * @throws CommandFailedException if the state machine refuses the command, and has changed nothing; the Future may
@@ -150,5 +149,14 @@ public interface StateMachine {
    */
   default Future<Void> restore(long index, ChunkSource chunks) {
     return Future.failedFuture(new UnsupportedOperationException(getClass().getName() + " does not restore snapshots"));
+  }
+
+  /**
+   * Whether this state machine neither keeps nor changes the buffer of a command, or any slice of it, once it has
+   * answered. It then gets a view of the log's memory instead of a copy, which is faster. A view that is kept holds up
+   * to a megabyte of other commands in memory. Asked once, when the node is created.
+   */
+  default boolean borrowsCommands() {
+    return false;
   }
 }

@@ -41,6 +41,12 @@ final class NodeVerticle extends VerticleBase {
       return EMPTY;
     }
 
+    /** As the other contenders' state machines, which get a part of an array. */
+    @Override
+    public boolean borrowsCommands() {
+      return true;
+    }
+
     @Override
     public Future<Optional<ChunkSource>> snapshot() {
       return Future.succeededFuture(Optional.of(() -> Future.succeededFuture(Optional.empty())));

@@ -30,6 +30,11 @@ public final class KeyValueStateMachine implements StateMachine {
     return "rafty key-value store";
   }
 
+  @Override
+  public boolean borrowsCommands() {
+    return true;
+  }
+
   /** The number of keys. Call this on the node's context only. */
   public int size() {
     return values.size();

@@ -43,6 +43,16 @@ public interface Env {
   void execute(Runnable task);
 
   /**
+   * The same for a caller that waits for a result, which the task will bring about. Returns that result.
+   *
+   * @throws RuntimeException if the task will not run
+   */
+  default <T> Future<T> execute(Runnable task, Future<T> result) {
+    execute(task);
+    return result;
+  }
+
+  /**
    * Runs work on the node's thread, and completes the result on the caller's context, if there is one. Does not throw:
    * the result fails if Vert.x is closed.
    */

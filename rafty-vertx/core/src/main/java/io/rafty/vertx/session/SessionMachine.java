@@ -256,7 +256,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
-  private Future<Answer> through(long index, String name, Buffer command) {
+  private Future<Answer> through(long index, String name, Buffer inRun) {
     if (!skipped.isEmpty() && skipped.contains(index)) {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
@@ -266,6 +266,7 @@ public final class SessionMachine implements StateMachine {
       outcomes.unknown(slot, index);
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
+    Buffer command = slot.handed(inRun);
     if (collecting.isPresent()) {
       return Future.succeededFuture(collecting.get().add(index, table.time(), command));
     }

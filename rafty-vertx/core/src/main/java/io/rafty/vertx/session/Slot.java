@@ -16,6 +16,7 @@ final class Slot {
   private final String name;
   private final StateMachine machine;
   private final Optional<Codec<?>> codec;
+  private final boolean borrows;
   /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
   private long startedWith;
   /** The last command that may have changed its state. */
@@ -29,10 +30,16 @@ final class Slot {
     this.name = name;
     this.machine = machine;
     this.codec = machine.commandCodec();
+    this.borrows = machine.borrowsCommands();
   }
 
   StateMachine machine() {
     return machine;
+  }
+
+  /** A command as the state machine gets it: one that it keeps must not keep the whole run in memory. */
+  Buffer handed(Buffer inRun) {
+    return borrows ? inRun : Buffer.buffer(inRun.length()).appendBuffer(inRun);
   }
 
   long startedWith() {

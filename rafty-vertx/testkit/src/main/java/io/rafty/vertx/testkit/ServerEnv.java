@@ -33,10 +33,25 @@ final class ServerEnv extends SimEnv {
       return super.call(promise, work);
     }
     if (crashed) {
-      return Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED,
-        "this node of " + id + " has ended: after restart(\"" + id + "\"), get the new one with node(\"" + id + "\")"));
+      return Future.failedFuture(ended());
     }
     return simulation.complete(() -> super.call(promise, work));
+  }
+
+  @Override
+  public <T> Future<T> execute(Runnable task, Future<T> result) {
+    if (simulation.isStepping()) {
+      return super.execute(task, result);
+    }
+    if (crashed) {
+      throw ended();
+    }
+    return simulation.complete(() -> super.execute(task, result));
+  }
+
+  private RejectedException ended() {
+    return new RejectedException(RejectedException.Reason.STOPPED,
+      "this node of " + id + " has ended: after restart(\"" + id + "\"), get the new one with node(\"" + id + "\")");
   }
 
   @Override

@@ -110,6 +110,11 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   }
 
   @Override
+  public boolean borrowsCommands() {
+    return simulation.watching(() -> machine.get("borrowsCommands()", StateMachine::borrowsCommands));
+  }
+
+  @Override
   public Optional<Codec<?>> commandCodec() {
     return simulation.watching(() -> machine.get("commandCodec()", StateMachine::commandCodec));
   }

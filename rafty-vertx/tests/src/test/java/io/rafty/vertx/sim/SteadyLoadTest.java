@@ -28,12 +28,11 @@ class SteadyLoadTest {
     SplittableRandom random = new SplittableRandom(1);
     SimCluster cluster = SimCluster.of(1).diskLatency(() -> random.nextLong(sync * 4 / 5, sync * 6 / 5))
       .limits(options -> options.setSegmentBytes(1 << 20)).start("1", "2", "3");
+    for (SimServer from : cluster.servers()) {
+      cluster.servers().forEach(to -> cluster.network().slow(from.id(), to.id(), roundTrip / 2));
+    }
     cluster.runUntil("a leader", 10_000, () -> cluster.leader().isPresent());
     SimServer leader = cluster.leader().orElseThrow();
-    for (SimServer other : cluster.servers()) {
-      cluster.network().slow(leader.id(), other.id(), roundTrip / 2);
-      cluster.network().slow(other.id(), leader.id(), roundTrip / 2);
-    }
     cluster.await(leader.node().request(Buffer.buffer("first")));
 
     List<Long> latencies = new ArrayList<>();

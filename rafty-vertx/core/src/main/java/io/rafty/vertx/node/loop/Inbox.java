@@ -57,15 +57,18 @@ final class Inbox {
 
   private Future<Buffer> wake(Request first) {
     try {
-      env.execute(take);
-      return first.promise.future();
-    } catch (RejectedExecutionException e) {
-      RejectedException closed = new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed");
+      return env.execute(take, first.promise.future());
+    } catch (RuntimeException e) {
+      RuntimeException why = e instanceof RejectedExecutionException
+        ? new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed") : e;
       for (Request each = newest.getAndSet(null); each != null; each = each.next) {
-        each.fail(closed);
+        each.fail(why);
+      }
+      if (!(why instanceof RejectedException)) {
+        throw why;
       }
       // without a context, or its handlers could not run
-      return Future.failedFuture(closed);
+      return Future.failedFuture(why);
     }
   }
 

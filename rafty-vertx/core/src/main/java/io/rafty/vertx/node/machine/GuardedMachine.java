@@ -134,6 +134,11 @@ final class GuardedMachine implements DiskStateMachine {
   }
 
   @Override
+  public boolean borrowsCommands() {
+    return machine.borrowsCommands();
+  }
+
+  @Override
   public int machineVersion() {
     return machine.machineVersion();
   }

@@ -104,12 +104,12 @@ public final class Progress {
 
   /**
    * Small messages share the room of full ones, or a long round trip would hold a few commands back. They leave at most
-   * once a millisecond, so that their number lasts for the whole round trip.
+   * once a millisecond, and not into a queue: there, each would add to the delay and take memory.
    */
   private boolean sharesRoom(long now) {
     long entries = inFlight.getLast().upTo() - inFlight.getFirst().upTo() + inFlight.getFirst().entries();
     return inFlight.size() < MOST_MESSAGES && now > inFlight.getLast().flight().sentAt() && entries <= sharedEntries
-      && bytes.inFlight() <= sharedBytes;
+      && bytes.inFlight() <= sharedBytes && bytes.isOnTime(now, inFlight.getFirst().flight());
   }
 
   Window bytes() {

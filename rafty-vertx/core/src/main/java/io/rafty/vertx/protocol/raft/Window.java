@@ -55,6 +55,11 @@ public final class Window {
     return bytes;
   }
 
+  /** True if a message has been on its way for little more than a round trip without any queue. */
+  boolean isOnTime(long now, Flight flight) {
+    return now - flight.sentAt() <= roundTrip + roundTrip / 4;
+  }
+
   /** The size for the next message, if the options allow {@code most}. */
   public int messageBytes(int most) {
     return (int) Math.min(most, limit / PARTS);

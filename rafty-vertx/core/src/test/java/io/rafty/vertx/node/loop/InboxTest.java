@@ -8,6 +8,7 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;
@@ -29,6 +30,7 @@ class InboxTest {
   private final Vertx vertx = Vertx.vertx();
   private final Context context = vertx.getOrCreateContext();
   private final List<String> applied = new ArrayList<>();
+  private final List<Buffer> kept = new ArrayList<>();
   private RaftNode node;
 
   @BeforeEach
@@ -37,6 +39,7 @@ class InboxTest {
       new RaftOptions().setNodeId("a").setAddress("a"), InMemoryLog.create(), SnapshotStore.none(),
       (index, command) -> {
         applied.add(command.toString());
+        kept.add(command);
         return Future.succeededFuture(command);
       }, InProcessPeers.create())))).await();
     node.start().await();
@@ -78,6 +81,14 @@ class InboxTest {
     });
     done.future().await();
     assertEquals(List.of("one", "two", "six"), applied);
+  }
+
+  @Test
+  void aCommandThatTheStateKeepsHoldsNoOthersInMemory() {
+    Future.future(done -> context.runOnContext(start -> Future.all(commands(0).stream().map(Buffer::buffer)
+      .map(node::request).toList()).<Object>mapEmpty().onComplete(done))).await();
+    assertEquals(1 + commands(0).size(), kept.size());
+    kept.forEach(command -> assertEquals(command.length(), Bytes.of(command).array().length));
   }
 
   @Test

@@ -59,12 +59,29 @@ class ProgressTest {
 
   @Test
   void smallMessagesShareTheRoomOfFullOnes() {
-    for (long index = 10; index < 14; index++) {
-      assertTrue(follower.mayStream(2), "a full message fits behind " + (index - 10) + " entries");
-      send(1, index);
-      assertEquals(index == 10, follower.mayStream(1), "beyond the window, one a millisecond");
+    answersAfter(40);
+    for (long index = 11; index < 15; index++) {
+      assertTrue(follower.mayStream(101), "a full message fits behind " + (index - 11) + " entries");
+      send(100, index);
+      assertEquals(index == 11, follower.mayStream(100), "beyond the window, one a millisecond");
     }
-    assertFalse(follower.mayStream(2), "a full message would make it seven entries, of six");
+    assertFalse(follower.mayStream(101), "a full message would make it seven entries, of six");
+  }
+
+  /** The follower may be frozen, or get one message after the other through a proxy. */
+  @Test
+  void smallMessagesDoNotPileUpBehindOneThatIsLate() {
+    answersAfter(40);
+    send(100, 11);
+    send(101, 12);
+    assertTrue(follower.mayStream(140));
+    assertFalse(follower.mayStream(160));
+  }
+
+  private void answersAfter(long roundTrip) {
+    send(0, 10);
+    follower.heard(roundTrip);
+    follower.matched(10);
   }
 
   @Test
