@@ -45,7 +45,7 @@ public interface Env {
   /**
    * The same for a caller that waits for a result, which the task will bring about. Returns that result.
    *
-   * @throws RuntimeException if the task will not run
+   * @throws RejectedExecutionException if the environment has ended
    */
   default <T> Future<T> execute(Runnable task, Future<T> result) {
     execute(task);

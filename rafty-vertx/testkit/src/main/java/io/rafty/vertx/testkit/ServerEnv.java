@@ -44,7 +44,7 @@ final class ServerEnv extends SimEnv {
       return super.execute(task, result);
     }
     if (crashed) {
-      throw ended();
+      return Future.failedFuture(ended());
     }
     return simulation.complete(() -> super.execute(task, result));
   }

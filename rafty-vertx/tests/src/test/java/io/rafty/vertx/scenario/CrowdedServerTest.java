@@ -77,7 +77,7 @@ class CrowdedServerTest {
   void aLeaderWaitsForACommit() {
     cluster.start("1", "2", "3").run(5000);
     leader = cluster.leader().orElseThrow();
-    cluster.servers().forEach(server -> server.disk().stall(true));
+    cluster.servers().forEach(server -> server.disk().stall(server != leader));
     assertEquals(1, appendedOf(1, ""));
   }
 
@@ -94,7 +94,7 @@ class CrowdedServerTest {
   void commandsWaitForTheCommitAndKeepTheirOrderWhenTheCrowdLeaves() {
     assertEquals(0, appendedOf(2, ""));
     busyLeaders.addAndGet(-CROWD);
-    assertEquals(0, appendedOf(1, ""));
+    assertEquals(3, appendedOf(1, ""));
     cluster.servers().forEach(server -> server.disk().stall(false));
     cluster.runUntil("all are answered", 50, () -> answers.stream().allMatch(Future::succeeded));
     assertEquals(List.of("0", "1", "2", "3"), cluster.journal(leader.id()));
@@ -109,7 +109,9 @@ class CrowdedServerTest {
 
   @Test
   void manyOrLargeCommandsDoNotWait() {
-    assertEquals(64, appendedOf(65, ""));
+    assertEquals(0, appendedOf(63, ""));
+    assertEquals(64, appendedOf(1, ""));
+    assertEquals(0, appendedOf(1, ""));
     assertEquals(2, appendedOf(1, "x".repeat(64 << 10)));
   }
 

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the application's commands and reads from any thread to the node's, and their answers back. All that arrive
- * while the node is busy share one task, and each has only the promise that its caller sees.
+ * Takes the application's commands and reads from any thread to the node's, and their answers back. Those that a
+ * thread makes in a row while the node is busy share one task, and each has only the promise that its caller sees.
  */
 final class Inbox {
 
@@ -31,8 +31,8 @@ final class Inbox {
 
   private final Env env;
   private final Receiver receiver;
-  private final AtomicReference<@Nullable Request> newest = new AtomicReference<>();
-  private final Runnable take = this::take;
+  /** The task that was scheduled last, if no other call has followed it. */
+  private volatile @Nullable Task last;
 
   Inbox(Env env, Receiver receiver) {
     this.env = env;
@@ -47,45 +47,64 @@ final class Inbox {
       return request.promise.future();
     }
     Request request = new Request(kind, work, env.promiseForCaller(), Vertx.currentContext());
-    Request before;
-    do {
-      before = newest.get();
-      request.next = before;
-    } while (!newest.compareAndSet(before, request));
-    return before == null ? wake(request) : request.promise.future();
+    Task task = last;
+    return task != null && task.takes(request) ? request.promise.future() : schedule(request);
   }
 
-  private Future<Buffer> wake(Request first) {
+  /** The calling thread is about to make another kind of call, which its later requests must not overtake. */
+  void interrupt() {
+    last = null;
+  }
+
+  private Future<Buffer> schedule(Request request) {
+    Task task = new Task(request);
     try {
-      return env.execute(take, first.promise.future());
-    } catch (RuntimeException e) {
-      RuntimeException why = e instanceof RejectedExecutionException
-        ? new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed") : e;
-      for (Request each = newest.getAndSet(null); each != null; each = each.next) {
-        each.fail(why);
-      }
-      if (!(why instanceof RejectedException)) {
-        throw why;
-      }
-      // without a context, or its handlers could not run
-      return Future.failedFuture(why);
+      Future<Buffer> result = env.execute(task, request.promise.future());
+      // an environment that has refused the request will not run the task
+      last = result.isComplete() ? null : task;
+      return result;
+    } catch (RejectedExecutionException closed) {
+      return Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed"));
     }
   }
 
-  private void take() {
-    Request oldest = null;
-    for (Request each = newest.getAndSet(null); each != null; ) {
-      Request older = each.next;
-      each.next = oldest;
-      oldest = each;
-      each = older;
+  /** Requests of one thread. If other threads could add theirs, they might overtake their own earlier tasks. */
+  private final class Task implements Runnable {
+
+    private final Thread caller = Thread.currentThread();
+    /** Null once the task has begun. */
+    private final AtomicReference<@Nullable Request> newest;
+
+    private Task(Request first) {
+      this.newest = new AtomicReference<>(first);
     }
-    long now = env.now();
-    while (oldest != null) {
-      Request request = oldest;
-      oldest = request.next;
+
+    private boolean takes(Request request) {
+      Request before = caller.equals(Thread.currentThread()) ? newest.get() : null;
+      request.next = before;
+      if (before != null && newest.compareAndSet(before, request)) {
+        return true;
+      }
       request.next = null;
-      receiver.begin(now, request.kind, request.work, request);
+      return false;
+    }
+
+    @Override
+    public void run() {
+      Request oldest = null;
+      for (Request each = newest.getAndSet(null); each != null; ) {
+        Request older = each.next;
+        each.next = oldest;
+        oldest = each;
+        each = older;
+      }
+      long now = env.now();
+      while (oldest != null) {
+        Request request = oldest;
+        oldest = request.next;
+        request.next = null;
+        receiver.begin(now, request.kind, request.work, request);
+      }
     }
   }
 

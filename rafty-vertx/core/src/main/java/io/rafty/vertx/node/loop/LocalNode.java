@@ -358,6 +358,7 @@ public final class LocalNode implements RaftNode {
   /** Runs work on the thread of a running node, from any thread. */
   <T> Future<T> running(Function<NodeLoop, Future<T>> work) {
     if (!env.callsAtOnce()) {
+      inbox.interrupt();
       return env.call(() -> whileRunning(work));
     }
     return whileRunning(work);
@@ -407,6 +408,7 @@ public final class LocalNode implements RaftNode {
 
   /** Runs work on the node's thread, and completes the result on the caller's context, if there is one. */
   private <T> Future<T> enter(Supplier<Future<T>> work) {
+    inbox.interrupt();
     return env.call(() -> guarded(work));
   }
 
@@ -417,6 +419,7 @@ public final class LocalNode implements RaftNode {
       guarded(work).onComplete(promise);
       return promise.future();
     }
+    inbox.interrupt();
     return env.call(promise, () -> guarded(work));
   }
 

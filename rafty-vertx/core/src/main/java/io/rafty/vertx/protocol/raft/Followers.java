@@ -64,11 +64,8 @@ public final class Followers {
 
   /** The progress of a follower, for a caller that changes it. Empty for another incarnation. */
   public Optional<Progress> touch(ServerId server) {
-    Optional<Progress> follower = progress(server.name());
-    if (follower.isEmpty() || follower.get().server().incarnation() != server.incarnation()) {
-      return Optional.empty();
-    }
-    if (hasLearners() && !replica.configuration().isVoter(server.name())) {
+    Optional<Progress> follower = progress(server.name()).filter(each -> each.server().equals(server));
+    if (follower.isPresent() && hasLearners() && !replica.configuration().isVoter(server.name())) {
       touched.add(server.name());
     }
     return follower;

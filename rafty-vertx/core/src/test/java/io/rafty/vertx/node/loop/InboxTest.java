@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -97,6 +98,18 @@ class InboxTest {
     vertx.deployVerticle(own -> node.request(Buffer.buffer("x"))
       .onSuccess(answer -> contexts.complete(List.of(own, Vertx.currentContext())))).await();
     assertSame(contexts.future().await().get(0), contexts.future().await().get(1));
+  }
+
+  @Test
+  void aRequestDoesNotOvertakeAnEarlierCallOfAnotherKind() {
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    context.runOnContext(hold -> busy.join());
+    node.request(Buffer.buffer("before"));
+    Future<NodeVitals> between = node.vitals();
+    Future<Buffer> after = node.request(Buffer.buffer("after"));
+    busy.complete(null);
+    assertEquals(1, between.await().openRequests());
+    after.await();
   }
 
   @Test
