@@ -56,6 +56,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
   private final RequestTable operations;
   private long termOfLeader;
+  private boolean armed;
 
   /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
   public Commands(NodeContext context, RaftCore core, RequestLimits limits, Pace pace, PendingReplies replies,
@@ -126,8 +127,21 @@ public final class Commands implements Feature, RequestTable.Performer {
       return;
     }
     gathering.hold(now, new Gathering.Command(command, hops, handler));
-    if (gathering.isDue(now, core.isWriting())) {
+    wakeWhenDue(now);
+  }
+
+  /** Sees to a turn for the gathered commands. The end of a write causes one, but a slow disk must not hold them up. */
+  private void wakeWhenDue(long now) {
+    if (!core.isLeader() || gathering.isDue(now, core.isWriting())) {
       context.wake();
+    } else if (!armed && !gathering.isCrowded()) {
+      armed = true;
+      context.after(gathering.untilOverdue(now), () -> {
+        armed = false;
+        if (gathering.size() > 0) {
+          wakeWhenDue(context.now());
+        }
+      });
     }
   }
 
@@ -264,9 +278,9 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   @Override
   public void turn(Ready ready) {
-    if (gathering.size() > 0 && (!core.isLeader() || gathering.isDue(context.now(), core.isWriting()))) {
-      // they came while this turn began, or its end has changed the role
-      context.wake();
+    if (gathering.size() > 0) {
+      // they may have come while this turn began, or its end may have changed the role
+      wakeWhenDue(context.now());
     }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();

@@ -55,19 +55,26 @@ final class Gathering {
     bytes += command.envelope.length();
   }
 
-  /**
-   * True if there are commands that should enter the log. Otherwise a turn will follow: at the end of the write, with
-   * the commit, or for the next heartbeat, after which commands wait no longer.
-   */
+  /** True if there are commands that should enter the log. */
   boolean isDue(long now, boolean writing) {
     if (held.isEmpty() || now - since >= options.getHeartbeatInterval()) {
       return !held.isEmpty();
     }
-    if (busy && busyLeaders.get() >= CROWD) {
+    if (isCrowded()) {
       return held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES;
     }
     return !writing || now - since >= WRITE_MILLIS || held.size() >= options.getMaxEntriesPerAppend()
       || bytes >= options.getMaxBytesPerAppend();
+  }
+
+  /** For how many more milliseconds the commands wait for a write. */
+  long untilOverdue(long now) {
+    return since + WRITE_MILLIS - now;
+  }
+
+  /** True if commands wait for the commit. That causes a turn, and so does the next heartbeat, which ends the wait. */
+  boolean isCrowded() {
+    return busy && busyLeaders.get() >= CROWD;
   }
 
   /** Sets whether this leader waits for a commit. */

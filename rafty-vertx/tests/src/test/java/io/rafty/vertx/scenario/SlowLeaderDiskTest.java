@@ -1,0 +1,26 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import org.junit.jupiter.api.Test;
+
+/** Commands wait for the leader's write in progress, but not for a slow one: the followers can store them meanwhile. */
+class SlowLeaderDiskTest {
+
+  @Test
+  void behindAStalledWriteEachCommandEntersTheLogWithinThreeMilliseconds() {
+    SimCluster cluster = SimCluster.of(3);
+    cluster.start("1", "2", "3").run(5000);
+    SimServer leader = cluster.leader().orElseThrow();
+    long before = leader.state().lastIndex();
+    leader.disk().stall(true);
+    for (int command = 1; command <= 5; command++) {
+      cluster.request(leader.id(), "command " + command);
+      cluster.run(3);
+      assertEquals(before + command, leader.state().lastIndex());
+      cluster.run(10);
+    }
+  }
+}
