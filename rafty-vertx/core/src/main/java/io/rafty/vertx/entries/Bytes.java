@@ -39,7 +39,10 @@ public final class Bytes {
     return of(Buffer.buffer(length).setByte(length - 1, (byte) 0));
   }
 
-  /** Empties a buffer that {@link Buffer#buffer(int)} has made, and returns how many bytes it has room for. */
+  /**
+   * Empties a buffer that {@link Buffer#buffer(int)} has made, and returns how many bytes it has room for. This depends
+   * on how Vert.x wraps its memory, so check the buffer's length afterwards.
+   */
   public static int clear(Buffer buffer) {
     return inside(buffer).unwrap().clear().capacity();
   }
@@ -64,6 +67,10 @@ public final class Bytes {
   /** The position after the last byte. */
   public int end() {
     return end;
+  }
+
+  public int length() {
+    return end - start;
   }
 
   /** The bytes between two positions of the array, without a copy. */

@@ -31,7 +31,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     long sum = 0;
     for (int i = 0; i < runs.length; i++) {
       before[i + 1] = before[i] + runs[i].count();
-      sum += runs[i].size();
+      sum += runs[i].bytes();
     }
     this.bytes = sum;
   }
@@ -101,8 +101,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     return at + EntryRun.HEAD + length;
   }
 
-  /** The number of runs. */
-  public int runs() {
+  public int runCount() {
     return runs.length;
   }
 
@@ -141,14 +140,14 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     return bytes - (long) size() * (LogEntry.OVERHEAD - EntryRun.HEAD);
   }
 
-  /** As many of the first entries as have at most that size, but at least one. */
-  public Entries within(long size) {
-    long room = size;
+  /** As many of the first entries as count for at most so many bytes, but at least one. */
+  public Entries within(long most) {
+    long room = most;
     for (int i = 0; i < runs.length; i++) {
-      if (runs[i].size() > room) {
+      if (runs[i].bytes() > room) {
         return subList(0, Math.max(1, before[i] + (int) (runs[i].lastWithin(room) + 1 - runs[i].firstIndex())));
       }
-      room -= runs[i].size();
+      room -= runs[i].bytes();
     }
     return this;
   }

@@ -7,7 +7,7 @@ import io.vertx.core.buffer.Buffer;
 /**
  * Consecutive commands of one term, or one entry of another type: whatever the protocol decides for the first entry
  * holds for all. They lie in one array, each as index (8 bytes), term (8), type (1), length of the data (4) and data.
- * Immutable. Methods name an entry by its index in the log.
+ * Messages and the journal store this layout, so it must not change. Immutable. Methods name an entry by its index.
  */
 public final class EntryRun {
 
@@ -16,9 +16,10 @@ public final class EntryRun {
 
   static final int TERM_AT = 8;
   static final int TYPE_AT = 16;
-  static final int LENGTH_AT = 17;
+  /** Where the length of the data is, from the beginning of an entry. */
+  public static final int LENGTH_AT = 17;
 
-  private final Bytes bytes;
+  private final Bytes memory;
   /** The positions of entries in the array, and after the last one its end. Shared with neighbouring runs. */
   private final int[] starts;
   private final int first;
@@ -28,8 +29,8 @@ public final class EntryRun {
   private final EntryType type;
 
   /** {@code first} is the place of the first entry in {@code starts}. */
-  EntryRun(Bytes bytes, int[] starts, int first, int count, long firstIndex, long term, EntryType type) {
-    this.bytes = bytes;
+  EntryRun(Bytes memory, int[] starts, int first, int count, long firstIndex, long term, EntryType type) {
+    this.memory = memory;
     this.starts = starts;
     this.first = first;
     this.count = count;
@@ -60,8 +61,8 @@ public final class EntryRun {
   }
 
   /** The bytes in which the entries lie, among others. They must not be changed. */
-  public Bytes bytes() {
-    return bytes;
+  public Bytes memory() {
+    return memory;
   }
 
   /** The position in the array at which an entry begins; for the one after the last, the end of the run. */
@@ -76,7 +77,7 @@ public final class EntryRun {
 
   /** The data of an entry. It keeps the whole array in memory. */
   public Buffer data(long index) {
-    return bytes.slice(start(index) + HEAD, start(index + 1));
+    return memory.slice(start(index) + HEAD, start(index + 1));
   }
 
   public LogEntry entry(long index) {
@@ -84,21 +85,21 @@ public final class EntryRun {
   }
 
   /** The sum of {@link LogEntry#size()} of all entries. */
-  public long size() {
-    return sizeUpTo(lastIndex());
+  public long bytes() {
+    return bytesUpTo(lastIndex());
   }
 
   /** The same of the entries up to {@code index}; 0 for the index before the first. */
-  public long sizeUpTo(long index) {
+  public long bytesUpTo(long index) {
     return start(index + 1) - starts[first] + (index + 1 - firstIndex) * (LogEntry.OVERHEAD - HEAD);
   }
 
-  /** The last index up to which the entries have at most that size; the one before the first if none fits. */
-  public long lastWithin(long size) {
-    long low = size() <= size ? lastIndex() : firstIndex - 1;
+  /** The last index up to which the entries count for at most so many bytes; the one before the first if none. */
+  public long lastWithin(long most) {
+    long low = bytes() <= most ? lastIndex() : firstIndex - 1;
     for (long high = lastIndex(); low < high; ) {
       long middle = high - (high - low) / 2;
-      if (sizeUpTo(middle) <= size) {
+      if (bytesUpTo(middle) <= most) {
         low = middle;
       } else {
         high = middle - 1;
@@ -113,7 +114,7 @@ public final class EntryRun {
       throw new IndexOutOfBoundsException("entries " + from + " to " + to + " of " + this);
     }
     return from == firstIndex && to == lastIndex() ? this
-      : new EntryRun(bytes, starts, first + (int) (from - firstIndex), (int) (to - from + 1), from, term, type);
+      : new EntryRun(memory, starts, first + (int) (from - firstIndex), (int) (to - from + 1), from, term, type);
   }
 
   @Override

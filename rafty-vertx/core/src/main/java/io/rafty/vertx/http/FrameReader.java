@@ -33,10 +33,10 @@ final class FrameReader {
   void add(Buffer piece) {
     Bytes last = pieces.peekLast();
     unread += piece.length();
-    if (last != null && last.end() - last.start() < TINY && piece.length() < TINY) {
+    if (last != null && last.length() < TINY && piece.length() < TINY) {
       pieces.removeLast();
-      pieces.add(Bytes.of(Buffer.buffer(last.end() - last.start() + piece.length())
-        .appendBytes(last.array(), last.start(), last.end() - last.start()).appendBuffer(piece)));
+      pieces.add(Bytes.of(Buffer.buffer(last.length() + piece.length())
+        .appendBytes(last.array(), last.start(), last.length()).appendBuffer(piece)));
     } else if (piece.length() > 0) {
       pieces.add(Bytes.of(piece));
     }
@@ -75,13 +75,13 @@ final class FrameReader {
   /** The first piece, after so many of the unread bytes have been brought together in it. */
   private Bytes first(int length) {
     Bytes piece = pieces.element();
-    if (piece.end() - piece.start() - read >= length) {
+    if (piece.length() - read >= length) {
       return piece;
     }
     Bytes joined = Bytes.allocate(length);
     for (int at = 0; at < length; ) {
       piece = pieces.element();
-      int count = Math.min(length - at, piece.end() - piece.start() - read);
+      int count = Math.min(length - at, piece.length() - read);
       System.arraycopy(piece.array(), piece.start() + read, joined.array(), at, count);
       at += count;
       skip(count);
@@ -97,7 +97,7 @@ final class FrameReader {
 
   private void skip(int count) {
     read += count;
-    if (read == pieces.element().end() - pieces.element().start()) {
+    if (read == pieces.element().length()) {
       pieces.remove();
       read = 0;
     }

@@ -48,7 +48,7 @@ final class ProtocolFields {
     int factor = in.octet("timeoutFactor");
     Entries entries = in.entries("entries");
     long expected = prevLogIndex + 1;
-    for (int i = 0; i < entries.runs(); expected += entries.run(i++).count()) {
+    for (int i = 0; i < entries.runCount(); expected += entries.run(i++).count()) {
       if (entries.run(i).firstIndex() != expected) {
         throw in.malformed("entry " + (expected - prevLogIndex - 1) + " has index " + entries.run(i).firstIndex()
           + " and should have " + expected);

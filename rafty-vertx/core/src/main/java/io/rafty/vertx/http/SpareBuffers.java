@@ -36,7 +36,7 @@ final class SpareBuffers {
   static void giveBack(Buffer buffer) {
     SpareBuffers spares = OF_THREAD.get();
     int capacity = Bytes.clear(buffer);
-    if (spares.free.size() < MOST && capacity <= MOST_BYTES - spares.bytes) {
+    if (buffer.length() == 0 && spares.free.size() < MOST && capacity <= MOST_BYTES - spares.bytes) {
       spares.free.add(new Spare(buffer, capacity));
       spares.bytes += capacity;
     }

@@ -95,15 +95,15 @@ final class WireWriter {
   /** A list of entries. They are encoded already. */
   void entries(Entries entries) {
     count(entries.size());
-    for (int i = 0; i < entries.runs(); i++) {
+    for (int i = 0; i < entries.runCount(); i++) {
       EntryRun run = entries.run(i);
       int start = run.start(run.firstIndex());
       int length = run.start(run.lastIndex() + 1) - start;
       if (length <= stage.remaining()) {
-        stage.put(run.bytes().array(), start, length);
+        stage.put(run.memory().array(), start, length);
       } else {
         flush();
-        append(run.bytes().array(), start, length);
+        append(run.memory().array(), start, length);
       }
     }
   }

@@ -48,7 +48,7 @@ record Backlog(String owner, long ticket, List<JournalRecord> records) {
     List<EntryRun> runs = new ArrayList<>();
     for (JournalRecord record : records) {
       Entries recorded = record.entries();
-      for (int i = 0; i < recorded.runs(); i++) {
+      for (int i = 0; i < recorded.runCount(); i++) {
         EntryRun run = recorded.run(i);
         if (run.lastIndex() > lastIndex) {
           runs.add(run.part(Math.max(run.firstIndex(), lastIndex + 1), run.lastIndex()));

@@ -2,7 +2,6 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.entries.EntryRun;
-import io.rafty.vertx.spi.LogEntry;
 import java.nio.ByteBuffer;
 
 /**
@@ -41,10 +40,6 @@ final class Frame {
   /** The size of the frame for an entry with that many bytes of data. */
   static long size(int dataLength) {
     return (HEADER + (long) dataLength + MARK + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-  }
-
-  static long size(LogEntry entry) {
-    return size(entry.data().length());
   }
 
   /**
@@ -102,7 +97,7 @@ final class Frame {
     Bytes.putInt(array, start + POSITION_AT, position);
     array[start + TYPE_AT] = (byte) run.type().ordinal();
     array[start + FLAGS_AT] = (byte) (last ? LAST : 0);
-    System.arraycopy(run.bytes().array(), run.start(index) + EntryRun.HEAD, array, start + HEADER, length);
+    System.arraycopy(run.memory().array(), run.start(index) + EntryRun.HEAD, array, start + HEADER, length);
     Bytes.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
     to.position(to.position() + size);
     return size;

@@ -26,8 +26,8 @@ record JournalRecord(Buffer bytes) {
   private static final byte FORMAT = 1;
   private static final int TICKET_AT = 2;
   private static final int HEADER = 10;
-  private static final int LENGTH_AT = 9;
-  private static final int ENTRY_HEADER = 13;
+  private static final int LENGTH_AT = EntryRun.LENGTH_AT - Long.BYTES;
+  private static final int ENTRY_HEADER = EntryRun.HEAD - Long.BYTES;
   /** Covers the objects around the bytes in memory, and the frame around them on the disk. */
   private static final int OVERHEAD = 128;
 
@@ -48,11 +48,11 @@ record JournalRecord(Buffer bytes) {
     Bytes.putLong(array, TICKET_AT, ticket);
     Bytes.putLong(array, HEADER, entries.firstIndex());
     int at = HEADER + Long.BYTES;
-    for (int i = 0; i < entries.runs(); i++) {
+    for (int i = 0; i < entries.runCount(); i++) {
       EntryRun run = entries.run(i);
       for (long index = run.firstIndex(); index <= run.lastIndex(); index++) {
         int length = ENTRY_HEADER + run.length(index);
-        System.arraycopy(run.bytes().array(), run.start(index) + Long.BYTES, array, at, length);
+        System.arraycopy(run.memory().array(), run.start(index) + Long.BYTES, array, at, length);
         at += length;
       }
     }

@@ -159,7 +159,7 @@ final class Storage {
       throw new IllegalArgumentException("entry " + entries.firstIndex() + " cannot be replaced: the log begins after"
         + " entry " + baseIndex);
     }
-    for (int i = 0; i < entries.runs(); i++) {
+    for (int i = 0; i < entries.runCount(); i++) {
       long expected = i == 0 ? Math.min(entries.firstIndex(), lastIndex + 1) : entries.run(i - 1).lastIndex() + 1;
       if (entries.run(i).firstIndex() != expected) {
         throw new IllegalArgumentException("entry " + entries.run(i).firstIndex() + " cannot follow entry "

@@ -71,29 +71,28 @@ public final class RequestLimits {
       throw new RejectedException(Reason.TOO_LARGE, "the command has " + body.length()
         + " bytes; option maxCommandBytes allows " + options.getMaxCommandBytes(), core.leaderId());
     }
-    int requests = open();
-    boolean many = requests >= options.getMaxPendingRequests();
-    boolean large = bytes > 0 && bytes + body.length() > options.getMaxPendingBytes();
-    if ((many || large) && requests < options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS
-      && body.length() <= URGENT_BYTES + overhead
-      && urgent.getAsBoolean()) {
+    if (hasRoom(body)) {
       return;
     }
-    if (many) {
+    int requests = open();
+    if (requests < options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS
+      && body.length() <= URGENT_BYTES + overhead && urgent.getAsBoolean()) {
+      return;
+    }
+    if (requests >= options.getMaxPendingRequests()) {
       throw new RejectedException(Reason.OVERLOADED, requests
         + " requests are open; option maxPendingRequests allows " + options.getMaxPendingRequests()
         + ". Retry a little later", core.leaderId());
     }
-    if (large) {
-      throw new RejectedException(Reason.OVERLOADED, "requests of " + bytes + " bytes are open, and this one has "
-        + body.length() + "; option maxPendingBytes allows " + options.getMaxPendingBytes()
-        + ". Retry a little later", core.leaderId());
-    }
+    throw new RejectedException(Reason.OVERLOADED, "requests of " + bytes + " bytes are open, and this one has "
+      + body.length() + "; option maxPendingBytes allows " + options.getMaxPendingBytes()
+      + ". Retry a little later", core.leaderId());
   }
 
   /** True if a request need not be urgent to be admitted. */
   public boolean hasRoom(Buffer body) {
-    return open() < options.getMaxPendingRequests() && bytes + body.length() <= options.getMaxPendingBytes();
+    return open() < options.getMaxPendingRequests()
+      && (bytes == 0 || bytes + body.length() <= options.getMaxPendingBytes());
   }
 
   public int open() {

@@ -168,7 +168,7 @@ final class Screening {
       return contradiction(index, term);
     }
     Entries entries = Entries.of(request.entries());
-    for (int i = 0; i < entries.runs(); i++) {
+    for (int i = 0; i < entries.runCount(); i++) {
       EntryRun run = entries.run(i);
       if (run.firstIndex() != index + 1 || run.term() < term || run.term() > request.term()) {
         return "sends entry " + run.firstIndex() + " of term " + run.term() + " after entry " + index + " of term "

@@ -156,7 +156,7 @@ public final class SessionMachine implements StateMachine {
 
   private Optional<String> machineOf(EntryRun run, long index) {
     return run.type() == EntryType.COMMAND && head.of(run, index).valid()
-      ? Optional.of(head.machine(run.bytes().buffer())) : Optional.empty();
+      ? Optional.of(head.machine(run.memory().buffer())) : Optional.empty();
   }
 
   @Override
@@ -167,7 +167,7 @@ public final class SessionMachine implements StateMachine {
   /** Applies the command of an entry. */
   public Future<Answer> apply(EntryRun run, long index) {
     settle();
-    Buffer data = run.bytes().buffer();
+    Buffer data = run.memory().buffer();
     if (!head.of(run, index).valid()) {
       return Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED));
     }

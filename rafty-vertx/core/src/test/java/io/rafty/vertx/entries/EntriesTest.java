@@ -67,8 +67,8 @@ class EntriesTest {
   void onlyCommandsShareARun() {
     List<LogEntry> plain = plain(2_000);
     for (Entries entries : List.of(Entries.of(plain), read(encoded(plain), plain.size()))) {
-      assertTrue(entries.runs() < plain.size() / 2);
-      for (int i = 0; i < entries.runs(); i++) {
+      assertTrue(entries.runCount() < plain.size() / 2);
+      for (int i = 0; i < entries.runCount(); i++) {
         assertTrue(entries.run(i).count() == 1 || entries.run(i).type() == EntryType.COMMAND, entries.run(i)
           .toString());
       }
@@ -93,8 +93,8 @@ class EntriesTest {
     Entries entries = EntryWriter.commands(7, 2, commands);
     assertEquals(30_007, entries.lastIndex());
     assertEquals(1 << 20, entries.get(100).data().length());
-    for (int i = 0; i < entries.runs(); i++) {
-      assertTrue(entries.run(i).count() == 1 || entries.run(i).bytes().array().length <= 256 << 10);
+    for (int i = 0; i < entries.runCount(); i++) {
+      assertTrue(entries.run(i).count() == 1 || entries.run(i).memory().array().length <= 256 << 10);
     }
   }
 

@@ -14,6 +14,7 @@ import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.ClusterTime;
@@ -103,25 +104,25 @@ public final class Commands implements Feature, RequestTable.Performer {
         throw limits.unknownMachine(envelope.machine());
       }
       limits.admit(request.body(), Envelope.MAX_OVERHEAD, new Urgency().of(envelope));
-      perform(context.now(), envelope, request.hops(),
+      gather(context.now(), envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
     } else {
       limits.admit(request.body(), 0, () -> false);
-      perform(context.now(), request.kind(), request.body(), request.hops(), outcome);
+      operate(context.now(), request.kind(), request.body(), request.hops(), outcome);
     }
     return limits.hold(request.body(), outcome.future());
   }
 
   @Override
   public void perform(long now, Envelope command, Completable<Answer> outcome) {
-    perform(now, command, 0, outcome);
+    gather(now, command, 0, outcome);
   }
 
   /**
    * Carries out a command here or on the leader. Does not throw: {@code handler} receives rejections, too. It is called
    * once, on the node's thread. To return a Future instead would cost several objects for each command.
    */
-  private void perform(long now, Envelope command, int hops, Completable<Answer> handler) {
+  private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
     if (!core.isLeader() && gathering.size() == 0) {
       forward(command, hops, handler);
       return;
@@ -175,7 +176,7 @@ public final class Commands implements Feature, RequestTable.Performer {
           rejections.add(() -> command.handler().succeed(refusal.get()));
           continue;
         }
-        admit(now, envelope, urgency.of(envelope), admitted.size(), waiting);
+        admitToLog(now, envelope, urgency.of(envelope), admitted.size(), waiting);
       } catch (RejectedException e) {
         rejections.add(() -> command.handler().fail(e));
         continue;
@@ -186,13 +187,14 @@ public final class Commands implements Feature, RequestTable.Performer {
       waiting += LogEntry.OVERHEAD + envelope.length();
     }
     if (!admitted.isEmpty()) {
-      core.propose(now, admitted);
+      long last = core.propose(now, admitted) + admitted.size() - 1;
+      Invariant.check(last == index, "callers wait for the entries of their commands", index, last);
     }
     rejections.forEach(Runnable::run);
   }
 
-  /** The same for any other request. */
-  private void perform(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
+  /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
+  private void operate(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
     if (kind == Kind.TRANSFER) {
       // a leader that hands over accepts no more commands
       release(now);
@@ -203,7 +205,7 @@ public final class Commands implements Feature, RequestTable.Performer {
         case READ_INDEX -> replies.readIndex().map(index -> Buffer.buffer().appendLong(index));
         case TRANSFER, CHANGE -> replies.operation(kind, body);
         case INSPECT, COMMAND -> throw new RejectedException(Reason.MALFORMED,
-          "an " + kind + " request cannot be forwarded");
+          "a request of kind " + kind + " cannot be forwarded");
       };
       outcome.onComplete(handler);
     } catch (RejectedException e) {
@@ -213,7 +215,7 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   @Override
   public void perform(long now, Kind kind, Buffer body, Completable<Buffer> outcome) {
-    perform(now, kind, body, 0, outcome);
+    operate(now, kind, body, 0, outcome);
   }
 
   @Override
@@ -239,7 +241,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   }
 
   /** Rejects a command behind so many others of its turn, and so many bytes that wait to be committed. */
-  private void admit(long now, Envelope envelope, BooleanSupplier urgent, int before, long waiting) {
+  private void admitToLog(long now, Envelope envelope, BooleanSupplier urgent, int before, long waiting) {
     if (core.takesCommands()) {
       overload.admitToMachine(now, core.appliedState().backlog() + before, proposals.deadline(), urgent);
       overload.admitToCommit(now, core.term(), waiting, urgent);

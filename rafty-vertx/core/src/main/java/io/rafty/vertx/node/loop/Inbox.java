@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,9 +52,10 @@ final class Inbox {
     return task != null && task.takes(request) ? request.promise.future() : schedule(request);
   }
 
-  /** The calling thread is about to make another kind of call, which its later requests must not overtake. */
-  void interrupt() {
+  /** Takes any other call from another thread to the node's. That thread's later requests do not overtake it. */
+  <T> Future<T> call(Promise<T> promise, Supplier<Future<T>> work) {
     last = null;
+    return env.call(promise, work);
   }
 
   private Future<Buffer> schedule(Request request) {

@@ -357,11 +357,7 @@ public final class LocalNode implements RaftNode {
 
   /** Runs work on the thread of a running node, from any thread. */
   <T> Future<T> running(Function<NodeLoop, Future<T>> work) {
-    if (!env.callsAtOnce()) {
-      inbox.interrupt();
-      return env.call(() -> whileRunning(work));
-    }
-    return whileRunning(work);
+    return env.callsAtOnce() ? whileRunning(work) : inbox.call(env.promiseForCaller(), () -> whileRunning(work));
   }
 
   private <T> Future<T> whileRunning(Function<NodeLoop, Future<T>> work) {
@@ -408,8 +404,7 @@ public final class LocalNode implements RaftNode {
 
   /** Runs work on the node's thread, and completes the result on the caller's context, if there is one. */
   private <T> Future<T> enter(Supplier<Future<T>> work) {
-    inbox.interrupt();
-    return env.call(() -> guarded(work));
+    return env.callsAtOnce() ? guarded(work) : inbox.call(env.promiseForCaller(), () -> guarded(work));
   }
 
   /** The same for results that a caller without a context, such as a main method, may use after Vert.x was closed. */
@@ -419,8 +414,7 @@ public final class LocalNode implements RaftNode {
       guarded(work).onComplete(promise);
       return promise.future();
     }
-    inbox.interrupt();
-    return env.call(promise, () -> guarded(work));
+    return inbox.call(promise, () -> guarded(work));
   }
 
   private <T> Future<T> guarded(Supplier<Future<T>> work) {

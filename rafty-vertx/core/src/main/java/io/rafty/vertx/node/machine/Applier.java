@@ -13,6 +13,7 @@ import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.reads.Reads;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Batch;
@@ -226,6 +227,8 @@ public final class Applier implements Feature {
     }
     long most = Math.min(writesTakeTime ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
     batch = Entries.of(entries).subList(0, (int) Math.min(entries.size(), most));
+    Invariant.check(batch.firstIndex() == appliedTo + 1 && batch.lastIndex() == appliedTo + batch.size(),
+      "the log returns contiguous entries", batch.firstIndex(), batch.lastIndex());
     next = 0;
     pace.begin();
     applyBatch();

@@ -28,7 +28,7 @@ public final class Following {
       return;
     }
     Entries entries = Entries.of(request.entries());
-    for (int i = 0; i < entries.runs(); i++) {
+    for (int i = 0; i < entries.runCount(); i++) {
       store(entries.run(i));
     }
     // Rule 5 of figure 2, read strictly: an entry is known to be committed only if it is known to match the leader's.

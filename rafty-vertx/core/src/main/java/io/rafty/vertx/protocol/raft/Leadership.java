@@ -73,7 +73,7 @@ public final class Leadership {
   /** Appends commands that were admitted in this turn, and returns the index of the first. */
   public long propose(List<? extends Payload> commands) {
     Entries entries = EntryWriter.commands(replica.log().lastIndex() + 1, replica.term(), commands);
-    for (int i = 0; i < entries.runs(); i++) {
+    for (int i = 0; i < entries.runCount(); i++) {
       replica.append(entries.run(i));
     }
     appending();

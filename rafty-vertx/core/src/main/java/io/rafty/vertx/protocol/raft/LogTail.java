@@ -45,7 +45,7 @@ final class LogTail {
       return 0;
     }
     int slot = slot(runWith(upTo + 1));
-    return total - totals[slot] - ring[slot].sizeUpTo(upTo);
+    return total - totals[slot] - ring[slot].bytesUpTo(upTo);
   }
 
   void append(EntryRun run) {
@@ -56,7 +56,7 @@ final class LogTail {
     int slot = slot(runs++);
     ring[slot] = run;
     totals[slot] = total;
-    total += run.size();
+    total += run.bytes();
     lastIndex = run.lastIndex();
   }
 
@@ -89,7 +89,7 @@ final class LogTail {
       } else {
         firstIndex = last + 1;
         ring[head] = oldest.part(firstIndex, oldest.lastIndex());
-        totals[head] += oldest.sizeUpTo(last);
+        totals[head] += oldest.bytesUpTo(last);
       }
     }
   }
@@ -114,7 +114,7 @@ final class LogTail {
       EntryRun run = ring[slot(i)];
       EntryRun part = run.part(Math.max(from, run.firstIndex()), Math.min(last, run.lastIndex()));
       parts.add(part);
-      bytes += part.size();
+      bytes += part.bytes();
     }
     return Entries.ofRuns(parts).within(maxBytes);
   }
