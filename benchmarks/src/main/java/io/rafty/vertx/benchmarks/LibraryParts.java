@@ -79,7 +79,7 @@ record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> b
   void groups(List<Integer> counts) throws IOException, InterruptedException {
     for (int count : counts) {
       for (Subject subject : withBaseline(List.of(Subject.of(Names.groups(count))), Names.groupsOfBaseline(count))) {
-        LoadProcess.measure(results, subject, onDisk(3), timing.coldToWarm(Names.GROUPS, MANY));
+        LoadProcess.measure(results, subject, onDisk(3), timing.slowToWarm().coldToWarm(Names.GROUPS, MANY));
       }
     }
   }

@@ -51,7 +51,7 @@ record ServerParts(Timing timing, List<Product> products, Results results) {
         int seconds = switch (generator) {
           case NONE -> 0;
           case HTTP -> etcd || product.name().equals(Contender.OURS) ? 2 * timing.seconds() : 0;
-          case GRPC -> etcd ? 3 * timing.warmUp() / 2 : 0;
+          case GRPC -> etcd ? 3 * timing.cold() : 0;
         };
         // with new connections each time, or the first ones of a measurement would discard the compiled code
         for (int second = 0; second < seconds; second += 2) {

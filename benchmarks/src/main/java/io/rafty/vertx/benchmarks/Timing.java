@@ -17,7 +17,12 @@ record Timing(int cold, int warmUp, int seconds) {
 
   static Timing of(Choices choices) {
     int cold = choices.number("cold", 10, 1);
-    return new Timing(cold, choices.number("warm-up", 2 * cold, cold + 1), choices.number("seconds", 3, 1));
+    return new Timing(cold, choices.number("warm-up", 4 * cold, cold + 1), choices.number("seconds", 3, 1));
+  }
+
+  /** For many groups: the compiler shares the cores with all their threads, so it finishes later. */
+  Timing slowToWarm() {
+    return new Timing(cold, warmUp * 3 / 2, seconds);
   }
 
   Step cold(String name, Work work) {

@@ -55,7 +55,9 @@ record Rows(Results results) {
       Stream.of(
         before(Names.durable(1_024), Metric.PER_SECOND),
         before(Names.KIB, Metric.PER_SECOND),
-        groups(Metric.PER_SECOND, Names.groupsOfBaseline(GROUPS))),
+        groups(Metric.PER_SECOND, Names.groupsOfBaseline(GROUPS)),
+        new Row(results, Names.GROUPS + Names.COLD, Metric.PER_SECOND, Names.groups(GROUPS),
+          List.of(Names.groupsOfBaseline(GROUPS)))),
       starts(Baseline.NAME),
       Stream.of(
         before(Names.STEADY, Metric.P99),
