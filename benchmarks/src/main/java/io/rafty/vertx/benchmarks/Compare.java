@@ -145,7 +145,7 @@ final class Compare {
       baseline, round, results);
     switch (part) {
       case "durable" -> libraries.durable();
-      case "start" -> servers(starters(), round, ServerParts.Generator.HTTP, results).start();
+      case "start" -> start(round, results);
       case "idle" -> servers(round, ServerParts.Generator.NONE, results).idle(idle);
       case "http" -> servers(round, ServerParts.Generator.HTTP, results).http();
       case "client" -> servers(round, ServerParts.Generator.GRPC, results).client();
@@ -162,9 +162,15 @@ final class Compare {
     }
   }
 
-  /** The baseline stays on the JDK that has built it, since it would have no class data on another. */
-  private List<Example> starters() {
-    return Stream.concat(baseline.map(example::of).stream(), onOtherJdk.stream()).toList();
+  /** The baseline stays on the JDK that has built it. */
+  private void start(int round, Results results) throws IOException, InterruptedException {
+    try (Scratch scratch = Scratch.create()) {
+      List<Example> further = new ArrayList<>(baseline.map(example::of).stream().toList());
+      if (onOtherJdk.isPresent()) {
+        further.add(onOtherJdk.get().trainedIn(scratch.path()));
+      }
+      servers(further, round, ServerParts.Generator.HTTP, results).start();
+    }
   }
 
   private ServerParts servers(int round, ServerParts.Generator generator, Results results)

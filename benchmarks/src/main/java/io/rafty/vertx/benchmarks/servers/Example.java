@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
  * @param launcher true for {@code bin/example}, false for {@code java -jar} without any option
  */
 public record Example(String name, Path checkout, Path javaHome, boolean launcher) implements Product {
+
+  private static final String LAUNCHER = "rafty-vertx-examples/bin/example";
+  private static final String JAR = "rafty-vertx-examples/target/example.jar";
 
   /** The example of the current folder, on the JDK of this program. */
   public static Example ours(boolean launcher) {
@@ -50,12 +54,29 @@ public record Example(String name, Path checkout, Path javaHome, boolean launche
     return new Example(Names.ON_JAVA + version, checkout, jdk, launcher);
   }
 
+  /** A copy in {@code folder} with class data of its own, since an archive fits only the JDK that has made it. */
+  public Example trainedIn(Path folder) throws IOException, InterruptedException {
+    if (!launcher) {
+      return this;
+    }
+    Example copy = new Example(name, folder.toAbsolutePath(), javaHome, true);
+    for (String file : List.of(LAUNCHER, JAR)) {
+      Files.createDirectories(copy.checkout.resolve(file).getParent());
+      Files.copy(checkout.resolve(file), copy.checkout.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    // if this fails, it says why, and the measurement refuses an example without class data
+    new ProcessBuilder("/bin/sh", checkout.resolve("rafty-vertx/ops/src/build/class-data").toString(),
+      javaHome.resolve("bin/java").toString(), copy.jar().toString(), "io.rafty.vertx.examples.TrainingRun")
+      .inheritIO().start().waitFor();
+    return copy;
+  }
+
   public Path jar() {
-    return checkout.resolve(Path.of("rafty-vertx-examples", "target", "example.jar"));
+    return checkout.resolve(JAR);
   }
 
   private Stream<String> program() {
-    return launcher ? Stream.of(checkout.resolve("rafty-vertx-examples/bin/example").toString())
+    return launcher ? Stream.of(checkout.resolve(LAUNCHER).toString())
       : Stream.of(javaHome.resolve("bin/java").toString(), "-jar", jar().toString());
   }
 
