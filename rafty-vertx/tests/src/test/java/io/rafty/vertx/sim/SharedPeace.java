@@ -88,6 +88,10 @@ final class SharedPeace {
   private void instanceExpires(long ttl) {
     SimServer leader = cluster.leader().orElseThrow();
     List<SimServer> others = usableServers().stream().filter(server -> server != leader).toList();
+    if (others.isEmpty()) {
+      // the faults have removed all other members
+      return;
+    }
     SimServer killed = others.get(random.nextInt(others.size()));
     SharedProcess survivor = clients.at(leader);
     Supplier<Future<Boolean>> there = () -> survivor.shared().services().lookup("peace").map(found -> !found.isEmpty());
