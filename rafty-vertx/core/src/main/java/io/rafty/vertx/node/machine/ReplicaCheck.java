@@ -37,6 +37,8 @@ final class ReplicaCheck {
   private static final String SETTLED = "settled";
   /** In election timeouts: each attempt to hand over delays requests. */
   private static final int HAND_OVER_PAUSE = 10;
+  /** In election timeouts, among many busy groups that all agree: their questions would take much of the processor. */
+  private static final int CROWDED_PAUSE = 10;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -163,7 +165,8 @@ final class ReplicaCheck {
       next = Math.max(next, now + context.options().getMinElectionTimeout());
     }
     if (now >= deadline()) {
-      next = now + context.options().getMaxElectionTimeout();
+      boolean routine = others.isEmpty() && commands.isAmongMany();
+      next = now + (routine ? CROWDED_PAUSE : 1) * context.options().getMaxElectionTimeout();
       askAll();
     }
   }
