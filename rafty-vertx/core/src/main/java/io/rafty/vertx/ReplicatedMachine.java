@@ -6,7 +6,7 @@ import io.vertx.core.buffer.Buffer;
 /**
  * The requests to a replicated state machine: to that of a {@link RaftNode}, or to another one in the same log, see
  * {@link RaftNode#machine}. May be called from any thread. Each request ends in one of the ways that {@link RaftNode}
- * describes. As with a write to a socket, do not change the buffer of a request before its Future has completed.
+ * describes. A command or query is copied, so its buffer may be reused at once.
  */
 public interface ReplicatedMachine {
 

@@ -459,10 +459,10 @@ public final class LocalNode implements RaftNode {
       return keyed(key, (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, since, own, caller));
     }
 
-    /** A command enters the log in a later turn, but a caller on the node's thread may reuse its buffer at once. */
-    private Buffer own(Buffer command) {
-      return node.env.callsAtOnce() && command.length() <= node.options.getMaxCommandBytes()
-        ? Buffer.buffer(command.length()).appendBuffer(command) : command;
+    /** The node reads a body in a later turn, but its caller may reuse the buffer at once. One too long is rejected. */
+    private Buffer own(Buffer body) {
+      return body.length() <= node.options.getMaxCommandBytes() ? Buffer.buffer(body.length()).appendBuffer(body)
+        : body;
     }
 
     private Future<Buffer> keyed(String key, Inbox.Work work) {
@@ -475,22 +475,22 @@ public final class LocalNode implements RaftNode {
 
     @Override
     public Future<Buffer> read(Buffer query) {
-      Objects.requireNonNull(query, "query");
-      return node.observe(RequestKind.READ, (loop, now, caller) -> loop.reads().read(name, query, 0, true)
+      Buffer own = own(Objects.requireNonNull(query, "query"));
+      return node.observe(RequestKind.READ, (loop, now, caller) -> loop.reads().read(name, own, 0, true)
         .onComplete(caller));
     }
 
     @Override
     public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
-      Objects.requireNonNull(query, "query");
+      Buffer own = own(Objects.requireNonNull(query, "query"));
       return node.observe(RequestKind.STALE_READ, (loop, now, caller) -> loop.reads()
-        .read(name, query, maxAgeMillis, true).onComplete(caller));
+        .read(name, own, maxAgeMillis, true).onComplete(caller));
     }
 
     @Override
     public Future<Buffer> readLocal(Buffer query) {
-      Objects.requireNonNull(query, "query");
-      return node.observe(RequestKind.LOCAL_READ, (loop, now, caller) -> loop.reads().local(name, query)
+      Buffer own = own(Objects.requireNonNull(query, "query"));
+      return node.observe(RequestKind.LOCAL_READ, (loop, now, caller) -> loop.reads().local(name, own)
         .onComplete(caller));
     }
   }

@@ -9,6 +9,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -38,11 +39,7 @@ class InboxTest {
   void start() {
     node = Future.<RaftNode>future(created -> context.runOnContext(own -> created.complete(RaftNode.create(vertx,
       new RaftOptions().setNodeId("a").setAddress("a"), InMemoryLog.create(), SnapshotStore.none(),
-      (index, command) -> {
-        applied.add(command.toString());
-        kept.add(command);
-        return Future.succeededFuture(command);
-      }, InProcessPeers.create())))).await();
+      new Echo(), InProcessPeers.create())))).await();
     node.start().await();
     node.request(Buffer.buffer("first")).await();
     applied.clear();
@@ -85,6 +82,20 @@ class InboxTest {
   }
 
   @Test
+  void aCallerOnAnotherThreadMayReuseItsBufferWhileTheNodeIsBusy() {
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    context.runOnContext(hold -> busy.join());
+    Buffer reused = Buffer.buffer("one");
+    List<Future<Buffer>> answers = List.of(node.request(reused), node.request("a", reused.setString(0, "two")),
+      node.request("b", 0, reused.setString(0, "six")), node.read(reused.setString(0, "who")),
+      node.readStale(reused.setString(0, "why"), Long.MAX_VALUE), node.readLocal(reused.setString(0, "how")));
+    reused.setString(0, "ten");
+    busy.complete(null);
+    assertEquals(List.of("one", "two", "six", "who", "why", "how"),
+      answers.stream().map(answer -> answer.await().toString()).toList());
+  }
+
+  @Test
   void aCommandThatTheStateKeepsHoldsNoOthersInMemory() {
     Future.future(done -> context.runOnContext(start -> Future.all(commands(0).stream().map(Buffer::buffer)
       .map(node::request).toList()).<Object>mapEmpty().onComplete(done))).await();
@@ -119,6 +130,21 @@ class InboxTest {
       Throwable why = node.request(Buffer.buffer("late")).toCompletionStage().handle((result, failure) -> failure)
         .toCompletableFuture().join();
       assertEquals(RejectedException.Reason.STOPPED, assertInstanceOf(RejectedException.class, why).reason());
+    }
+  }
+
+  private final class Echo implements StateMachine {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      applied.add(command.toString());
+      kept.add(command);
+      return Future.succeededFuture(command);
+    }
+
+    @Override
+    public Future<Buffer> query(Buffer query) {
+      return Future.succeededFuture(query);
     }
   }
 }
