@@ -1,5 +1,6 @@
 package io.rafty.vertx.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,10 +12,13 @@ import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -67,5 +71,42 @@ class FailedNodeTest {
   @Test
   void aNodeThatCannotLogItsFailureStillReportsItsEnd() {
     assertTrue(failed(new NoMemory(), InMemoryLog.create()).ended().failed(), "the node's end is not reported");
+  }
+
+  /** Otherwise this server would skip a command that the others have applied. */
+  @Test
+  void aNodeWhoseLogLeavesOutAnEntryStopsBeforeItAppliesAny() {
+    PassingTime time = new PassingTime();
+    Log log = new ForwardingLog(InMemoryLog.create()) {
+      @Override
+      public Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes) {
+        return super.read(fromIndex, maxEntries, maxBytes).map(entries -> entries.stream()
+          .filter(entry -> !entry.data().toString().endsWith("second")).toList());
+      }
+    };
+    List<String> applied = new ArrayList<>();
+    LocalNode first = recording(time, log, applied);
+    List.of("first", "second", "third").forEach(command -> first.request(Buffer.buffer(command)));
+    time.pass(1_000);
+    assertEquals(List.of("first", "second", "third"), applied);
+    first.stop();
+    time.pass(10_000);
+
+    applied.clear();
+    Future<Void> ended = recording(time, log, applied).ended();
+    assertTrue(ended.failed(), "the node runs on");
+    assertTrue(ended.cause().getMessage().contains("the log returns contiguous entries"), ended.cause()::toString);
+    assertEquals(List.of(), applied);
+  }
+
+  private static LocalNode recording(PassingTime time, Log log, List<String> applied) {
+    LocalNode node = LocalNode.create(time, new RaftOptions().setNodeId("a").setAddress("a"), log,
+      InMemorySnapshots.create(), StateMachines.of((index, command) -> {
+        applied.add(command.toString());
+        return Future.succeededFuture(command);
+      }), InProcessPeers.create());
+    node.start();
+    time.pass(10_000);
+    return node;
   }
 }
