@@ -14,8 +14,8 @@ public final class Benchmarks {
     java -jar benchmarks.jar WHAT [name=value ...]
 
       compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
-                   parts=main, which is durable,http,start,idle,client,groups,failover,follower (30 minutes)
-                   parts=more, which is busy,young,loads,memory,elections,alone (20 minutes a round)
+                   parts=main, which is durable,http,start,idle,client,groups,failover,follower (50 minutes)
+                   parts=more, which is busy,young,loads,memory,elections,alone (30 minutes a round)
                    rounds=3 cold=10 warm-up=40 seconds=3 losses=20 groups=100 idle=60 neighbours=0
                    baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
                    java-home=FOLDER (another JDK, on which the example's start is measured, too)

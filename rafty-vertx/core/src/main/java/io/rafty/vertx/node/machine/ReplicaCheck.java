@@ -25,8 +25,9 @@ import java.util.TreeMap;
 
 /**
  * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
- * for its fingerprint once in an election timeout; an idle cluster sends nothing. If any differ, the next question
- * contains all fingerprints, so that each server draws its own conclusions about its own, current state.
+ * for its fingerprint once in an election timeout, or less often among many busy groups; an idle cluster sends nothing.
+ * If any differ, the next question contains all fingerprints, so that each server draws its own conclusions about its
+ * own, current state.
  *
  * <p>The question is an INSPECT request with a body. An earlier release ignores the body, and answers without a
  * fingerprint: it is left out.
