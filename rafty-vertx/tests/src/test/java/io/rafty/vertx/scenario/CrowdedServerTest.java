@@ -7,7 +7,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
-import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -18,7 +17,6 @@ import io.rafty.vertx.sim.Sharing;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimRun;
 import io.rafty.vertx.sim.SimServer;
-import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -74,7 +72,6 @@ class CrowdedServerTest {
   private final SimCluster cluster = SimCluster.of(3).plant(new Among(busyLeaders));
   private final List<Future<Buffer>> answers = new ArrayList<>();
   private SimServer leader;
-  private int commandsSent;
 
   @BeforeEach
   void aLeaderWaitsForACommit() {
@@ -132,32 +129,6 @@ class CrowdedServerTest {
     leader.stop();
     cluster.runUntil("all have ended", 2000, () -> answers.stream().allMatch(Future::isComplete));
     assertEquals(CROWD, busyLeaders.get());
-  }
-
-  @Test
-  void replicasAreComparedLessOftenThanWithoutACrowd() {
-    cluster.servers().forEach(server -> server.disk().stall(false));
-    assertEquals(2, comparisonsInTwentyTimeouts(), 1);
-    busyLeaders.addAndGet(-CROWD);
-    comparisonsInTwentyTimeouts();
-    assertEquals(20, comparisonsInTwentyTimeouts(), 1);
-  }
-
-  private double comparisonsInTwentyTimeouts() {
-    AtomicInteger questions = new AtomicInteger();
-    cluster.watch(new Observer() {
-      @Override
-      public void request(SimServer from, SimServer to, Object message) {
-        if (message instanceof CommandRequest request && request.kind() == CommandRequest.Kind.INSPECT) {
-          questions.incrementAndGet();
-        }
-      }
-    });
-    for (int step = 0; step < 200; step++) {
-      cluster.request(leader.id(), "command " + ++commandsSent);
-      cluster.run(leader.options().getMaxElectionTimeout() / 10);
-    }
-    return questions.get() / 2.0;
   }
 
   @Test

@@ -260,11 +260,6 @@ public final class Commands implements Feature, RequestTable.Performer {
     return gathering.size() + proposals.size();
   }
 
-  /** True if many leaders on this server wait for a commit. */
-  public boolean isAmongMany() {
-    return gathering.isAmongMany();
-  }
-
   /** The commands that wait for their entries to be applied. */
   public Proposals proposals() {
     return proposals;

@@ -74,11 +74,7 @@ final class Gathering {
 
   /** True if commands wait for the commit. That causes a turn, and so does the next heartbeat, which ends the wait. */
   boolean isCrowded() {
-    return busy && isAmongMany();
-  }
-
-  boolean isAmongMany() {
-    return busyLeaders.get() >= CROWD;
+    return busy && busyLeaders.get() >= CROWD;
   }
 
   /** Sets whether this leader waits for a commit. */

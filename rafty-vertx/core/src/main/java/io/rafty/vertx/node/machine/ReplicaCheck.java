@@ -25,9 +25,8 @@ import java.util.TreeMap;
 
 /**
  * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
- * for its fingerprint once in an election timeout, or less often among many busy groups; an idle cluster sends nothing.
- * If any differ, the next question contains all fingerprints, so that each server draws its own conclusions about its
- * own, current state.
+ * for its fingerprint once in an election timeout; an idle cluster sends nothing. If any differ, the next question
+ * contains all fingerprints, so that each server draws its own conclusions about its own, current state.
  *
  * <p>The question is an INSPECT request with a body. An earlier release ignores the body, and answers without a
  * fingerprint: it is left out.
@@ -38,8 +37,6 @@ final class ReplicaCheck {
   private static final String SETTLED = "settled";
   /** In election timeouts: each attempt to hand over delays requests. */
   private static final int HAND_OVER_PAUSE = 10;
-  /** In election timeouts, among many busy groups that all agree: their questions would take much of the processor. */
-  private static final int CROWDED_PAUSE = 10;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -166,8 +163,7 @@ final class ReplicaCheck {
       next = Math.max(next, now + context.options().getMinElectionTimeout());
     }
     if (now >= deadline()) {
-      boolean routine = others.isEmpty() && commands.isAmongMany();
-      next = now + (routine ? CROWDED_PAUSE : 1) * context.options().getMaxElectionTimeout();
+      next = now + context.options().getMaxElectionTimeout();
       askAll();
     }
   }
