@@ -18,7 +18,8 @@ import io.rafty.vertx.options.OptionBounds;
  * <p>In addition, a node needs about 10 MiB for itself, up to 16 MiB for the answers of sessions, and the memory of the
  * state machine. Make the heap twice as large as all that, for the garbage collector. Not included are the largest
  * command, once for each share, and requests and messages that are still arriving, for which all nodes of a process
- * share a quarter of its heap.
+ * share a quarter of its heap. While the node's thread is busy, requests from other threads can take another
+ * {@code maxPendingBytes}.
  */
 public final class MemoryBudget {
 

@@ -10,6 +10,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,20 +35,27 @@ final class Inbox {
   private final Receiver receiver;
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
+  /** The bytes that were copied for requests which have not begun: the node's own limits do not count them yet. */
+  private final AtomicLong waiting = new AtomicLong();
 
   Inbox(Env env, Receiver receiver) {
     this.env = env;
     this.receiver = receiver;
   }
 
-  /** Makes a request. Its result completes on the caller's context, if there is one. */
-  Future<Buffer> add(RequestKind kind, Work work) {
+  long waitingBytes() {
+    return waiting.get();
+  }
+
+  /** Makes a request, for which so many bytes were copied. Its result completes on the caller's context, if any. */
+  Future<Buffer> add(RequestKind kind, int copied, Work work) {
     if (env.callsAtOnce()) {
-      Request request = new Request(kind, work, env.promise(), null);
+      Request request = new Request(kind, copied, work, env.promise(), null);
       receiver.begin(env.now(), kind, work, request);
       return request.promise.future();
     }
-    Request request = new Request(kind, work, env.promiseForCaller(), Vertx.currentContext());
+    waiting.addAndGet(copied);
+    Request request = new Request(kind, copied, work, env.promiseForCaller(), Vertx.currentContext());
     Task task = last;
     return task != null && task.takes(request) ? request.promise.future() : schedule(request);
   }
@@ -101,26 +109,31 @@ final class Inbox {
         each = older;
       }
       long now = env.now();
+      long begun = 0;
       while (oldest != null) {
         Request request = oldest;
         oldest = request.next;
         request.next = null;
+        begun += request.copied;
         receiver.begin(now, request.kind, request.work, request);
       }
+      waiting.addAndGet(-begun);
     }
   }
 
   private static final class Request implements Completable<Buffer> {
 
     private final RequestKind kind;
+    private final int copied;
     private final Work work;
     private final Promise<Buffer> promise;
     /** The caller's context, unless it is the node's own. */
     private final @Nullable Context caller;
     private @Nullable Request next;
 
-    private Request(RequestKind kind, Work work, Promise<Buffer> promise, @Nullable Context caller) {
+    private Request(RequestKind kind, int copied, Work work, Promise<Buffer> promise, @Nullable Context caller) {
       this.kind = kind;
+      this.copied = copied;
       this.work = work;
       this.promise = promise;
       this.caller = caller;

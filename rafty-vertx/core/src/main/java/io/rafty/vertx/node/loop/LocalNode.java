@@ -24,7 +24,6 @@ import io.rafty.vertx.node.machine.MachineLife;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
-import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -259,7 +258,7 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public ReplicatedMachine machine(String name) {
-    return new Requests(Objects.requireNonNull(name, "name"), this);
+    return new MachineRequests(Objects.requireNonNull(name, "name"), this);
   }
 
   @Override
@@ -369,16 +368,26 @@ public final class LocalNode implements RaftNode {
   }
 
   /** The same for a request of the application, which is observed from call to answer. */
-  Future<Buffer> observe(RequestKind kind, Inbox.Work work) {
+  Future<Buffer> observe(RequestKind kind, int copied, Inbox.Work work) {
     Env.Span span = instrumentation.span(kind);
     if (span == Env.Span.NONE) {
-      return inbox.add(kind, work);
+      return inbox.add(kind, copied, work);
     }
     AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
-    return inbox.add(kind, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
+    return inbox.add(kind, copied, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
       position.set(node.position());
       caller.complete(result, failure);
     })).onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
+  }
+
+  /** The bytes that were copied for requests on their way to the node's thread. */
+  long waitingBytes() {
+    return inbox.waitingBytes();
+  }
+
+  /** The options themselves, which must not be changed. */
+  RaftOptions limits() {
+    return options;
   }
 
   private void begin(long now, RequestKind kind, Inbox.Work work, Completable<Buffer> caller) {
@@ -431,76 +440,5 @@ public final class LocalNode implements RaftNode {
       fail(thrown);
     }
     return Future.failedFuture(thrown);
-  }
-
-  /** The application's requests to one of the node's state machines, passed to the node's thread. */
-  private record Requests(String name, LocalNode node) implements ReplicatedMachine {
-
-    @Override
-    public Future<Buffer> request(Buffer command) {
-      Objects.requireNonNull(command, "command");
-      return node.observe(RequestKind.COMMAND, new Command(name, own(command)));
-    }
-
-    @Override
-    public Future<Buffer> request(String key, Buffer command) {
-      Objects.requireNonNull(command, "command");
-      Buffer own = own(command);
-      return keyed(key, (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, own, caller));
-    }
-
-    @Override
-    public Future<Buffer> request(String key, long since, Buffer command) {
-      Objects.requireNonNull(command, "command");
-      if (since < 0) {
-        return Future.failedFuture(new IllegalArgumentException("an index must not be negative: " + since));
-      }
-      Buffer own = own(command);
-      return keyed(key, (loop, now, caller) -> loop.commands().admit(name, own).request(now, key, since, own, caller));
-    }
-
-    /** The node reads a body in a later turn, but its caller may reuse the buffer at once. One too long is rejected. */
-    private Buffer own(Buffer body) {
-      return body.length() <= node.options.getMaxCommandBytes() ? Buffer.buffer(body.length()).appendBuffer(body)
-        : body;
-    }
-
-    private Future<Buffer> keyed(String key, Inbox.Work work) {
-      if (!Envelope.validKey(key)) {
-        return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
-          + Envelope.MAX_KEY_LENGTH + " printable ASCII characters without spaces, not '" + key + "'"));
-      }
-      return node.observe(RequestKind.COMMAND, work);
-    }
-
-    @Override
-    public Future<Buffer> read(Buffer query) {
-      Buffer own = own(Objects.requireNonNull(query, "query"));
-      return node.observe(RequestKind.READ, (loop, now, caller) -> loop.reads().read(name, own, 0, true)
-        .onComplete(caller));
-    }
-
-    @Override
-    public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
-      Buffer own = own(Objects.requireNonNull(query, "query"));
-      return node.observe(RequestKind.STALE_READ, (loop, now, caller) -> loop.reads()
-        .read(name, own, maxAgeMillis, true).onComplete(caller));
-    }
-
-    @Override
-    public Future<Buffer> readLocal(Buffer query) {
-      Buffer own = own(Objects.requireNonNull(query, "query"));
-      return node.observe(RequestKind.LOCAL_READ, (loop, now, caller) -> loop.reads().local(name, own)
-        .onComplete(caller));
-    }
-  }
-
-  /** The most frequent request. A lambda would cost a call into the JVM until it is fully compiled. */
-  private record Command(String name, Buffer command) implements Inbox.Work {
-
-    @Override
-    public void begin(NodeLoop loop, long now, Completable<Buffer> caller) {
-      loop.commands().admit(name, command).request(now, command, caller);
-    }
   }
 }

@@ -70,13 +70,13 @@ record NodeEndpoint(LocalNode node, Inspection inspection) implements RaftEndpoi
 
   @Override
   public Future<Buffer> request(String machine, ClientCommand command) {
-    return node.observe(RequestKind.COMMAND,
+    return node.observe(RequestKind.COMMAND, 0,
       (loop, now, caller) -> loop.commands().admit(machine, command.command()).request(now, command, caller));
   }
 
   @Override
   public Future<Buffer> read(String machine, Buffer query, long maxAgeMillis) {
-    return node.observe(maxAgeMillis > 0 ? RequestKind.STALE_READ : RequestKind.READ,
+    return node.observe(maxAgeMillis > 0 ? RequestKind.STALE_READ : RequestKind.READ, 0,
       (loop, now, caller) -> loop.reads().read(machine, query, maxAgeMillis, false).onComplete(caller));
   }
 }

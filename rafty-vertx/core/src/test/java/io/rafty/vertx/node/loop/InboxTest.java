@@ -3,7 +3,9 @@ package io.rafty.vertx.node.loop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
@@ -18,16 +20,20 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Requests reach a node from any thread. */
 class InboxTest {
+
+  private static final int LARGE = 1 << 20;
 
   private final Vertx vertx = Vertx.vertx();
   private final Context context = vertx.getOrCreateContext();
@@ -38,8 +44,8 @@ class InboxTest {
   @BeforeEach
   void start() {
     node = Future.<RaftNode>future(created -> context.runOnContext(own -> created.complete(RaftNode.create(vertx,
-      new RaftOptions().setNodeId("a").setAddress("a"), InMemoryLog.create(), SnapshotStore.none(),
-      new Echo(), InProcessPeers.create())))).await();
+      new RaftOptions().setNodeId("a").setAddress("a").setMaxPendingBytes(2 * LARGE), InMemoryLog.create(),
+      SnapshotStore.none(), new Echo(), InProcessPeers.create())))).await();
     node.start().await();
     node.request(Buffer.buffer("first")).await();
     applied.clear();
@@ -93,6 +99,24 @@ class InboxTest {
     busy.complete(null);
     assertEquals(List.of("one", "two", "six", "who", "why", "how"),
       answers.stream().map(answer -> answer.await().toString()).toList());
+  }
+
+  @Test
+  void aBurstAtABusyNodeIsCopiedOnlyUpToTheLimit() {
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    context.runOnContext(hold -> busy.join());
+    Buffer large = Buffer.buffer(new byte[LARGE]);
+    ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+    long before = threads.getCurrentThreadAllocatedBytes();
+    List<Future<Buffer>> burst = Stream.generate(() -> node.request(large)).limit(100).toList();
+    long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+    busy.complete(null);
+    assertTrue(allocated < 10 * LARGE, allocated + " bytes were allocated");
+    Future.join(burst).otherwiseEmpty().await();
+    assertEquals(2, applied.size());
+    burst.subList(2, burst.size()).forEach(answer -> assertEquals(RejectedException.Reason.OVERLOADED,
+      assertInstanceOf(RejectedException.class, answer.cause()).reason()));
+    assertEquals(large, node.request(large).await());
   }
 
   @Test
