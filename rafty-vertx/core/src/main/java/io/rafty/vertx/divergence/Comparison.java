@@ -72,7 +72,7 @@ public final class Comparison {
   /** An entry that the server has refused as unreadable, although another server could decode it. */
   public OptionalLong needsNewerVersion(String id) {
     Fingerprint mine = fingerprints.get(id);
-    return mine != null && fingerprints.values().stream().anyMatch(mine::outdatedBy)
-      ? OptionalLong.of(mine.refusals().lastUnreadable()) : OptionalLong.empty();
+    return mine == null || mine.refusals().unreadable().isEmpty() ? OptionalLong.empty()
+      : fingerprints.values().stream().flatMapToLong(other -> mine.outdatedAt(other).stream()).min();
   }
 }

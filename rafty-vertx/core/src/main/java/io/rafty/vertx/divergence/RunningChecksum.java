@@ -1,11 +1,10 @@
 package io.rafty.vertx.divergence;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,6 +20,7 @@ public final class RunningChecksum {
   private static final int LEVELS = 6;
   private static final int MARKS = 32;
   private static final int SHIFT = 4;
+  private static final int UNREADABLE_KEPT = 4;
   private static final long REFUSED = -1;
 
   /**
@@ -41,7 +41,12 @@ public final class RunningChecksum {
   private final Deque<Long> refusals = new ArrayDeque<>();
   /** The entry after which {@link #refusals} is complete. */
   private long listedAfter;
-  private long lastUnreadable;
+  /**
+   * Commands that could not be decoded. Only the one at which a difference begins shows an outdated server, so a flood
+   * must not displace it: after each fingerprint, just the first few and the last are kept.
+   */
+  private final Deque<Long> unreadable = new ArrayDeque<>();
+  private int unreadableSinceFingerprint;
   private Branch branch = Branch.NONE;
 
   /** The command at {@code entry} had this result. */
@@ -62,7 +67,15 @@ public final class RunningChecksum {
 
   /** The command was refused because it could not be decoded. */
   public void unreadable(long entry) {
-    lastUnreadable = entry;
+    if (unreadableSinceFingerprint < UNREADABLE_KEPT) {
+      unreadableSinceFingerprint++;
+    } else {
+      unreadable.removeLast();
+    }
+    unreadable.add(entry);
+    if (unreadable.size() > MARKS) {
+      unreadable.remove();
+    }
     refusal(entry);
   }
 
@@ -117,7 +130,8 @@ public final class RunningChecksum {
     index = entry;
     refusals.clear();
     listedAfter = entry;
-    lastUnreadable = 0;
+    unreadable.clear();
+    unreadableSinceFingerprint = 0;
   }
 
   /** What a snapshot of the current state must preserve. */
@@ -142,16 +156,30 @@ public final class RunningChecksum {
    */
   public Fingerprint fingerprint(long lastApplied, Map<Fingerprint.DigestKey, Long> digests) {
     advanceTo(lastApplied);
-    NavigableMap<Long, Long> sums = new TreeMap<>();
-    sums.put(origin, 0L);
+    unreadableSinceFingerprint = 0;
+    return new Fingerprint(sums(), new Fingerprint.Refusals(listedAfter, List.copyOf(refusals),
+      List.copyOf(unreadable)), branch, digests);
+  }
+
+  /** Fills an array from its end. Each level adds only the marks that are older than those of the finer ones. */
+  private Sums sums() {
+    long[] pairs = new long[2 * (LEVELS * MARKS + 2)];
+    int at = pairs.length - 2;
+    pairs[at] = index;
+    pairs[at + 1] = sum;
     for (int level = 0; level < LEVELS; level++) {
-      long last = index >> (SHIFT * level);
-      for (long step = last; step > last - MARKS && step << (SHIFT * level) > seenAfter; step--) {
-        sums.put(step << (SHIFT * level), marks[slot(level, step)]);
+      int shift = SHIFT * level;
+      long last = index >> shift;
+      for (long step = (pairs[at] - 1) >> shift; step > last - MARKS && step << shift > seenAfter; step--) {
+        at -= 2;
+        pairs[at] = step << shift;
+        pairs[at + 1] = marks[slot(level, step)];
       }
     }
-    sums.put(index, sum);
-    return new Fingerprint(sums, new Fingerprint.Refusals(listedAfter, List.copyOf(refusals), lastUnreadable), branch,
-      digests);
+    if (origin < pairs[at]) {
+      at -= 2;
+      pairs[at] = origin;
+    }
+    return new Sums(Arrays.copyOfRange(pairs, at, pairs.length));
   }
 }

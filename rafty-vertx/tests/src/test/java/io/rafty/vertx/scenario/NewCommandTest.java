@@ -10,8 +10,10 @@ import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A command that only the newer version of an application can decode, in the middle of a rolling upgrade. */
@@ -143,6 +145,23 @@ class NewCommandTest {
     run("c", new Tally(2).withoutCodec());
     assertEquals("10", tallies.read("c"));
     assertEquals("Works; can lose 1 more", tallies.status().headline());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, 1", "a, 20", "c, 1", "c, 20"})
+  void itStopsTheOldServerHoweverManyNewCommandsFollowGarbage(String leader, int atOnce) {
+    cluster.machines(() -> new Tally(2).withoutCodec());
+    tallies.start();
+    run("c", new Tally(1).withoutCodec());
+    tallies.lead(leader);
+    IntStream.range(0, 100).forEach(each -> failure(tallies.send("garbage")));
+    cluster.run(3_000);
+    for (int step = 0; step < 40; step++) {
+      IntStream.range(0, atOnce).forEach(each -> tallies.send(10));
+      cluster.run(100);
+    }
+    String note = cluster.server("c").state().note();
+    assertTrue(note.contains("needs a newer version"), note);
   }
 
   @Test
