@@ -152,9 +152,10 @@ public interface StateMachine {
   }
 
   /**
-   * Whether this state machine neither keeps nor changes the buffer of a command, or any slice of it, once it has
-   * answered. It then gets a view of the log's memory instead of a copy, which is faster. A view that is kept holds up
-   * to a megabyte of other commands in memory. Asked once, when the node is created.
+   * Whether this state machine never changes the buffer of a command, and keeps no slice of it once it has answered. It
+   * then gets a view of the log's memory instead of a copy, which is faster. A change, even during {@code apply}, can
+   * reach other servers as part of the command. A view that is kept holds up to a megabyte of other commands in memory.
+   * Asked once, when the node is created.
    */
   default boolean borrowsCommands() {
     return false;
