@@ -30,7 +30,7 @@ public record SourceFile(String path, String text, String code) {
 
   private static final int DEEPEST_MODULE = 3;
 
-  static SourceFile of(String path, String text) {
+  public static SourceFile of(String path, String text) {
     return new SourceFile(path, text, path.endsWith(".java") ? blank(text) : text);
   }
 
@@ -71,8 +71,13 @@ public record SourceFile(String path, String text, String code) {
    * @param name below the root package, without {@code .java}
    */
   public static Optional<Path> ofLibrary(String name) {
+    return ofLibrary(root(), name);
+  }
+
+  /** Finds a source file of the library in another copy of the project. */
+  public static Optional<Path> ofLibrary(Path project, String name) {
     return MODULES.stream()
-      .map(module -> root().resolve(LIBRARY.formatted(module)).resolve("io/rafty/vertx/" + name + ".java"))
+      .map(module -> project.resolve(LIBRARY.formatted(module)).resolve("io/rafty/vertx/" + name + ".java"))
       .filter(Files::exists).findFirst();
   }
 

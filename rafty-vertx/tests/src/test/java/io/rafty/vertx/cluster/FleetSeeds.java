@@ -5,7 +5,6 @@ import io.rafty.vertx.sim.Stories;
 import io.rafty.vertx.sim.Violation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Runs seeds of the cluster manager's simulation. */
@@ -59,15 +58,8 @@ public final class FleetSeeds {
     return text;
   }
 
-  /** The first guarantee that these seeds break, and the seed; for planted bugs. */
-  public static Optional<String> firstBroken(String ordeal, long seeds) {
-    for (long seed = 0; seed < seeds; seed++) {
-      try {
-        Ordeal.valueOf(ordeal).run(new Fleet(seed));
-      } catch (Violation violation) {
-        return Optional.of(violation.invariant() + " in seed " + seed);
-      }
-    }
-    return Optional.empty();
+  /** Plays one seed without a report, and throws the violation; for planted bugs. */
+  public static void play(String ordeal, long seed) {
+    Ordeal.valueOf(ordeal).run(new Fleet(seed));
   }
 }

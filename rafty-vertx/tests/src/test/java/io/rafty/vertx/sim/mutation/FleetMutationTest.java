@@ -1,18 +1,28 @@
 package io.rafty.vertx.sim.mutation;
 
-import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plants one bug in the cluster manager; a trial plants the others. */
+/** Plants bugs in the cluster manager one at a time. Each must break the expected guarantee. */
 class FleetMutationTest {
 
-  @Test
-  void everyBugFitsTheCode() {
-    FleetMutations.all().forEach(bug -> MutatedSources.edited(List.of(bug.edit())));
+  static final Hunt HUNT = new Hunt("fleet.md", 1000, FleetMutations.all());
+
+  static Stream<Named<Mutation>> due() {
+    return HUNT.due();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("due")
+  void theExpectedInvariantCatches(Mutation bug) {
+    HUNT.mustCatch(bug);
   }
 
   @Test
-  void theFirstBugIsCaught() throws ReflectiveOperationException {
-    FleetMutations.all().get(0).mustBeCaught();
+  void theTableIsUpToDate() {
+    HUNT.checkTable();
   }
 }

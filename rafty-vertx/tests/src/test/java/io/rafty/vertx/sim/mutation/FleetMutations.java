@@ -1,38 +1,22 @@
 package io.rafty.vertx.sim.mutation;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.rafty.vertx.cluster.FleetSeeds;
-import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
+import io.rafty.vertx.sim.Plant;
+import io.rafty.vertx.sim.Violation;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Bugs in the cluster manager, each with the ordeal that must show it, and the guarantees that it may break first. */
 final class FleetMutations {
 
-  record Bug(String name, Edit edit, String ordeal, String guarantees) {
-
-    private static final long MOST_SEEDS = 1000;
-
-    void mustBeCaught() throws ReflectiveOperationException {
-      Optional<?> found = (Optional<?>) new MutantLoader(MutatedSources.compile(List.of(edit)))
-        .loadClass(FleetSeeds.class.getName()).getMethod("firstBroken", String.class, long.class)
-        .invoke(null, ordeal, MOST_SEEDS);
-      String verdict = name + ": " + found.map(Object::toString).orElse("not caught");
-      System.out.println(verdict);
-      assertTrue(verdict.matches(".*: (" + guarantees + ") in seed \\d+"), verdict);
-    }
-  }
-
   private FleetMutations() {
   }
 
-  static List<Bug> all() {
+  static List<Mutation> all() {
     return Stream.concat(ofTheDirectory().stream(), ofComingAndGoing().stream()).toList();
   }
 
-  private static List<Bug> ofTheDirectory() {
+  private static List<Mutation> ofTheDirectory() {
     return List.of(
       bug("an event shows the latest nodes", "directory/View", "List.copyOf(nodes)", "reported", "CHURN",
         "SAME_EVENTS"),
@@ -70,7 +54,7 @@ final class FleetMutations {
         "SAME_EVENTS"));
   }
 
-  private static List<Bug> ofComingAndGoing() {
+  private static List<Mutation> ofComingAndGoing() {
     return List.of(
       bug("every new node founds", "directory/Founding", "!answer.getValue().nodeId().equals(self.id())", "false",
         "RUSH", "HEALS"),
@@ -99,7 +83,21 @@ final class FleetMutations {
         "PAIR", "HEALS"));
   }
 
-  private static Bug bug(String name, String file, String text, String instead, String ordeal, String guarantees) {
-    return new Bug(name, new Edit("cluster/internal/" + file, text, instead), ordeal, guarantees);
+  private static Mutation bug(String name, String file, String text, String instead, String ordeal, String guarantees) {
+    return Mutation.edit(name, "The cluster manager", "cluster/internal/" + file, text, instead,
+      guarantees.split("\\|")).by((seed, plant) -> play(ordeal, seed, plant));
+  }
+
+  /** The simulation is in the package of the cluster manager, and so is loaded together with the mutated code. */
+  private static void play(String ordeal, long seed, Plant plant) {
+    try {
+      plant.nodes().getClass().getClassLoader().loadClass(FleetSeeds.class.getName())
+        .getMethod("play", String.class, long.class).invoke(null, ordeal, seed);
+    } catch (ReflectiveOperationException e) {
+      if (e.getCause() instanceof Violation caught) {
+        throw caught;
+      }
+      throw new IllegalStateException(e);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.sim.mutation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.SourceFile;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SeedReport;
 import io.rafty.vertx.sim.Violation;
@@ -10,8 +11,17 @@ import io.rafty.vertx.sim.script.Scenario;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Named;
 
 /**
  * Plants known bugs, one at a time. The expected invariant must catch each within some seeds. The seed from the
@@ -25,32 +35,74 @@ import org.junit.jupiter.api.Assumptions;
 record Hunt(String table, int seeds, List<Mutation> all) {
 
   private static final String WORDS = System.getProperty("rafty.sim.mutation", "");
+  private static final boolean RENEW = Boolean.getBoolean("rafty.sim.regenerate");
+  private static final String FOLDER = "rafty-vertx/tests/src/test/resources/mutations";
+  private static final Checksums TODAY = new Checksums(SourceFile.root());
+  private static final Map<String, List<Mutation>> STALE = new ConcurrentHashMap<>();
 
-  /** Plants the bugs that are left to {@code verify}. */
-  void run() throws IOException {
-    run(false);
+  /**
+   * The bugs that {@code verify} plants: those whose sources have changed since the table was renewed, and always the
+   * first, which shows that planting works. The edits of all others were fitted to the code when they were listed.
+   */
+  Stream<Named<Mutation>> due() {
+    MutationTable known = known();
+    List<Mutation> quick = all.stream().filter(bug -> !known.isLong(bug)).toList();
+    List<Mutation> stale = stale();
+    return (WORDS.isEmpty() ? quick.stream().filter(bug -> bug == quick.get(0) || stale.contains(bug)) : named())
+      .map(bug -> Named.of(bug.name(), bug));
   }
 
-  /** Plants the bugs that are left to the trials. */
+  void mustCatch(Mutation bug) {
+    assertCaught(List.of(hunt(bug, known())));
+  }
+
+  /** Fails if the table lacks a bug. If it is only stale, the test is skipped, which the end of the build repeats. */
+  void checkTable() {
+    MutationTable known = known();
+    known.assertComplete(all);
+    List<Mutation> stale = stale();
+    Assumptions.assumeTrue(stale.isEmpty(), () -> table + " is stale for " + stale.size() + " of " + all.size()
+      + " bugs, so each build plants " + stale.stream().filter(bug -> !known.isLong(bug)).count()
+      + " of them again. Renew it, and commit it: " + MutationTable.RENEW);
+  }
+
+  /** Plants every bug, whatever the checksums say; or, to renew the table, the stale ones. */
   void runLong() throws IOException {
-    run(true);
-  }
-
-  private void run(boolean inTrials) throws IOException {
-    MutationTable known = MutationTable.read(table);
-    List<Finding> findings = all.stream().filter(mutation -> MutationTable.REGENERATE || (WORDS.isEmpty()
-      ? known.isLong(mutation) == inTrials : mutation.name().contains(WORDS))).parallel()
-      .map(mutation -> hunt(mutation, known)).toList();
-    Assumptions.assumeFalse(findings.isEmpty(), () -> "no bug of " + table + " has a name with '" + WORDS + "'");
-    if (MutationTable.REGENERATE) {
-      known.write(findings);
+    MutationTable known = known();
+    Function<List<Mutation>, List<Finding>> hunt = bugs -> huntSideBySide(bugs, known);
+    if (RENEW) {
+      assertCaught(known.renew(all, TODAY, hunt));
     } else {
       known.assertComplete(all);
+      assertCaught(hunt.apply(named().toList()));
     }
+  }
+
+  private Stream<Mutation> named() {
+    return all.stream().filter(bug -> bug.name().contains(WORDS));
+  }
+
+  private MutationTable known() {
+    return MutationTable.read(SourceFile.root().resolve(FOLDER).resolve(table));
+  }
+
+  private List<Mutation> stale() {
+    return STALE.computeIfAbsent(table, key -> known().stale(all, TODAY));
+  }
+
+  private static void assertCaught(List<Finding> findings) {
     if (!WORDS.isEmpty()) {
       findings.forEach(System.out::println);
     }
     assertEquals(List.of(), findings.stream().filter(finding -> !finding.asExpected()).toList());
+  }
+
+  /** Each core takes the next bug: a parallel stream would leave one core with all the slow bugs of a list. */
+  private List<Finding> huntSideBySide(List<Mutation> bugs, MutationTable known) {
+    Queue<Mutation> open = new ConcurrentLinkedQueue<>(bugs);
+    return IntStream.range(0, Runtime.getRuntime().availableProcessors()).parallel()
+      .mapToObj(core -> Stream.generate(open::poll).takeWhile(Objects::nonNull).map(bug -> hunt(bug, known)).toList())
+      .flatMap(List::stream).toList();
   }
 
   /** A failed expectation of a scenario is not enough: an invariant must catch the bug, which may need another seed. */
@@ -67,8 +119,8 @@ record Hunt(String table, int seeds, List<Mutation> all) {
         if (!WORDS.isEmpty() && mutation.trial() == Mutation.CHAOS) {
           System.out.println(new SeedReport(seed, plants, Selection.ALL).write(Path.of("target", "sim")));
         }
-        if (seed != order[0] && !MutationTable.REGENERATE) {
-          System.out.println("To save time, write " + (seed + 1) + " seeds into " + table + " for: " + mutation.name());
+        if (seed != order[0]) {
+          System.out.println(table + " has another seed than " + seed + ", which catches: " + mutation.name());
         }
         return new Finding(mutation, seed + 1, caught.invariant(), caught.getMessage());
       }

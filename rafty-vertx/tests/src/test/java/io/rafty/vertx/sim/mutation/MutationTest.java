@@ -3,11 +3,13 @@ package io.rafty.vertx.sim.mutation;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.script.Scenario;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the simulator finds bugs: the expected invariant catches each known bug within a few seeds. */
 class MutationTest {
@@ -20,9 +22,19 @@ class MutationTest {
       FieldRunMutations.all())
       .flatMap(List::stream).toList());
 
+  static Stream<Named<Mutation>> due() {
+    return HUNT.due();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("due")
+  void theExpectedInvariantCatches(Mutation bug) {
+    HUNT.mustCatch(bug);
+  }
+
   @Test
-  void everyBugIsCaughtByTheExpectedInvariant() throws IOException {
-    HUNT.run();
+  void theTableIsUpToDate() {
+    HUNT.checkTable();
   }
 
   /** Makes sure that no violation is caused by the scripts, or by how mutated code is loaded. */

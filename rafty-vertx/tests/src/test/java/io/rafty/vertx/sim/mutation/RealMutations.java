@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Planted bugs in the code that the simulator replaces: real files, the real clock, and the server of groups. */
@@ -67,7 +68,7 @@ final class RealMutations {
   private static Mutation bug(String name, MutatedSources.Edit edit, Class<? extends Consumer<Path>> judge,
                               String invariant) {
     MutatedSources.edited(List.of(edit));
-    return Mutation.plant(name, "The real world", () -> Plant.NONE, invariant).by((seed, plant) -> {
+    return new Mutation(name, "The real world", List.of(edit.file()), () -> () -> Plant.NONE, (seed, plant) -> {
       try {
         Object mutant = new Loader(MutatedSources.compile(List.of(edit))).loadClass(judge.getName()).getConstructor()
           .newInstance();
@@ -79,6 +80,6 @@ final class RealMutations {
         }
         throw new IllegalStateException(e);
       }
-    });
+    }, Set.of(invariant));
   }
 }

@@ -3,10 +3,13 @@ package io.rafty.vertx.sim.mutation;
 import io.rafty.vertx.log.SyncedFolders;
 import io.rafty.vertx.node.SteadyClock;
 import io.rafty.vertx.verticle.SilentServer;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The code that the simulator replaces has judges of its own, which must catch the bugs that are planted there. */
 class RealWorldTest {
@@ -29,8 +32,18 @@ class RealWorldTest {
     new SilentServer().accept(folder);
   }
 
+  static Stream<Named<Mutation>> due() {
+    return RealMutations.HUNT.due();
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("due")
+  void theExpectedInvariantCatches(Mutation bug) {
+    RealMutations.HUNT.mustCatch(bug);
+  }
+
   @Test
-  void everyBugIsCaughtByTheExpectedInvariant() throws IOException {
-    RealMutations.HUNT.run();
+  void theTableIsUpToDate() {
+    RealMutations.HUNT.checkTable();
   }
 }

@@ -1,9 +1,12 @@
 package io.rafty.vertx.sim.mutation;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** The planted bugs that take too long for the regular tests. */
+/** Plants all bugs of the tables; with {@code -Drafty.sim.regenerate=true} the stale ones, to renew their rows. */
+@Timeout(value = 1, unit = TimeUnit.DAYS)
 class MutationTrial {
 
   @Test
@@ -19,5 +22,10 @@ class MutationTrial {
   @Test
   void soIsEveryBugInTheCodeThatTheSimulatorReplaces() throws IOException {
     RealMutations.HUNT.runLong();
+  }
+
+  @Test
+  void soIsEveryBugInTheClusterManager() throws IOException {
+    FleetMutationTest.HUNT.runLong();
   }
 }
