@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Timing;
@@ -27,9 +28,9 @@ class FleetTest {
   private final Fleet fleet = new Fleet(1);
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = "CROWD", mode = EnumSource.Mode.EXCLUDE)
   void theGuaranteesHoldUnderRandomFaults(Ordeal ordeal) {
-    FleetSeeds.run(ordeal.name(), 1, ordeal == Ordeal.CROWD ? 1 : 2);
+    FleetSeeds.run(ordeal.name(), 1, Depth.of(1, 2));
   }
 
   /** A lookup missed a brief majority; a node that stood still took its own answer for another cluster's. */
@@ -46,6 +47,7 @@ class FleetTest {
   @Test
   void selectorsAreToldAtOnceAlsoAfterABurstOfJoins() {
     FleetSeeds.run("CROWD", 192, 1);
+    FleetSeeds.run("CROWD", 1, Depth.of(0, 1));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
@@ -244,7 +245,7 @@ class MergeTest {
 
   @Test
   void oneSideKeepsItsDataIfANodeJoinsDuringTheMerger() {
-    for (int seed = 0; seed < 30; seed++) {
+    for (int seed = 0; seed < Depth.of(10, 30); seed++) {
       fleet = new Fleet(seed);
       SimNode older = clusterOf(1 + seed % 2, 1).get(0);
       clusterOf(2, 1);
@@ -297,7 +298,7 @@ class MergeTest {
 
   @Test
   void theDataOfTheLargerClusterStaysIfTheyMeetWhenAnOutageEnds() {
-    for (int seed = 0; seed < 25; seed++) {
+    for (int seed = 0; seed < Depth.of(8, 25); seed++) {
       fleet = new Fleet(seed);
       clusterOf(1, 2);
       List<SimNode> five = clusterOf(5, 7);
@@ -437,7 +438,7 @@ class MergeTest {
 
   @Test
   void dataThatIsBroughtAlongSurvivesAnOutageDuringTheMerger() {
-    for (int seed = 0; seed < 30; seed++) {
+    for (int seed = 0; seed < Depth.of(10, 30); seed++) {
       fleet = new Fleet(seed);
       SimNode larger = clusterOf(4, 0).get(0);
       clusterOf(3, 5);

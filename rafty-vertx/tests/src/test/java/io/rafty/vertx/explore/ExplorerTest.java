@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rafty.vertx.Depth;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class ExplorerTest {
 
-  private static final int STATES = Integer.getInteger("rafty.explore.states", 100_000);
+  private static final int STATES = Depth.of("rafty.explore.states", 30_000, 100_000);
 
   @Test
   void noPathBreaksARule() {

@@ -3,6 +3,7 @@ package io.rafty.vertx.explore;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.explore.Action.Kind;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ class FuzzerTest {
   static final Set<Judge> JUDGES = EnumSet.allOf(Judge.class);
 
   private static final long FROM = Long.getLong("rafty.explore.from", 0);
-  private static final long RUNS = Long.getLong("rafty.explore.runs", 5_000);
+  private static final long RUNS = Depth.of("rafty.explore.runs", 1_500, 5_000);
   private static final int FORGETFUL_RUNS = 2_000;
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
@@ -84,7 +85,7 @@ class FileFuzzTest {
 
   @Test
   void aDamagedFolderIsReadCorrectlyOrRefused() {
-    Rounds.play("FileFuzzTest#aDamagedFolderIsReadCorrectlyOrRefused", 60, seed -> {
+    Rounds.play("FileFuzzTest#aDamagedFolderIsReadCorrectlyOrRefused", Depth.of(20, 60), seed -> {
       SplittableRandom random = new SplittableRandom(seed);
       Written written = Written.draw(random);
       Written other = Written.draw(random);
@@ -147,7 +148,7 @@ class FileFuzzTest {
 
   @Test
   void aDamagedBackupIsReadOrRefused() {
-    Rounds.play("FileFuzzTest#aDamagedBackupIsReadOrRefused", 300, seed -> {
+    Rounds.play("FileFuzzTest#aDamagedBackupIsReadOrRefused", Depth.of(100, 300), seed -> {
       SplittableRandom random = new SplittableRandom(seed);
       MemoryDisk disk = new MemoryDisk();
       Folders.snapshot(disk, random.nextInt(1, 100), random.nextInt(200_000));
@@ -165,7 +166,7 @@ class FileFuzzTest {
   /** The same with the command-line program, and files on a disk. */
   @Test
   void theProgramHandlesDamagedFiles() {
-    Rounds.play("FileFuzzTest#theProgramHandlesDamagedFiles", 100, seed -> {
+    Rounds.play("FileFuzzTest#theProgramHandlesDamagedFiles", Depth.of(33, 100), seed -> {
       SplittableRandom random = new SplittableRandom(seed);
       Written written = Written.draw(random);
       Written other = Written.draw(random);

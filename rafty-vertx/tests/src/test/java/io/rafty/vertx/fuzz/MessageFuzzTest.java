@@ -2,6 +2,7 @@ package io.rafty.vertx.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -84,7 +85,7 @@ class MessageFuzzTest {
   /** Messages for another cluster or another server have no effect: the run is the same as without them. */
   @Test
   void messagesFromStrangersHaveNoEffect() {
-    Rounds.play("MessageFuzzTest#messagesFromStrangersHaveNoEffect", 4, seed -> {
+    Rounds.play("MessageFuzzTest#messagesFromStrangersHaveNoEffect", Depth.of(2, 4), seed -> {
       long calm = digest(seed, 0);
       long all = ROUNDS * AT_ONCE;
       if (digest(seed, all) != calm) {
@@ -133,7 +134,7 @@ class MessageFuzzTest {
    */
   @Test
   void noServerStopsBecauseOfFaultyMembers() {
-    Rounds.play("MessageFuzzTest#noServerStopsBecauseOfFaultyMembers", 30, seed -> {
+    Rounds.play("MessageFuzzTest#noServerStopsBecauseOfFaultyMembers", Depth.of(10, 30), seed -> {
       Sender sender = new Sender(seed);
       Lies lies = new Lies(new Numbers(sender.random, sender.cluster.server("a").node().state()), sender.state);
       sender.cluster.answers(answer -> sender.random.nextInt(10) == 0 ? lies.answer(answer) : answer);

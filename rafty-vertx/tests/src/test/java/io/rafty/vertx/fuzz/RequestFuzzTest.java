@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SecurityOptions;
@@ -109,7 +110,7 @@ class RequestFuzzTest {
       round(server, client, 0);
       long files = SYSTEM.getOpenFileDescriptorCount();
       long heap = heap();
-      Rounds.play("RequestFuzzTest#" + test, 20, seed -> {
+      Rounds.play("RequestFuzzTest#" + test, Depth.of(7, 20), seed -> {
         round(server, client, seed);
         assertTrue(traces.found.isEmpty(), () -> "the log has errors: " + traces.found);
         return CONNECTIONS * REQUESTS;

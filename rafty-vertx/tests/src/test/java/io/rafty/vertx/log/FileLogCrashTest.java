@@ -3,6 +3,7 @@ package io.rafty.vertx.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,12 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Thousands of random histories with crashes. {@code -Drafty.log.seeds=20000} runs more of them, {@code
+ * Random histories with crashes. {@code -Drafty.log.seeds=20000} runs more of them, {@code
  * -Drafty.log.seed=17} replays one.
  */
 class FileLogCrashTest {
 
-  private static final int SEEDS = Integer.getInteger("rafty.log.seeds", 3000);
+  private static final int SEEDS = Depth.of("rafty.log.seeds", 1000, 3000);
   private static final Optional<Long> ONE_SEED = Optional.ofNullable(Long.getLong("rafty.log.seed"));
   private static final int STEPS = 30;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** One bit of durable content flips: the log detects it, or it does no harm. */
 class FileLogFlippedBitTest {
 
-  private static final int SEEDS = Integer.getInteger("rafty.log.flips", 4000);
+  private static final int SEEDS = Depth.of("rafty.log.flips", 1300, 4000);
   private static final int SEGMENT_BYTES = 1024;
 
   private final Map<String, Integer> outcomes = new TreeMap<>();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class FileSnapshotsCrashTest {
 
-  private static final int SEEDS = Integer.getInteger("rafty.snapshots.seeds", 1000);
+  private static final int SEEDS = Depth.of("rafty.snapshots.seeds", 330, 1000);
   private static final Optional<Long> ONE_SEED = Optional.ofNullable(Long.getLong("rafty.snapshots.seed"));
   private static final int STEPS = 20;
 
@@ -73,7 +74,8 @@ class FileSnapshotsCrashTest {
   @Test
   void everyFlippedBitIsDetected() {
     int atOpening = 0;
-    for (long seed = 0; seed < 1500; seed++) {
+    int seeds = Depth.of(500, 1500);
+    for (long seed = 0; seed < seeds; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       SimDisk disk = new SimDisk(random, time);
       SnapshotStore store = FileSnapshots.create(disk);
@@ -91,7 +93,7 @@ class FileSnapshotsCrashTest {
       assertEquals(CorruptLogException.class, refusal.getClass(), what);
       atOpening += opened.failed() ? 1 : 0;
     }
-    assertTrue(atOpening > 0 && atOpening < 1500);
+    assertTrue(atOpening > 0 && atOpening < seeds);
   }
 
   private Throwable refusalOfReading(SnapshotStore store, Buffer data, String what) {

@@ -2,6 +2,7 @@ package io.rafty.vertx.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Depth;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ class JournalCrashTest {
   @Test
   void afterEveryCrashAndFailureEachLogHasWhatItPromised() {
     Set<String> events = new TreeSet<>();
-    for (long seed = 0; seed < Integer.getInteger("rafty.journal.seeds", 200); seed++) {
+    for (long seed = 0; seed < Depth.of("rafty.journal.seeds", 70, 200); seed++) {
       JournalHistory history = new JournalHistory(seed);
       history.run();
       events.addAll(history.events);

@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
@@ -133,7 +134,7 @@ class CrowdedServerTest {
 
   @Test
   void allInvariantsHoldUnderRandomFaults() {
-    for (long seed = 0; seed < Integer.getInteger("rafty.crowd.seeds", 3); seed++) {
+    for (long seed = 0; seed < Depth.of("rafty.crowd.seeds", 1, 3); seed++) {
       new SimRun(seed, new Among(new AtomicInteger(CROWD))).run();
     }
   }

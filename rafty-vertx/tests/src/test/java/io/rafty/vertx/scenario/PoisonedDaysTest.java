@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class PoisonedDaysTest {
 
   private static final long FROM = Long.getLong("rafty.sim.from", 0);
-  private static final long DAYS = Long.getLong("rafty.sim.seeds", 3);
+  private static final long DAYS = Depth.of("rafty.sim.seeds", 1, 3);
   private static final int HOURS = 60;
 
   private static final class Day {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftEvent.Isolated;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Servers come and go, and the leader decides who votes. {@link Turnover} checks the times and the voters. */
 class TurnoverTest {
 
-  private static final int SEEDS = Integer.getInteger("rafty.sim.turnover.seeds", 10);
+  private static final int SEEDS = Depth.of("rafty.sim.turnover.seeds", 3, 10);
 
   private Turnover run;
   private SimCluster cluster;

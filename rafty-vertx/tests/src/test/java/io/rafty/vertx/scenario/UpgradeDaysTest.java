@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.NoAlarm;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class UpgradeDaysTest {
 
   private static final long FROM = Long.getLong("rafty.sim.from", 0);
-  private static final long DAYS = Long.getLong("rafty.sim.seeds", 6);
+  private static final long DAYS = Depth.of("rafty.sim.seeds", 2, 6);
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final List<String> COMMANDS = List.of("1", "2", "10", "garbage");
 

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Depth;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -9,7 +10,7 @@ class FieldTest {
 
   @Test
   void throughputReturnsAndTheStatusIsTrue() {
-    Seeds.check("FieldTest", Long.getLong("rafty.sim.field.seeds", 6), seed -> FieldRun.run(seed, Plant.NONE));
+    Seeds.check("FieldTest", Depth.of("rafty.sim.field.seeds", 2, 6), seed -> FieldRun.run(seed, Plant.NONE));
   }
 
   @Test

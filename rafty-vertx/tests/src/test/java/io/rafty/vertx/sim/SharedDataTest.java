@@ -2,6 +2,7 @@ package io.rafty.vertx.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Depth;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Clients in every process use all features of shared data under all faults; no guarantee may be broken. */
 class SharedDataTest {
 
-  private static final long SEEDS = Long.getLong("rafty.shared.seeds", 5);
+  private static final long SEEDS = Depth.of("rafty.shared.seeds", 1, 5);
   private static final long FROM = Long.getLong("rafty.sim.from", 0);
 
   /** A seed that covers all required events. If a change alters its run, the test continues with more seeds. */

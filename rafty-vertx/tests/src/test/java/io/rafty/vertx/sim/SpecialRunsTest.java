@@ -1,11 +1,12 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Depth;
 import org.junit.jupiter.api.Test;
 
 /** Seeded runs that a cluster under random faults seldom gets into: {@code -Drafty.sim.special.seeds=N} of each. */
 class SpecialRunsTest {
 
-  private static final long SEEDS = Long.getLong("rafty.sim.special.seeds", 10);
+  private static final long SEEDS = Depth.of("rafty.sim.special.seeds", 4, 10);
 
   @Test
   void anIdleGroupReplacesItsLeadersSoonAndReadsNothingStale() {

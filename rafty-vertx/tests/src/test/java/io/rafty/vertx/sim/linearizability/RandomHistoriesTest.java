@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.linearizability;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ class RandomHistoriesTest {
 
   @Test
   void theHistoryOfARealMachineIsLinearizable() {
-    for (long seed = 0; seed < 500; seed++) {
+    for (long seed = 0; seed < Depth.of(170, 500); seed++) {
       History history = Sample.history(Sample.draw(seed, shape(new SplittableRandom(seed))));
       assertEquals(Optional.empty(), Linearizability.check(history), "seed " + seed);
     }
@@ -44,7 +45,8 @@ class RandomHistoriesTest {
   void theResultIsThatOfTryingEveryOrder() {
     int good = 0;
     int bad = 0;
-    for (long seed = 0; seed < 6_000; seed++) {
+    int seeds = Depth.of(2_000, 6_000);
+    for (long seed = 0; seed < seeds; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Sample> samples = Sample.draw(seed, new Sample.Shape(4 + random.nextInt(4), 1, 1 + random.nextInt(4), 2));
       for (int i = random.nextInt(4); i > 0; i--) {
@@ -57,7 +59,7 @@ class RandomHistoriesTest {
       good += explained ? 1 : 0;
       bad += explained ? 0 : 1;
     }
-    assertTrue(good > 1_000 && bad > 500, good + " good, " + bad + " bad");
+    assertTrue(good > seeds / 6 && bad > seeds / 12, good + " good, " + bad + " bad");
   }
 
   @Test

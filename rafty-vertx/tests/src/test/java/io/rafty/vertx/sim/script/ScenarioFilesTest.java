@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.script;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.sim.Plant;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,7 +41,7 @@ class ScenarioFilesTest {
   @ParameterizedTest
   @MethodSource("names")
   void expectationsHoldForOtherSeeds(String name) {
-    for (long seed = 2; seed < 7; seed++) {
+    for (long seed = 2; seed < 2 + Depth.of(1, 5); seed++) {
       Scenario.named(name).play(seed, Plant.NONE);
     }
   }
