@@ -25,6 +25,9 @@ final class TidyRules {
   private static final Pattern SERIALIZATION = Pattern.compile(
     "\\bObject(Input|Output)(Stream|Filter)\\b|\\b(implements|extends)\\b[^{]*\\b(Serializable|Externalizable)\\b"
       + "|\\breadObject\\b|\\bXML(De|En)coder\\b|\\bjava\\.rmi\\b|\\bSerializationUtils\\b");
+  private static final Pattern RELATED_SEEDS = Pattern.compile(
+    "\\bnew\\s+Random\\(\\s*+(?![\\d_]*L?\\s*\\)|\\w+\\.nextLong\\(\\))"
+      + "|\\bnew\\s+SplittableRandom\\([^();]*[*+^-]");
   private static final Pattern LATER = Pattern.compile("TO" + "DO|FIX" + "ME");
   private static final Pattern MACHINE = Pattern.compile("/" + "(work|root|home)/|/" + "tmp\\b");
   private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s+[\\w. ]+\\.(\\w+)\\s*;");
@@ -70,6 +73,12 @@ final class TidyRules {
 
   static List<String> reflection(SourceFile file) {
     return found(file, file.code(), REFLECTION, "uses reflection");
+  }
+
+  /** Neighbouring seeds give {@code Random} the same first draws, and a computed seed may give shifted ones. */
+  static List<String> relatedSeeds(SourceFile file) {
+    return found(file, file.code(), RELATED_SEEDS, "may draw what another seed draws: give the plain seed to a"
+      + " SplittableRandom and split that, or use World.split");
   }
 
   static List<String> later(SourceFile file) {

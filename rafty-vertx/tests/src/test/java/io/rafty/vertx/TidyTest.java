@@ -76,6 +76,11 @@ class TidyTest {
   }
 
   @Test
+  void noSeedDrawsWhatAnotherDraws() {
+    holds(SourceFile::isJava, TidyRules::relatedSeeds);
+  }
+
+  @Test
   void nothingIsLeftForLater() {
     holds(file -> true, TidyRules::later);
   }
@@ -103,6 +108,7 @@ class TidyTest {
     finds(TidyRules::futureTimeout, "f.timeout(1, TimeUnit.SECONDS);", "f\n.timeout(o.getX(1), s);");
     finds(TidyRules::limits, "@Timeout(60)", "future.await(20, TimeUnit.SECONDS);", "latch.await(5, TimeUnit.SECONDS)",
       "queue.poll(1, TimeUnit.MILLISECONDS)", "all.get(0).orTimeout(AWAIT, TimeUnit.SECONDS)");
+    finds(TidyRules::relatedSeeds, "new Random(seed);", "new SplittableRandom(seed * 31 + name.hashCode());");
     finds(TidyRules::reflection, "Class.forName(name);");
     finds(TidyRules::serialization, "new ObjectInputStream(in);", "class A implements B, Serializable { }",
       "record A() implements java.io.Externalizable { }", "in.readObject();", "new XMLDecoder(in);");

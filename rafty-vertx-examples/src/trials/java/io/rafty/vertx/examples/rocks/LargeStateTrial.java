@@ -22,7 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -137,7 +137,7 @@ class LargeStateTrial {
   /** Text that RocksDB cannot compress. */
   private static Buffer value(int key) {
     byte[] bytes = new byte[VALUE_BYTES / 4 * 3];
-    new Random(key).nextBytes(bytes);
+    new SplittableRandom(key).nextBytes(bytes);
     return Buffer.buffer(Base64.getEncoder().encode(bytes));
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -56,14 +56,14 @@ final class PlayedWorld implements Env, Transport {
   long answerMillis = 1;
   private final PriorityQueue<Task> tasks =
     new PriorityQueue<>(Comparator.comparing(Task::at).thenComparing(Task::number));
-  private final Random random;
+  private final SplittableRandom random;
   /** How long the latest call has taken. */
   long took;
   private long now = 1000;
   private long number;
 
   PlayedWorld(long seed) {
-    random = new Random(seed);
+    random = new SplittableRandom(seed);
   }
 
   static RaftClientOptions options() {

@@ -7,7 +7,7 @@ import io.rafty.vertx.message.CommandRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,7 +17,7 @@ class FrameReaderTest {
   @ParameterizedTest(name = "pieces of up to {0} bytes")
   @ValueSource(ints = {1, 7, 1_500, 70_000})
   void framesComeOutWholeHoweverTheNetworkCutsThem(int largest) {
-    Random random = new Random(largest);
+    SplittableRandom random = new SplittableRandom(largest);
     List<CommandRequest> sent = new ArrayList<>();
     Buffer stream = Buffer.buffer();
     for (int id = 1; id <= 60; id++) {

@@ -21,18 +21,18 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.SplittableRandom;
 
-/** Random messages. */
+/** SplittableRandom messages. */
 public final class Messages {
 
   private static final String LETTERS = "ab9-_ äß€\uD83D\uDE80\u0000";
 
-  private final Random random;
+  private final SplittableRandom random;
 
   /** The same seed gives the same messages. */
   public Messages(long seed) {
-    random = new Random(seed);
+    random = new SplittableRandom(seed);
   }
 
   /** The answer to a request that has failed. */

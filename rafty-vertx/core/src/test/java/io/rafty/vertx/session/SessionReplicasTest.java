@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** All servers apply the same commands, however they got their sessions. */
@@ -57,7 +57,7 @@ class SessionReplicasTest {
   }
 
   /** A log of many sessions and some keys, with gaps, repetitions and very late commands. */
-  private static List<Buffer> log(Random random, int length) {
+  private static List<Buffer> log(SplittableRandom random, int length) {
     List<Buffer> log = new ArrayList<>();
     long time = 0;
     long[] lowest = new long[60];
@@ -95,7 +95,7 @@ class SessionReplicasTest {
   @Test
   void snapshotsAndRestartsDoNotChangeWhichCommandsAreApplied() {
     for (int seed = 0; seed < 20; seed++) {
-      Random random = new Random(seed);
+      SplittableRandom random = new SplittableRandom(seed);
       List<Buffer> log = log(random, 1_500);
       int cut = random.nextInt(log.size());
       Journal always = new Journal();

@@ -47,10 +47,19 @@ public final class World implements SimDisk.Scheduler {
 
   /**
    * A generator that depends only on the seed and the name of the concern, for use in the middle of a run: earlier
-   * events do not change its draws.
+   * events do not change its draws. It shares no draws with that of another seed or concern.
    */
   public RandomGenerator.SplittableGenerator split(String concern) {
-    return new SplittableRandom(seed * 0x9E3779B97F4A7C15L + concern.hashCode());
+    long state = scrambled(seed);
+    for (int i = 0; i < concern.length(); i++) {
+      state = scrambled(state ^ concern.charAt(i));
+    }
+    return new SplittableRandom(state);
+  }
+
+  /** A generator's state is a counter, so states that are computed by sums and products give shifted draws. */
+  private static long scrambled(long value) {
+    return new SplittableRandom(value).nextLong();
   }
 
   /** Virtual time in microseconds. */

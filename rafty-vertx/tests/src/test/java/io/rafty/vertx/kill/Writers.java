@@ -6,7 +6,7 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -39,7 +39,7 @@ final class Writers {
     for (int i = 0; i < count; i++) {
       Promise<Void> done = Promise.promise();
       clients.add(done.future());
-      Client client = new Client("client" + i, new Random(i), done);
+      Client client = new Client("client" + i, new SplittableRandom(i), done);
       vertx.runOnContext(begin -> client.next());
     }
   }
@@ -95,11 +95,11 @@ final class Writers {
   private final class Client {
 
     private final String name;
-    private final Random random;
+    private final SplittableRandom random;
     private final Promise<Void> done;
     private int last;
 
-    Client(String name, Random random, Promise<Void> done) {
+    Client(String name, SplittableRandom random, Promise<Void> done) {
       this.name = name;
       this.random = random;
       this.done = done;

@@ -10,8 +10,8 @@ import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -75,7 +75,7 @@ class FirstElectionTest {
   @Test
   void disksThatAreSlowerThanATurnDoNotSplitTheVote() {
     for (int seed = 0; seed < SEEDS; seed++) {
-      Random random = new Random(seed);
+      SplittableRandom random = new SplittableRandom(seed);
       electsInOneTerm(SimCluster.of(seed).diskLatency(() -> random.nextLong(50_000, 150_000)));
     }
   }

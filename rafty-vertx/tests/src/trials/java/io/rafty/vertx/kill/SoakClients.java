@@ -7,7 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,13 +80,13 @@ final class SoakClients {
   private final class Client {
 
     private final int number;
-    private final Random random;
+    private final SplittableRandom random;
     private final Promise<Void> done = Promise.promise();
     private volatile long last;
 
     Client(int number) {
       this.number = number;
-      this.random = new Random(number);
+      this.random = new SplittableRandom(number);
     }
 
     void next() {

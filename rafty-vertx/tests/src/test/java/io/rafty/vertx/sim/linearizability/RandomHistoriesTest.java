@@ -22,7 +22,8 @@ class RandomHistoriesTest {
   @Test
   void theHistoryOfARealMachineIsLinearizable() {
     for (long seed = 0; seed < Depth.of(170, 500); seed++) {
-      History history = Sample.history(Sample.draw(seed, shape(new SplittableRandom(seed))));
+      SplittableRandom random = new SplittableRandom(seed);
+      History history = Sample.history(Sample.draw(random.nextLong(), shape(random)));
       assertEquals(Optional.empty(), Linearizability.check(history), "seed " + seed);
     }
   }
@@ -33,7 +34,7 @@ class RandomHistoriesTest {
     for (Mutation mutation : Mutation.values()) {
       for (long seed = 0; seed < 60; seed++) {
         SplittableRandom random = new SplittableRandom(seed);
-        Optional<List<Sample>> mutated = mutation.apply(Sample.draw(seed, shape(random)), random);
+        Optional<List<Sample>> mutated = mutation.apply(Sample.draw(random.nextLong(), shape(random)), random);
         boolean wrong = mutated.flatMap(samples -> Linearizability.check(Sample.history(samples))).isPresent();
         found.merge(mutation, wrong ? 1 : 0, Integer::sum);
       }
@@ -48,7 +49,8 @@ class RandomHistoriesTest {
     int seeds = Depth.of(2_000, 6_000);
     for (long seed = 0; seed < seeds; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      List<Sample> samples = Sample.draw(seed, new Sample.Shape(4 + random.nextInt(4), 1, 1 + random.nextInt(4), 2));
+      List<Sample> samples = Sample.draw(random.nextLong(),
+        new Sample.Shape(4 + random.nextInt(4), 1, 1 + random.nextInt(4), 2));
       for (int i = random.nextInt(4); i > 0; i--) {
         Mutation mutation = Mutation.values()[random.nextInt(Mutation.values().length)];
         samples = mutation.apply(samples, random).orElse(samples);
