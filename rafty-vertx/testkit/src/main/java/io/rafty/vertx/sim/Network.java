@@ -123,6 +123,20 @@ public final class Network {
     });
   }
 
+  /**
+   * Sends one packet of a connection that repeats what is lost. Runs {@code arrival} or {@code loss}, at the time at
+   * which the packet arrives or would have.
+   *
+   * @param overtakes true if the queue of a narrow link is that of another connection
+   */
+  public void sendPacket(String from, String to, int bytes, boolean overtakes, Runnable arrival, Runnable loss) {
+    Pipe pipe = narrow.isEmpty() ? null : narrow.get(from + ">" + to);
+    boolean lost = random.nextDouble() < weather.loss();
+    long delay = delay(from, to);
+    world.after(pipe == null ? delay : pipe.pass(bytes, overtakes, delay),
+      () -> (lost || (!cut.isEmpty() && cut.contains(from + ">" + to)) ? loss : arrival).run());
+  }
+
   private void deliver(String from, String to, int copies, int bytes, boolean overtakes, Runnable arrival) {
     Pipe pipe = narrow.isEmpty() ? null : narrow.get(from + ">" + to);
     for (int copy = 0; copy < copies; copy++) {

@@ -21,7 +21,7 @@ public final class FieldRun {
   private final List<String> troubles = new ArrayList<>();
 
   private FieldRun(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant);
+    cluster = SimCluster.of(seed).plant(plant).overHttpInOneOf(3);
     random = cluster.world().split("field");
     long logBytes = random.nextBoolean() ? 0 : 500_000;
     boolean leases = random.nextBoolean();
@@ -47,6 +47,8 @@ public final class FieldRun {
       String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
       throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms after "
         + run.troubles + "\n" + run.cluster.describe());
+    } finally {
+      run.cluster.close();
     }
   }
 

@@ -9,6 +9,8 @@ import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
 
 /** Creates the production objects that run on a server, such as its node and its log. */
 public interface Nodes {
@@ -35,6 +37,16 @@ public interface Nodes {
   /** Creates the log of a group that shares a journal with others. */
   default Log journaled(Env env, Disk ofJournal, Disk ofGroup, int segmentBytes) {
     return PLAIN.journaled(env, ofJournal, ofGroup, segmentBytes);
+  }
+
+  /** Creates the side of the production transport that calls other servers. */
+  default PeersProvider httpPeers(Vertx vertx, RaftOptions options) {
+    return PLAIN.httpPeers(vertx, options);
+  }
+
+  /** Mounts the side of the production transport that other servers call. */
+  default void mount(Vertx vertx, RaftNode node, RaftOptions options, Router router) {
+    PLAIN.mount(vertx, node, options, router);
   }
 
   /** Tells a node that the server of that address has missed the heartbeat which groups share. */

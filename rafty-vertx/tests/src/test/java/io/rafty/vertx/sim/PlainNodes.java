@@ -5,6 +5,8 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.log.BusyJournal;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
@@ -23,8 +25,10 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Counter;
+import io.vertx.ext.web.Router;
 
 /** Creates production objects from this class's own loader. Mutations load this class again, with mutated code. */
 public final class PlainNodes implements Nodes {
@@ -97,6 +101,16 @@ public final class PlainNodes implements Nodes {
   @Override
   public Log journaled(Env env, Disk ofJournal, Disk ofGroup, int segmentBytes) {
     return new BusyJournal(env, ofJournal, ofGroup, segmentBytes);
+  }
+
+  @Override
+  public PeersProvider httpPeers(Vertx vertx, RaftOptions options) {
+    return HttpPeers.create(vertx, options);
+  }
+
+  @Override
+  public void mount(Vertx vertx, RaftNode node, RaftOptions options, Router router) {
+    RaftRouter.create(vertx, node, options).mountPeers(router);
   }
 
   @Override

@@ -8,6 +8,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.sim.story.StoryEvent.Who;
+import io.rafty.vertx.sim.transport.EventLoopThread;
+import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collection;
@@ -21,11 +23,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * A whole cluster in one thread, under virtual time. The nodes and file logs are production code; the disks and the
- * network are simulated. All invariants are checked after every event. Time passes only within {@link #run} and {@link
- * #runUntil}.
+ * A whole cluster in one thread, under virtual time. The nodes and file logs are production code, and so is the
+ * transport {@link #overHttp on request}; the disks and the network are simulated. All invariants are checked after
+ * every event. Time passes only within {@link #run} and {@link #runUntil}.
  */
 public final class SimCluster {
 
@@ -45,6 +48,7 @@ public final class SimCluster {
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean losesGreetings;
+  private Optional<Host.Tuning> http = Optional.empty();
 
   private SimCluster(World world, RandomGenerator links) {
     this.world = world;
@@ -74,6 +78,7 @@ public final class SimCluster {
   public SimCluster addNeighbour() {
     SimCluster other = new SimCluster(world, world.split("links beside")).plant(plant);
     other.neighbour = Optional.of(this);
+    other.http = http;
     neighbour = Optional.of(other);
     return other;
   }
@@ -94,6 +99,32 @@ public final class SimCluster {
   public SimCluster onDatabases() {
     databases = true;
     return this;
+  }
+
+  /**
+   * Lets all servers use the production transport, over simulated connections. Call it before any is added, and {@link
+   * #close} in the end.
+   */
+  public SimCluster overHttp(Host.Tuning tuning) {
+    http = Optional.of(tuning);
+    coverage.count(tuning.heldBack() ? "clusters behind a proxy" : "clusters over HTTP");
+    return this;
+  }
+
+  /** The same in one of so many seeds, with connections that the seed draws. */
+  SimCluster overHttpInOneOf(int seeds) {
+    RandomGenerator random = world.split("transport");
+    return random.nextInt(seeds) > 0 ? this : overHttp(new Host.Tuning(random.nextBoolean() ? 128 << 10 : 4 << 20,
+      random.nextBoolean() ? 0 : random.nextDouble(0.5), random.nextInt(6) == 0));
+  }
+
+  Optional<Host.Tuning> http() {
+    return http;
+  }
+
+  /** Releases what open connections hold of the production transport's limits, which all simulations share. */
+  public void close() {
+    withNeighbours().forEach(server -> server.transport().poweredOff());
   }
 
   /** Lets the logs of all servers write through a journal, as those of busy groups do. */
@@ -193,6 +224,11 @@ public final class SimCluster {
   /** All servers, by id. */
   public Collection<SimServer> servers() {
     return servers.values();
+  }
+
+  /** The servers of this cluster, and of the second one if there is one. */
+  Stream<SimServer> withNeighbours() {
+    return Stream.concat(servers().stream(), neighbour.stream().flatMap(other -> other.servers().stream()));
   }
 
   /** Checks all events against the invariants. */
@@ -310,20 +346,32 @@ public final class SimCluster {
   /** Runs the cluster for this time. */
   public void runMicros(long micros) {
     long end = world.micros() + micros;
-    while (world.step(end)) {
-      check();
-    }
+    play(() -> {
+      while (world.step(end)) {
+        check();
+      }
+    });
     check();
   }
 
   /** Runs the cluster until the condition holds; fails with the story if it does not hold in time. */
   public void runUntil(String what, long withinMillis, BooleanSupplier condition) {
     long end = world.micros() + withinMillis * 1000;
-    while (!condition.getAsBoolean()) {
-      if (!world.step(end)) {
-        throw new Violation("liveness", "not within " + withinMillis + " ms: " + what + "\n" + describe());
+    play(() -> {
+      while (!condition.getAsBoolean()) {
+        if (!world.step(end)) {
+          throw new Violation("liveness", "not within " + withinMillis + " ms: " + what + "\n" + describe());
+        }
+        check();
       }
-      check();
+    });
+  }
+
+  private void play(Runnable steps) {
+    if (http.isPresent()) {
+      EventLoopThread.play(steps);
+    } else {
+      steps.run();
     }
   }
 

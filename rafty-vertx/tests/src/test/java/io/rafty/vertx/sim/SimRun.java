@@ -16,6 +16,7 @@ import io.rafty.vertx.sim.linearizability.Linearizability;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -30,11 +31,18 @@ public final class SimRun {
 
   /** One of so many seeds has its logs in journals. */
   private static final int JOURNALS = 7;
+  /** One of so many seeds has the production transport, and one of so many has options at the ends of their ranges. */
+  private static final int OVER_HTTP = 4;
+  private static final int AT_THE_ENDS = 4;
+  /** The durations of faults, the sizes of commands and the judges rely on these. {@link ExtremeRun} draws them. */
+  private static final Set<String> KEPT = Set.of("maxClockDrift", "maxCommandBytes", "maxVoters", "priority",
+    "snapshots.chunkBytes", "snapshots.maxBytesPerSecond");
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};
 
   private final SimCluster cluster;
   private final Mix mix;
   private final Rarities rarities;
+  private final OptionEnds ends;
   private final Clients clients;
   private final Chaos chaos;
   private final NoAlarm noAlarm = new NoAlarm();
@@ -47,11 +55,14 @@ public final class SimRun {
 
   /** A run of a selection of the faults that a seed draws. */
   public SimRun(long seed, Plant plant, Selection selection) {
-    cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create);
+    cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create).overHttpInOneOf(OVER_HTTP);
     RandomGenerator random = cluster.world().split();
     mix = Mix.draw(random).less(selection);
     rarities = Rarities.draw(cluster.world().split("rarities"), mix.leases()).less(selection);
-    cluster.limits(options -> options.setMaxEntriesPerAppend(mix.entriesPerBatch()).setMaxAppendsInFlight(mix.window())
+    RandomGenerator ofEnds = cluster.world().split("ends");
+    ends = ofEnds.nextInt(AT_THE_ENDS) == 0 ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
+    cluster.limits(options -> ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
+      .setMaxAppendsInFlight(mix.window())
       .setTailBytes(mix.tailBytes()).setSegmentBytes(mix.segmentBytes())
       .setMaxPendingBytes(mix.pendingBytes()).setMaxCommandBytes(256)
       .setSessionTimeout(mix.sessionMillis())
@@ -59,7 +70,7 @@ public final class SimRun {
       .setLeaseReads(mix.leases()).setMaxClockDrift(mix.clockBound())
       .setIdleSlowdown(isMostlyIdle(seed) ? 1 + random.nextInt(10) : 1)
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
-      .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId())));
+      .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))));
     cluster.slowCommands(rarities.late());
     if (Math.floorMod(seed, 5) == 3) {
       cluster.onDatabases();
@@ -102,6 +113,15 @@ public final class SimRun {
 
   /** Runs the seed to its end; throws a {@link Violation} if an invariant is broken. */
   public SimRun run() {
+    try {
+      play();
+      return this;
+    } finally {
+      cluster.close();
+    }
+  }
+
+  private void play() {
     chaos.begin();
     cluster.run(FAULTS_MILLIS);
     clients.stop();
@@ -116,7 +136,6 @@ public final class SimRun {
       throw new Violation("linearizability", why);
     });
     noAlarm.check();
-    return this;
   }
 
   /** Records every detail in the story. */
@@ -132,7 +151,7 @@ public final class SimRun {
 
   /** The faults and options of the run. */
   public String mix() {
-    return mix + " " + rarities;
+    return mix + " " + rarities + " " + ends + cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("");
   }
 
   /** The faults that were played, in the order of their numbers. */

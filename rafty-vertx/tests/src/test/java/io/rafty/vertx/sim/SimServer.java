@@ -32,6 +32,7 @@ public final class SimServer {
   private final String id;
   private final SimClock clock;
   private final SimDisks disks;
+  private final Transport transport;
   private final ObservedLog.Record record = new ObservedLog.Record();
   private final Map<ServerId, List<LogEntry>> lost = new HashMap<>();
   private RaftOptions options;
@@ -51,6 +52,8 @@ public final class SimServer {
     this.seeds = seeds;
     this.clock = new SimClock(cluster.world(), clockRate);
     this.disks = new SimDisks(cluster, this, diskLatency);
+    this.transport = cluster.http().<Transport>map(tuning -> new HttpTransport(cluster, this, tuning))
+      .orElseGet(() -> new MessageTransport(cluster, this));
   }
 
   /** The id of the machine. */
@@ -126,6 +129,10 @@ public final class SimServer {
   /** Both disks, and their damage. */
   public SimDisks disks() {
     return disks;
+  }
+
+  Transport transport() {
+    return transport;
   }
 
   SimEnv env() {
@@ -212,7 +219,7 @@ public final class SimServer {
     lives++;
     running = true;
     RandomGenerator random = cluster.world().split("life " + id + " " + lives);
-    env = new SimEnv(cluster.world(), random, clock, () -> cluster.judges().changed(this));
+    env = transport.start(random, clock, () -> cluster.judges().changed(this));
     machine = cluster.newMachine();
     Plant plant = cluster.plant();
     Disk disk = plant.disk(id, disks.log());
@@ -223,6 +230,7 @@ public final class SimServer {
     StateMachine applier = cluster.dressed(this, machine);
     node = plant.node(this, plant.nodes().node(env, options, observed, plant.nodes().snapshots(disks.snapshots()),
       applier, peers()));
+    transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));
     cluster.judges().starting(this);
     return node.start().onFailure(this::nodeFailed).onSuccess(started -> node.ended().onFailure(this::nodeFailed));
@@ -237,7 +245,7 @@ public final class SimServer {
 
       @Override
       public Peer connect(String address) {
-        return new SimPeer(cluster, SimServer.this, address);
+        return transport.connect(address);
       }
     };
   }
@@ -252,6 +260,7 @@ public final class SimServer {
   public void crash() {
     if (running) {
       end("loses power");
+      transport.poweredOff();
       disks.crash();
     }
   }
@@ -260,7 +269,7 @@ public final class SimServer {
   public void kill() {
     if (running) {
       end("is killed");
-      cluster.servers().forEach(this::disconnectedFrom);
+      transport.killed();
       disks.kill();
     }
   }
@@ -292,12 +301,7 @@ public final class SimServer {
 
   /** Breaks the connection over which it sends messages to another server; that server notices it. */
   public void disconnectedFrom(SimServer other) {
-    int life = other.lives;
-    cluster.network().sendEnd(id, other.id, () -> {
-      if (other.running && other.lives == life) {
-        other.env.execute(() -> other.node.endpoint().disconnected(name()));
-      }
-    });
+    transport.disconnectFrom(other);
   }
 
   private void end(String how) {

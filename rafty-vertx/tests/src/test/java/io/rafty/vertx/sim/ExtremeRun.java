@@ -1,0 +1,185 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.sim.invariant.NoAlarm;
+import io.rafty.vertx.sim.transport.Host;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * A cluster on the production transport, with options at the ends of their ranges, and with commands and results up to
+ * their limits. Calm times and faults take turns, and all last some of its own timeouts. Besides the usual invariants,
+ * two judge the calm times.
+ */
+public final class ExtremeRun {
+
+  /** The name of an invariant: while nothing fails, no term begins, with or without requests. */
+  public static final String STEADY_LEADER = "steady leader";
+
+  /** The name of an invariant: while nothing fails, each server gives a request the outcome that the options allow. */
+  public static final String SAME_OUTCOME = "same outcome";
+
+  private static final int FAULTS = 2;
+  /** The simulated logs are in memory, and the judges keep all entries. */
+  private static final int LARGEST_COMMAND = 3 << 20;
+  /** More than any request takes here, with all its round trips. */
+  private static final long ENOUGH_MILLIS = 500;
+  /** Before TCP repeats an attempt to connect, and data that was lost a few times. */
+  private static final long TCP_MILLIS = 3_000;
+
+  private final SimCluster cluster;
+  private final RandomGenerator random;
+  private final OptionEnds ends;
+  private final RaftOptions options;
+  private final NoAlarm noAlarm = new NoAlarm();
+  /** The longest that an idle follower waits for its leader. */
+  private final long idleTimeout;
+
+  private ExtremeRun(long seed, Plant plant) {
+    cluster = SimCluster.of(seed).plant(plant).machines(SizedMachine::new).watch(noAlarm);
+    random = cluster.world().split("extremes");
+    ends = OptionEnds.draw(random, Set.of()).withTimers(random);
+    options = ends.applyTo(new RaftOptions().setNodeId("any").setSegmentBytes(1 << 16)
+      .setLeaseReads(random.nextBoolean()));
+    idleTimeout = options.getMaxElectionTimeout() * Math.max(1, options.getIdleSlowdown());
+    cluster.overHttp(new Host.Tuning(random.nextBoolean() ? 256 << 10 : 4 << 20, random.nextDouble(0.1), false))
+      .limits(own -> new RaftOptions(options).setNodeId(own.getNodeId()).setAddress(own.getAddress()));
+  }
+
+  /** Throws a {@link Violation} if an invariant is broken. */
+  public static void run(long seed, Plant plant) {
+    ExtremeRun run = new ExtremeRun(seed, plant);
+    try {
+      run.play();
+    } catch (Violation broken) {
+      String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
+      throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms with "
+        + run.ends.values() + "\n" + run.cluster.describe());
+    } finally {
+      run.cluster.close();
+    }
+  }
+
+  private void play() {
+    cluster.start("1", "2", "3");
+    calm();
+    for (int i = 0; i < FAULTS; i++) {
+      fault();
+      calm();
+    }
+    noAlarm.check();
+  }
+
+  private void calm() {
+    settle();
+    cluster.world().tell("a calm time begins");
+    long term = term();
+    askEach();
+    cluster.run(random.nextLong(3, 6) * idleTimeout);
+    askEach();
+    if (term() != term) {
+      throw new Violation(STEADY_LEADER, "nothing has failed since term " + term + ", but it is term " + term());
+    }
+  }
+
+  private long term() {
+    return cluster.servers().stream().mapToLong(server -> server.state().term()).max().orElseThrow();
+  }
+
+  /** Lets timeouts that a fault has started run out, and waits until all servers have the same state. */
+  private void settle() {
+    cluster.run(TCP_MILLIS + 3 * options.getMaxElectionTimeout());
+    cluster.runUntil("all servers are up to date", TCP_MILLIS + 20 * idleTimeout + snapshotMillis(),
+      () -> cluster.leader().map(SimServer::state).filter(leader -> cluster.servers().stream().allMatch(server ->
+        server.state().lastApplied() == leader.lastIndex() && server.state().term() == leader.term())).isPresent());
+    if (cluster.servers().stream().map(server -> ((SizedMachine) server.machine()).applied()).distinct().count() > 1) {
+      throw new Violation("equal replicas", "the servers have applied different commands");
+    }
+  }
+
+  /** A snapshot has the results that sessions remember, and may be sent byte by byte, or a byte a second. */
+  private boolean hasSlowSnapshots() {
+    return options.getSnapshots().getChunkBytes() == 1 || options.getSnapshots().getMaxBytesPerSecond() == 1;
+  }
+
+  private long snapshotMillis() {
+    return hasSlowSnapshots() ? 5_000_000 : 0;
+  }
+
+  private int resultBytes() {
+    List<Integer> sizes = SizedMachine.RESULT_BYTES;
+    return sizes.get(random.nextInt(hasSlowSnapshots() ? 2 : sizes.size() - (random.nextInt(10) == 0 ? 0 : 1)));
+  }
+
+  private int commandBytes() {
+    int most = Math.min(options.getMaxCommandBytes(), LARGEST_COMMAND);
+    return switch (random.nextInt(8)) {
+      case 0 -> most;
+      case 1 -> most + 1;
+      case 2 -> 1 + random.nextInt(most);
+      default -> 1 + random.nextInt(Math.min(most, 200));
+    };
+  }
+
+  private void askEach() {
+    int resultBytes = resultBytes();
+    Buffer request = SizedMachine.asking(resultBytes, commandBytes());
+    boolean reads = random.nextInt(3) == 0;
+    for (SimServer server : cluster.servers()) {
+      Future<Buffer> outcome = reads ? server.node().read(request) : server.node().request(request);
+      long deadline = cluster.world().millis() + RaftOptions.DEFAULT_REQUEST_TIMEOUT + ENOUGH_MILLIS;
+      cluster.runUntil("the request ends", Integer.MAX_VALUE,
+        () -> outcome.isComplete() || cluster.world().millis() > deadline);
+      if (!outcome.isComplete() || !isAllowed(server, request, resultBytes, outcome)) {
+        throw new Violation(SAME_OUTCOME, "a " + (reads ? "query" : "command") + " of " + request.length()
+          + " bytes with a result of " + resultBytes + " ends at " + server.state().role() + " " + server.id()
+          + " with " + (outcome.succeeded() ? outcome.result().length() + " bytes"
+          : outcome.failed() ? outcome.cause() : "nothing"));
+      }
+      cluster.run(options.getRequestTimeout() < ENOUGH_MILLIS ? 20 : 0);
+    }
+  }
+
+  private boolean isAllowed(SimServer server, Buffer request, int resultBytes, Future<Buffer> outcome) {
+    Reason reason = outcome.cause() instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
+    if (request.length() > options.getMaxCommandBytes()) {
+      return reason == Reason.TOO_LARGE;
+    }
+    if (outcome.succeeded()) {
+      return outcome.result().length() == resultBytes;
+    }
+    return options.getRequestTimeout() < ENOUGH_MILLIS
+      || (options.getMaxHops() == 0 && !server.state().isLeader() && reason == Reason.NOT_LEADER);
+  }
+
+  /** One server fails for some election timeouts, while requests of all sizes are open everywhere. */
+  private void fault() {
+    for (SimServer server : cluster.servers()) {
+      server.node().request(SizedMachine.asking(resultBytes(), commandBytes()));
+    }
+    cluster.runMicros(random.nextLong(5_000));
+    SimServer any = Faults.randomServer(cluster, random).orElseThrow();
+    SimServer victim = random.nextBoolean() ? any : cluster.leader().orElse(any);
+    switch (random.nextInt(5)) {
+      case 0 -> victim.kill();
+      case 1 -> victim.crash();
+      case 2 -> victim.pause();
+      case 3 -> cluster.isolate(victim.id());
+      default -> cluster.servers().forEach(victim::disconnectedFrom);
+    }
+    for (int i = random.nextInt(6); i > 0; i--) {
+      cluster.run(options.getMaxElectionTimeout());
+      Faults.randomServer(cluster, random).orElseThrow().node().request(SizedMachine.asking(0, 1));
+    }
+    cluster.heal();
+    victim.resume();
+    if (!victim.running()) {
+      victim.start();
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.spi.Peer;
+import java.util.random.RandomGenerator;
+
+/** The worst that the contract of a peer allows: single messages, which may be lost, doubled and reordered. */
+record MessageTransport(SimCluster cluster, SimServer server) implements Transport {
+
+  @Override
+  public SimEnv start(RandomGenerator random, SimClock clock, Runnable afterTask) {
+    return new SimEnv(cluster.world(), random, clock, afterTask);
+  }
+
+  @Override
+  public void serve(RaftNode node) {
+  }
+
+  @Override
+  public Peer connect(String address) {
+    return new SimPeer(cluster, server, address);
+  }
+
+  @Override
+  public void killed() {
+    cluster.servers().forEach(this::disconnectFrom);
+  }
+
+  @Override
+  public void poweredOff() {
+  }
+
+  @Override
+  public void disconnectFrom(SimServer other) {
+    int life = other.lives();
+    cluster.network().sendEnd(server.id(), other.id(), () -> {
+      if (other.running() && other.lives() == life) {
+        other.env().execute(() -> other.node().endpoint().disconnected(server.name()));
+      }
+    });
+  }
+}

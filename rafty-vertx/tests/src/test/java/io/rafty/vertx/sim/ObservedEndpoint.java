@@ -1,0 +1,94 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.message.ClientCommand;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.message.InstallSnapshot;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.spi.RaftEndpoint;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reports the requests that a transport passes to a node, and their answers, to the judges.
+ *
+ * @param ended  true once the node's process has ended
+ * @param caller the server that has sent the request which is being passed
+ */
+record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, Supplier<SimServer> caller)
+  implements RaftEndpoint {
+
+  private <Q, A> Future<A> observed(Q request, Function<Q, Future<A>> handler) {
+    SimServer from = caller.get();
+    SimCluster cluster = from.cluster();
+    boolean foreign = cluster != server.cluster();
+    // Operators give a new server only addresses of its own cluster: without a cluster id, it would join any other one.
+    if (foreign && request instanceof JoinRequest join && join.clusterId().isEmpty()) {
+      return Future.failedFuture("nobody is at " + server.address());
+    }
+    Q arrived = cluster.plant().request(from.id(), server.id(), request);
+    if (!foreign) {
+      cluster.judges().observeRequest(from, server, arrived);
+    }
+    return handler.apply(arrived).map(answer -> cluster.plant().response(server.id(), from.id(), arrived, answer))
+      .andThen(end -> {
+        if (end.succeeded() && foreign) {
+          cluster.judges().observeForeignResponse(server, from, end.result());
+        } else if (end.succeeded()) {
+          cluster.judges().observeResponse(server, from, arrived, end.result());
+        }
+      });
+  }
+
+  @Override
+  public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
+    return observed(request, node::appendEntries);
+  }
+
+  @Override
+  public Future<RequestVoteResponse> requestVote(RequestVote request) {
+    return observed(request, node::requestVote);
+  }
+
+  @Override
+  public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
+    return observed(request, node::installSnapshot);
+  }
+
+  @Override
+  public Future<CommandResponse> command(CommandRequest request) {
+    return observed(request, node::command);
+  }
+
+  @Override
+  public Future<JoinResponse> join(JoinRequest request) {
+    return observed(request, node::join);
+  }
+
+  @Override
+  public void disconnected(String serverId) {
+    if (!ended.getAsBoolean()) {
+      server.cluster().coverage().count("exchanges of a leader broken");
+      node.disconnected(serverId);
+    }
+  }
+
+  @Override
+  public Future<Buffer> request(String machine, ClientCommand command) {
+    return node.request(machine, command);
+  }
+
+  @Override
+  public Future<Buffer> read(String machine, Buffer query, long maxAgeMillis) {
+    return node.read(machine, query, maxAgeMillis);
+  }
+}

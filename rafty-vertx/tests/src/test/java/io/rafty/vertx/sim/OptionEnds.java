@@ -1,0 +1,111 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.RaftOptions;
+import io.vertx.core.json.JsonObject;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Some options at an end of their allowed range. The ranges are those that the validation names, so a new option is
+ * drawn without a change here.
+ *
+ * @param values by name, as in the manual
+ */
+record OptionEnds(SortedMap<String, Number> values) {
+
+  static final OptionEnds NONE = new OptionEnds(new TreeMap<>());
+
+  private static final String SNAPSHOTS = "snapshots";
+  private static final Pattern RANGE = Pattern.compile("allowed: (\\d+) to ([\\d.]+)$");
+  /** These depend on each other. */
+  private static final Set<String> TIMERS = Set.of("heartbeatInterval", "minElectionTimeout", "maxElectionTimeout");
+  /** A file has its whole size from the beginning, and the simulated ones are in memory. */
+  private static final long LARGEST_FILE = 1 << 18;
+  private static final SortedMap<String, Range> RANGES = ranges();
+
+  private record Range(Number min, Number max) {
+
+    /** 0 often switches something off, and then 1 is the hard case. */
+    Number low(RandomGenerator random) {
+      return min.equals(0L) && max instanceof Long && random.nextBoolean() ? 1 : min;
+    }
+  }
+
+  private static SortedMap<String, Range> ranges() {
+    JsonObject defaults = new RaftOptions().toJson();
+    SortedMap<String, Object> all = new TreeMap<>(defaults.getMap());
+    defaults.getJsonObject(SNAPSHOTS).forEach(each -> all.put(SNAPSHOTS + "." + each.getKey(), each.getValue()));
+    SortedMap<String, Range> ranges = new TreeMap<>();
+    all.forEach((name, value) -> {
+      if (value instanceof Number) {
+        ranges.put(name, rangeOf(name));
+      }
+    });
+    ranges.put("segmentBytes", new Range(ranges.get("segmentBytes").min, LARGEST_FILE));
+    return ranges;
+  }
+
+  private static Range rangeOf(String name) {
+    try {
+      new OptionEnds(new TreeMap<>(Map.of(name, -2))).applyTo(new RaftOptions().setNodeId("1")).validate();
+    } catch (IllegalArgumentException refused) {
+      Matcher range = RANGE.matcher(refused.getMessage());
+      if (range.find()) {
+        return new Range(number(range.group(1)), number(range.group(2)));
+      }
+    }
+    throw new AssertionError("option '" + name + "' names no range");
+  }
+
+  private static Number number(String text) {
+    return text.contains(".") ? (Number) Double.valueOf(text) : (Number) Long.valueOf(text);
+  }
+
+  /** Puts about a third of the options at an end, but no timer, and none of those that are kept. */
+  static OptionEnds draw(RandomGenerator random, Set<String> kept) {
+    SortedMap<String, Number> values = new TreeMap<>();
+    RANGES.forEach((name, range) -> {
+      if (!kept.contains(name) && !TIMERS.contains(name) && random.nextInt(3) == 0) {
+        values.put(name, random.nextBoolean() ? range.max : range.low(random));
+      }
+    });
+    return new OptionEnds(values);
+  }
+
+  /**
+   * The same with timers, up to the ends of their ranges and of what they allow each other. An election timeout has at
+   * most 300 heartbeats, and a snapshot is not slowed down beside quick ones, since each costs time to simulate.
+   */
+  OptionEnds withTimers(RandomGenerator random) {
+    Range range = RANGES.get("minElectionTimeout");
+    long usual = RaftOptions.DEFAULT_MIN_ELECTION_TIMEOUT;
+    long shortest = pick(random, range.min.longValue(), usual, usual, range.max.longValue());
+    SortedMap<String, Number> more = new TreeMap<>(values);
+    more.put("minElectionTimeout", shortest);
+    more.put("maxElectionTimeout", pick(random, shortest * 3 / 2, shortest * 2, shortest * 6));
+    more.put("heartbeatInterval", pick(random, Math.max(1, shortest / 50), shortest / 5, shortest / 2));
+    if (more.get("heartbeatInterval").longValue() < RaftOptions.DEFAULT_HEARTBEAT_INTERVAL) {
+      more.remove("snapshots.maxBytesPerSecond");
+    }
+    return new OptionEnds(more);
+  }
+
+  private static long pick(RandomGenerator random, long... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  RaftOptions applyTo(RaftOptions options) {
+    if (values.isEmpty()) {
+      return options;
+    }
+    JsonObject json = options.toJson();
+    values.forEach((name, value) -> (name.startsWith(SNAPSHOTS) ? json.getJsonObject(SNAPSHOTS) : json)
+      .put(name.substring(name.indexOf('.') + 1), value));
+    return new RaftOptions(json);
+  }
+}

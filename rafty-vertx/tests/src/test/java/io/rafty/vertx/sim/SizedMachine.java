@@ -1,0 +1,48 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+
+/** A state machine whose results have the size that the first byte of a command or query chooses. It counts bytes. */
+final class SizedMachine implements StateMachine {
+
+  /** Around what a connection calls bulk, what an append holds, and what the sessions remember. */
+  static final List<Integer> RESULT_BYTES = List.of(0, 1, 100, 70_000, 1 << 20, 3 << 20, 17 << 20);
+
+  private long applied;
+
+  /** A command or query of at least one byte. */
+  static Buffer asking(int resultBytes, int ownBytes) {
+    return Buffer.buffer(new byte[ownBytes]).setByte(0, (byte) RESULT_BYTES.indexOf(resultBytes));
+  }
+
+  /** The bytes of all commands so far. */
+  long applied() {
+    return applied;
+  }
+
+  @Override
+  public Future<Buffer> apply(long index, Buffer command) {
+    applied += command.length();
+    return query(command);
+  }
+
+  @Override
+  public Future<Buffer> query(Buffer query) {
+    return Future.succeededFuture(Buffer.buffer(new byte[RESULT_BYTES.get(query.getByte(0))]));
+  }
+
+  @Override
+  public Future<Optional<ChunkSource>> snapshot() {
+    return Future.succeededFuture(Optional.of(new TextChunks(List.of(Long.toString(applied)))));
+  }
+
+  @Override
+  public Future<Void> restore(long index, ChunkSource chunks) {
+    return TextChunks.read(chunks, lines -> applied = Long.parseLong(lines.get(0)));
+  }
+}

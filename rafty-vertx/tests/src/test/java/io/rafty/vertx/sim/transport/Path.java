@@ -1,0 +1,73 @@
+package io.rafty.vertx.sim.transport;
+
+import io.rafty.vertx.sim.Network;
+import java.util.function.BooleanSupplier;
+
+/** The way of one connection's packets to the other machine. Lost ones are repeated at growing intervals, as in TCP. */
+final class Path {
+
+  /** The waits of Linux before it repeats data, or an attempt to connect, for the first time. */
+  static final long DATA_MICROS = 200_000;
+  static final long CONNECT_MICROS = 1_000_000;
+
+  private static final long LONGEST_MICROS = 120_000_000;
+
+  private final Network network;
+  private final Host from;
+  private final Host to;
+  private final int boot;
+  private long inFlight;
+
+  Path(Network network, Host from, Host to) {
+    this.network = network;
+    this.from = from;
+    this.to = to;
+    this.boot = from.boots();
+  }
+
+  Path back() {
+    return new Path(network, to, from);
+  }
+
+  /** The same way, for a kernel that may have been restarted since. */
+  Path renewed() {
+    return new Path(network, from, to);
+  }
+
+  Host to() {
+    return to;
+  }
+
+  /** Sends a packet that is not repeated. */
+  void sendOnce(Runnable arrival) {
+    send(0, 0, () -> false, arrival);
+  }
+
+  /** Sends a packet until it arrives, is no longer wanted, or the sender loses power. */
+  void send(int bytes, long waitMicros, BooleanSupplier wanted, Runnable arrival) {
+    // TCP shares a link fairly, so a connection waits behind its own data, but hardly behind that of a busier one
+    boolean overtakes = 2 * inFlight < from.inFlightTo(to, bytes) - bytes;
+    inFlight += bytes;
+    Runnable loss = () -> {
+      landed(bytes);
+      from.world().after(waitMicros, () -> {
+        if (from.boots() == boot && wanted.getAsBoolean()) {
+          send(bytes, Math.min(LONGEST_MICROS, 2 * waitMicros), wanted, arrival);
+        }
+      });
+    };
+    network.sendPacket(from.id(), to.id(), bytes, overtakes, () -> {
+      if (to.isPowered()) {
+        landed(bytes);
+        arrival.run();
+      } else {
+        loss.run();
+      }
+    }, loss);
+  }
+
+  private void landed(int bytes) {
+    inFlight -= bytes;
+    from.inFlightTo(to, -bytes);
+  }
+}

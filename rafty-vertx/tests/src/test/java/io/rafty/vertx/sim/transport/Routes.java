@@ -1,0 +1,35 @@
+package io.rafty.vertx.sim.transport;
+
+import io.vertx.core.Handler;
+import io.vertx.ext.web.Route;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** The router of a process, behind a {@link Facade}: one handler for each exact path. */
+final class Routes {
+
+  private final Map<String, Handler<RoutingContext>> handlers = new HashMap<>();
+
+  Router facade() {
+    return Facade.of(Router.class, this, Meter.NONE);
+  }
+
+  Handler<RoutingContext> at(String path) {
+    return Objects.requireNonNull(handlers.get(path), () -> "no route is mounted at " + path);
+  }
+
+  public Route post(String path) {
+    return route(path);
+  }
+
+  public Route route(String path) {
+    return Facade.of(Route.class, new Object() {
+      public void handler(Handler<RoutingContext> handler) {
+        handlers.put(path, handler);
+      }
+    }, Meter.NONE);
+  }
+}

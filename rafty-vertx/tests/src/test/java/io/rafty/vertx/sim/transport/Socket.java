@@ -1,0 +1,201 @@
+package io.rafty.vertx.sim.transport;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.util.function.Consumer;
+
+/** One end of a TCP connection: ordered, with flow control, and broken only by a close or a reset. */
+final class Socket {
+
+  /** What a process does with its socket. Called on its event loop, except when it ends. */
+  interface User {
+
+    void received(Part part);
+
+    /** The queue of writes is no longer full. */
+    void drained();
+
+    /** The other end has closed or reset the connection, or this process has ended. */
+    void broken(IOException why);
+  }
+
+  /** A closed socket reads no more, but still sends what was written. The kernel knows nothing of one that is gone. */
+  private enum State { OPEN, CLOSED, GONE }
+
+  /** The headers of TCP and IP, and the length of an HTTP chunk. */
+  private static final int PACKET_OVERHEAD = 60;
+
+  private final SimProcess process;
+  private final Path path;
+  private final int window;
+  private final Outflow out;
+  private final Inflow in;
+  private final Consumer<Buffer> metered;
+  private Socket other;
+  private User user;
+  private State state = State.OPEN;
+  private long sent;
+  private int readUntold;
+  private boolean paused;
+  private boolean readScheduled;
+
+  Socket(SimProcess process, Path path, Host.Tuning tuning) {
+    this.process = process;
+    this.path = path;
+    this.window = tuning.window();
+    this.out = new Outflow(process, tuning, this::send);
+    this.in = new Inflow(tuning.heldBack());
+    this.metered = process.host().meter().writes();
+  }
+
+  void connect(Socket otherEnd, User ownUser) {
+    other = otherEnd;
+    user = ownUser;
+    if (process.hasEnded()) {
+      state = State.GONE;
+    } else {
+      process.opened(this);
+    }
+  }
+
+  Host remote() {
+    return path.to();
+  }
+
+  Future<Void> write(Part part) {
+    if (state != State.OPEN) {
+      return Future.failedFuture(new ClosedChannelException());
+    }
+    if (part instanceof Part.Data data) {
+      metered.accept(data.bytes());
+    }
+    return out.write(part);
+  }
+
+  boolean isFull() {
+    return out.isFull();
+  }
+
+  private void send(Part packet) {
+    long number = sent++;
+    path.send(PACKET_OVERHEAD + packet.length(), Path.DATA_MICROS, this::isKnown, () -> other.arrived(number, packet));
+  }
+
+  private boolean isKnown() {
+    return state != State.GONE;
+  }
+
+  private void arrived(long number, Part packet) {
+    if (state == State.OPEN) {
+      in.arrived(number, packet);
+      scheduleRead();
+    } else if (packet != Part.End.CONNECTION) {
+      // if the reset is lost, the sender repeats its packet, and gets another
+      path.renewed().send(0, Path.DATA_MICROS, other::isKnown, other::reset);
+    }
+  }
+
+  void pause() {
+    paused = true;
+  }
+
+  void resume() {
+    paused = false;
+    scheduleRead();
+  }
+
+  private void scheduleRead() {
+    if (!readScheduled && !paused && in.isReadable()) {
+      readScheduled = true;
+      process.later(this::read);
+    }
+  }
+
+  private void read() {
+    readScheduled = false;
+    while (state == State.OPEN && !paused && in.isReadable()) {
+      Part part = in.read();
+      if (part == Part.End.CONNECTION) {
+        forget();
+        tellBroken("Connection was closed");
+      } else {
+        widenOther(part.length());
+        user.received(part);
+      }
+    }
+  }
+
+  private void widenOther(int read) {
+    readUntold += read;
+    if (readUntold >= window / 4) {
+      int room = readUntold;
+      readUntold = 0;
+      path.send(0, Path.DATA_MICROS, this::isKnown, () -> other.process.later(() -> other.widen(room)));
+    }
+  }
+
+  private void widen(int room) {
+    if (isKnown() && out.widen(room) && state == State.OPEN) {
+      user.drained();
+    }
+  }
+
+  /** Closes the connection, behind what was written. */
+  void close() {
+    if (state == State.OPEN) {
+      state = State.CLOSED;
+      out.write(Part.End.CONNECTION).onComplete(taken -> process.closed(this));
+    }
+  }
+
+  /** Request and response have ended, so the connection would return to its pool. */
+  void release() {
+    if (state == State.OPEN) {
+      state = State.CLOSED;
+      process.closed(this);
+    }
+  }
+
+  /** Resets both ends. */
+  void abort() {
+    reset();
+    path.sendOnce(other::reset);
+  }
+
+  private void reset() {
+    boolean open = state == State.OPEN;
+    state = State.GONE;
+    process.later(() -> {
+      forget();
+      if (open) {
+        tellBroken("Connection reset");
+      }
+    });
+  }
+
+  /**
+   * Its process has ended. The user is told all the same, and nothing that it does has an effect any more: the limits
+   * of memory are static, and would otherwise count what a dead process has held.
+   */
+  void abandon(boolean kernelLives) {
+    boolean open = state == State.OPEN;
+    state = kernelLives && isKnown() ? State.CLOSED : State.GONE;
+    out.drop();
+    if (open && kernelLives) {
+      send(Part.End.CONNECTION);
+    }
+    tellBroken("The process has ended");
+  }
+
+  private void forget() {
+    state = State.GONE;
+    out.drop();
+    process.closed(this);
+  }
+
+  private void tellBroken(String why) {
+    user.broken(new IOException(why));
+  }
+}
