@@ -69,6 +69,11 @@ final class ClientExchange {
     default long travelTime(int bytes) {
       return 0;
     }
+
+    /** The milliseconds for which an exchange without open requests stays open, beyond the usual timeout. */
+    default long idleGrace() {
+      return 0;
+    }
   }
 
   private static final int SILENT_TICKS = 2;
@@ -189,8 +194,8 @@ final class ClientExchange {
   /** Detects silence. The idle timeout of Vert.x does not suit a stream, because each arriving piece shortens it. */
   private void listen() {
     silentTicks++;
-    if (silentTicks > SILENT_TICKS
-      && (silentTicks - SILENT_TICKS) * idleTimeout > SILENT_TICKS * owner.travelTime(largest())) {
+    long grace = outstanding.isEmpty() ? owner.idleGrace() : owner.travelTime(largest());
+    if (silentTicks > SILENT_TICKS && (silentTicks - SILENT_TICKS) * idleTimeout > SILENT_TICKS * grace) {
       end("silent for more than " + idleTimeout + " ms");
     }
   }
@@ -214,6 +219,10 @@ final class ClientExchange {
       return;
     }
     lastId = id;
+    if (outstanding.isEmpty()) {
+      // the server had nothing to say until now
+      silentTicks = 0;
+    }
     outstanding.put(id, call);
     if (size > SMALL || call.travelsAlone()) {
       flush();

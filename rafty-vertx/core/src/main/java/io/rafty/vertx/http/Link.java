@@ -351,6 +351,11 @@ final class Link implements ClientExchange.Owner {
     return bytes > Backlog.BULK / 4 ? bytes / slowest : 0;
   }
 
+  @Override
+  public long idleGrace() {
+    return limits.idleGrace();
+  }
+
   /**
    * Tries a second exchange. There is one attempt at a time, and a new one after each timeout, because TCP also repeats
    * attempts to connect at growing intervals. There is none while several earlier exchanges still wait for answers, so

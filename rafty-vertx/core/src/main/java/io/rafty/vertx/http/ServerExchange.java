@@ -236,7 +236,7 @@ final class ServerExchange {
     int size = Frames.append(written, version, id, kind, answer);
     // there are few servers, but any number of clients
     int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > Bodies.SMALL ? size : 0;
-    String why = size > limits.message() ? "but servers accept only " + limits.message()
+    String why = size > limits.answer() ? "but servers accept only " + limits.answer()
       : counted > 0 && !unread.add(counted) ? "and unread answers have reached their memory limit" : "";
     if (!why.isEmpty()) {
       // the receiver does not know whether its request was carried out

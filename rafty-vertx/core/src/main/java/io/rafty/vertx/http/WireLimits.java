@@ -52,6 +52,11 @@ record WireLimits(int message, int accepted, int command, int commands, long com
       commandBytes, reserved);
   }
 
+  /** The largest answer in bytes that this server sends. No option limits a result, so it may be any size. */
+  int answer() {
+    return Math.max(message, accepted);
+  }
+
   /** The most requests of any type without an answer. */
   int calls() {
     return commands + reserved;
