@@ -10,6 +10,10 @@ import java.util.Arrays;
 public final class Pace {
 
   private static final int SAMPLES = 16;
+  /** So many samples show the mix of cheap and costly commands. */
+  private static final int HISTORY = 128;
+  /** Standard deviations by which a backlog may take longer than the history suggests. */
+  private static final int DEVIATIONS = 3;
   /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
   private static final int FEWEST = 6;
   private static final long SAMPLE_NANOS = 10_000_000;
@@ -27,10 +31,27 @@ public final class Pace {
     }
   }
 
+  /** The milliseconds of an entry and their variance, as measured on so many entries after so many samples. */
+  private record Spread(long samples, long entries, double mean, double variance) {
+
+    static Spread of(long samples, Sample[] history) {
+      Sample all = sum(history);
+      double mean = all.each() / NANOS_PER_MILLI;
+      double squares = Arrays.stream(history)
+        .mapToDouble(sample -> Math.pow(sample.nanos() / NANOS_PER_MILLI - sample.entries() * mean, 2)).sum();
+      return new Spread(samples, all.entries(), mean, squares / all.entries());
+    }
+
+    /** The backlog may have more costly commands than usual, and the history may have had fewer. */
+    long worstMillisFor(double backlog) {
+      return (long) (backlog * mean + DEVIATIONS * Math.sqrt(variance * backlog * (1 + backlog / entries)));
+    }
+  }
+
   private final Env env;
   private final int largestBatch;
   private final long sliceMillis;
-  private final Sample[] samples = new Sample[SAMPLES];
+  private final Sample[] samples = new Sample[HISTORY];
   private long taken;
   private boolean working;
   private long since;
@@ -39,6 +60,7 @@ public final class Pace {
   private long entries;
   private long calls;
   private Sample usual = new Sample(0, 0, 0);
+  private Spread spread = new Spread(0, 0, 0, 0);
   private long callMillis;
   private double millisPerEntry;
   private double millisPerCall;
@@ -75,7 +97,7 @@ public final class Pace {
       slice = sliceAt(nanos / NANOS_PER_MILLI / entries);
     }
     if (nanos >= SAMPLE_NANOS || entries >= SAMPLE_ENTRIES) {
-      samples[(int) (taken++ % SAMPLES)] = new Sample(nanos, entries, calls);
+      samples[(int) (taken++ % HISTORY)] = new Sample(nanos, entries, calls);
       nanos = 0;
       entries = 0;
       calls = 0;
@@ -105,17 +127,38 @@ public final class Pace {
 
   /** Leaves out the slowest samples: one long command, or a pause of the process, says nothing about the next. */
   private void estimate() {
-    Sample[] sorted = Arrays.copyOf(samples, (int) Math.min(taken, SAMPLES));
+    usual = sum(withoutSlowest(SAMPLES));
+  }
+
+  private Sample[] withoutSlowest(int newest) {
+    Sample[] sorted = new Sample[(int) Math.min(taken, newest)];
+    Arrays.setAll(sorted, age -> samples[(int) ((taken - 1 - age) % HISTORY)]);
     Arrays.sort(sorted, (one, other) -> Double.compare(one.each(), other.each()));
+    return Arrays.copyOf(sorted, Math.max(0, sorted.length - 2));
+  }
+
+  private static Sample sum(Sample[] some) {
     long allNanos = 0;
     long allEntries = 0;
     long allCalls = 0;
-    for (int i = 0; i < sorted.length - 2; i++) {
-      allNanos += sorted[i].nanos();
-      allEntries += sorted[i].entries();
-      allCalls += sorted[i].calls();
+    for (Sample sample : some) {
+      allNanos += sample.nanos();
+      allEntries += sample.entries();
+      allCalls += sample.calls();
     }
-    usual = new Sample(allNanos, allEntries, allCalls);
+    return new Sample(allNanos, allEntries, allCalls);
+  }
+
+  /** How long a command waits behind so many entries with bad luck, if commands differ much in their cost. */
+  public long worstWaitBehind(long backlog) {
+    long wait = waitBehind(backlog);
+    if (taken < FEWEST || millisPerCall > 0) {
+      return wait;
+    }
+    if (spread.samples() != taken) {
+      spread = Spread.of(taken, withoutSlowest(HISTORY));
+    }
+    return Math.max(wait, spread.worstMillisFor(backlog));
   }
 
   /** Called once a turn, with the committed entries that wait: how long they will take. */

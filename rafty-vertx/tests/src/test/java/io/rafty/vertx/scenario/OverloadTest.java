@@ -3,13 +3,16 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A state machine gets more commands than it can apply. Each command says how many milliseconds it takes. */
@@ -80,14 +83,18 @@ public class OverloadTest extends Story {
 
   @Test
   public void commandsOfVeryDifferentCostAreAnsweredToo() {
-    SimCluster cluster = measured();
-    IntFunction<String> mixed = i -> cluster.world().split("cost " + i).nextInt(20) == 0 ? "200" : "1";
-    load(cluster, leader(cluster).id(), 15, mixed);
-    List<Future<Buffer>> sent = load(cluster, leader(cluster).id(), 10, mixed);
-    cluster.run(5000);
+    for (int seed = 0; seed < Depth.of(4, 24); seed++) {
+      SimCluster cluster = measured();
+      List<String> costs = new SplittableRandom(seed).ints(5000, 0, 20).mapToObj(dice -> dice == 0 ? "200" : "1")
+        .toList();
+      List<Future<Buffer>> sent = load(cluster, leader(cluster).id(), 25, costs::get);
+      cluster.run(5000);
 
-    assertTrue(answered(sent) >= 730, () -> answered(sent) + " answered");
-    assertEquals(sent.size(), answered(sent) + rejected(sent));
+      long worked = IntStream.range(0, sent.size()).filter(i -> sent.get(i).succeeded())
+        .mapToLong(i -> Long.parseLong(costs.get(i))).sum();
+      assertTrue(worked >= 22_000, "seed " + seed + ": the answered commands took " + worked + " ms of 25 s");
+      assertEquals(sent.size(), answered(sent) + rejected(sent), "seed " + seed);
+    }
   }
 
   @Test

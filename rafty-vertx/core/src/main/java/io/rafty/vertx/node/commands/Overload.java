@@ -62,8 +62,8 @@ final class Overload {
       return;
     }
     long spare = timeout / SPARE;
-    // commands of very different cost can make the estimate too low: then the oldest one is about to time out
-    boolean full = wait > timeout - spare || oldestDeadline - now < spare / 2;
+    // if even the worst estimate was too low, the oldest command is about to time out
+    boolean full = pace.worstWaitBehind(backlog) > timeout - spare || oldestDeadline - now < spare / 2;
     if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.getAsBoolean()) {
       machineFullAt = now;
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + backlog

@@ -58,6 +58,8 @@ final class FieldMutations {
       bug("The queue stays as long as the timeout during an overload", "node/commands/Overload",
         "now - machineFullAt < CALM_MILLIS", "false", OverloadTest::new,
         OverloadTest::atTwiceItsCapacityItAnswersWhatItCanAndRejectsTheRest),
+      bug("All commands are taken to cost the same", "node/commands/Overload", "pace.worstWaitBehind(backlog)", "wait",
+        OverloadTest::new, OverloadTest::commandsOfVeryDifferentCostAreAnsweredToo),
       bug("A burst is taken for an overload", "node/commands/Overload", "now - machineFullAt < CALM_MILLIS", "true",
         OverloadTest::new, OverloadTest::aBurstThatFitsIntoTheTimeoutIsAnsweredEvenAfterAnOverload),
       bug("A preferred server leads while it replays its log", "protocol/raft/LeaderPreference",
