@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Depth;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code -Drafty.sim.extreme.seeds=N} seeds of {@link ExtremeRun}. */
@@ -7,6 +8,7 @@ class ExtremesTest {
 
   @Test
   void aClusterWorksWithAllOptionsAndSizesThatAreAllowed() {
-    Seeds.check("ExtremesTest", Long.getLong("rafty.sim.extreme.seeds", 20), seed -> ExtremeRun.run(seed, Plant.NONE));
+    Seeds.check("ExtremesTest", Depth.of("rafty.sim.extreme.seeds", 6, 100),
+      seed -> ExtremeRun.run(seed, Plant.NONE));
   }
 }

@@ -21,7 +21,8 @@ public final class FieldRun {
   private final List<String> troubles = new ArrayList<>();
 
   private FieldRun(long seed, Plant plant) {
-    cluster = SimCluster.of(seed).plant(plant).overHttpInOneOf(3);
+    // without a proxy that holds streams back: single requests overtake each other, and waste much of a full link
+    cluster = SimCluster.of(seed).plant(plant).overHttpInOneOf(3, 0);
     random = cluster.world().split("field");
     long logBytes = random.nextBoolean() ? 0 : 500_000;
     boolean leases = random.nextBoolean();
@@ -46,7 +47,8 @@ public final class FieldRun {
     } catch (Violation broken) {
       String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
       throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms after "
-        + run.troubles + "\n" + run.cluster.describe());
+        + run.troubles + run.cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("") + "\n"
+        + run.cluster.describe());
     } finally {
       run.cluster.close();
     }

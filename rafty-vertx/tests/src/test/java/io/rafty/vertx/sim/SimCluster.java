@@ -111,11 +111,11 @@ public final class SimCluster {
     return this;
   }
 
-  /** The same in one of so many seeds, with connections that the seed draws. */
-  SimCluster overHttpInOneOf(int seeds) {
+  /** The same in one of so many seeds, with connections that the seed draws, and in this share of them a proxy. */
+  SimCluster overHttpInOneOf(int seeds, double proxies) {
     RandomGenerator random = world.split("transport");
     return random.nextInt(seeds) > 0 ? this : overHttp(new Host.Tuning(random.nextBoolean() ? 128 << 10 : 4 << 20,
-      random.nextBoolean() ? 0 : random.nextDouble(0.5), random.nextInt(6) == 0));
+      random.nextBoolean() ? 0 : random.nextDouble(0.5), random.nextDouble() < proxies));
   }
 
   Optional<Host.Tuning> http() {

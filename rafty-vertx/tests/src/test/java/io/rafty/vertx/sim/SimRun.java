@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /** One run: five servers, a minute of faults, then time to recover, and the final checks. */
 public final class SimRun {
@@ -34,6 +35,7 @@ public final class SimRun {
   /** One of so many seeds has the production transport, and one of so many has options at the ends of their ranges. */
   private static final int OVER_HTTP = 4;
   private static final int AT_THE_ENDS = 4;
+  private static final double BEHIND_A_PROXY = 0.2;
   /** The durations of faults, the sizes of commands and the judges rely on these. {@link ExtremeRun} draws them. */
   private static final Set<String> KEPT = Set.of("maxClockDrift", "maxCommandBytes", "maxVoters", "priority",
     "snapshots.chunkBytes", "snapshots.maxBytesPerSecond");
@@ -55,7 +57,8 @@ public final class SimRun {
 
   /** A run of a selection of the faults that a seed draws. */
   public SimRun(long seed, Plant plant, Selection selection) {
-    cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create).overHttpInOneOf(OVER_HTTP);
+    cluster = SimCluster.of(seed).plant(plant).machines(KeyValueStateMachine::create)
+      .overHttpInOneOf(OVER_HTTP, BEHIND_A_PROXY);
     RandomGenerator random = cluster.world().split();
     mix = Mix.draw(random).less(selection);
     rarities = Rarities.draw(cluster.world().split("rarities"), mix.leases()).less(selection);
@@ -105,6 +108,13 @@ public final class SimRun {
   /** The seed with that number among those whose servers have journals. */
   public static long withJournal(long number) {
     return (number + 1) * JOURNALS - 1;
+  }
+
+  /** The seed with that number among those that have the production transport. */
+  public static long overHttp(long number) {
+    return LongStream.iterate(0, seed -> seed + 1)
+      .filter(seed -> SimCluster.of(seed).overHttpInOneOf(OVER_HTTP, BEHIND_A_PROXY).http().isPresent()).skip(number)
+      .findFirst().orElseThrow();
   }
 
   private static List<String> witnesses(long seed) {

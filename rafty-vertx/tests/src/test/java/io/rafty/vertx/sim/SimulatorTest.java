@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
 import java.nio.file.Path;
@@ -16,8 +17,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs five servers for a minute of virtual time under faults, with one seed after another: at least 64, for {@code
- * -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.sim.seeds=N} runs N seeds instead;
+ * Runs five servers for a minute of virtual time under faults, with one seed after another: a fixed number, for
+ * {@code -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.sim.seeds=N} runs N seeds instead;
  * {@code -Drafty.sim.from=S} begins with seed S. {@code -Drafty.sim.seed=S} runs a single seed, prints its story and
  * writes its page.
  */
@@ -26,7 +27,7 @@ class SimulatorTest {
   private static final long SECONDS = Long.getLong("rafty.sim.seconds", 0);
 
   /** A number, not a time, so that a busy machine tests as much as an idle one. */
-  private static final long FEWEST = 64;
+  private static final long FEWEST = Depth.of(22, 200);
 
   /**
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
@@ -65,7 +66,8 @@ class SimulatorTest {
     "servers set up twice", "machines back after they were replaced", "machines suspended with their clocks",
     "logs lost without their snapshots", "snapshots lost without their log", "halves of a disk refused",
     "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster",
-    "servers that left", "clusters with journals", "reads at deposed leaders");
+    "servers that left", "clusters with journals", "reads at deposed leaders", "clusters over HTTP",
+    "clusters behind a proxy", "exchanges of a leader broken");
 
   @Test
   void noSeedBreaksAnInvariant() {

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.sim.ExtremeRun;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.script.Scenario;
@@ -19,7 +20,7 @@ class MutationTest {
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
       ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
       TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
-      FieldRunMutations.all())
+      FieldRunMutations.all(), TransportMutations.all())
       .flatMap(List::stream).toList());
 
   static Stream<Named<Mutation>> due() {
@@ -50,6 +51,7 @@ class MutationTest {
     int seed = 0;
     Mutation.CHAOS.run(seed, none);
     Mutation.FUZZER.run(seed, none);
+    ExtremeRun.run(seed, none);
     Scripts.elections(seed, none);
     Scripts.crowd(seed, none);
     Troubles.foundings(seed, none);

@@ -1,0 +1,37 @@
+package io.rafty.vertx.sim.mutation;
+
+import static io.rafty.vertx.sim.ExtremeRun.SAME_OUTCOME;
+import static io.rafty.vertx.sim.ExtremeRun.STEADY_LEADER;
+import static io.rafty.vertx.sim.mutation.Mutation.edit;
+
+import io.rafty.vertx.sim.ExtremeRun;
+import io.rafty.vertx.sim.SimRun;
+import java.util.List;
+
+/** Planted bugs of the production transport. Random runs find them; none has a script. */
+final class TransportMutations {
+
+  private static final String SOURCE = "The transport";
+
+  private static final Trial OVER_HTTP = (seed, plant) -> new SimRun(SimRun.overHttp(seed), plant).run();
+
+  private TransportMutations() {
+  }
+
+  static List<Mutation> all() {
+    return List.of(
+      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/Link", "return limits.idleGrace();",
+        "return 0;", STEADY_LEADER).by(ExtremeRun::run),
+      edit("An exchange was silent while it owed nothing", SOURCE, "http/ClientExchange",
+        "if (outstanding.isEmpty()) {", "if (false) {", SAME_OUTCOME).by(ExtremeRun::run),
+      edit("A result is no larger than an append", SOURCE, "http/WireLimits", "return Math.max(message, accepted);",
+        "return message;", SAME_OUTCOME).by(ExtremeRun::run),
+      edit("Nothing is written after a full queue has drained", SOURCE, "http/ServerExchange",
+        "response.drainHandler(drained -> flush());", "response.drainHandler(drained -> over = true);", SAME_OUTCOME)
+        .by(ExtremeRun::run),
+      edit("A request that was written counts as not sent", SOURCE, "http/ClientExchange", "if (id <= lastWritten) {",
+        "if (false) {", "linearizability").by(OVER_HTTP),
+      edit("An exchange is not opened again", SOURCE, "http/Link", "exchange = null;\n    endRival();", "endRival();",
+        "liveness").by(OVER_HTTP));
+  }
+}
