@@ -7,7 +7,6 @@ import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SeedReport;
 import io.rafty.vertx.sim.Violation;
 import io.rafty.vertx.sim.fault.Selection;
-import io.rafty.vertx.sim.script.Scenario;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,15 +104,18 @@ record Hunt(String table, int seeds, List<Mutation> all) {
       .flatMap(List::stream).toList();
   }
 
-  /** A failed expectation of a scenario is not enough: an invariant must catch the bug, which may need another seed. */
+  /** Neither a scenario's expectation nor another invariant is enough: the expected one may need another seed. */
   private Finding hunt(Mutation mutation, MutationTable known) {
     Supplier<Plant> plants = mutation.prepare().get();
     int[] order = known.seeds(mutation, seeds);
+    Finding unexpected = new Finding(mutation, seeds, "nothing", "");
     for (int seed : order) {
       try {
         mutation.trial().run(seed, plants.get());
       } catch (Violation caught) {
-        if (caught.invariant().equals(Scenario.EXPECTATION)) {
+        Finding finding = new Finding(mutation, seed + 1, caught.invariant(), caught.getMessage());
+        if (!finding.asExpected()) {
+          unexpected = finding;
           continue;
         }
         if (!WORDS.isEmpty() && mutation.trial() == Mutation.CHAOS) {
@@ -122,9 +124,9 @@ record Hunt(String table, int seeds, List<Mutation> all) {
         if (seed != order[0]) {
           System.out.println(table + " has another seed than " + seed + ", which catches: " + mutation.name());
         }
-        return new Finding(mutation, seed + 1, caught.invariant(), caught.getMessage());
+        return finding;
       }
     }
-    return new Finding(mutation, seeds, "nothing", "");
+    return unexpected;
   }
 }

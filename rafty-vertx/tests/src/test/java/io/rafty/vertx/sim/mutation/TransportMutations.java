@@ -30,7 +30,7 @@ final class TransportMutations {
         "response.drainHandler(drained -> flush());", "response.drainHandler(drained -> over = true);", SAME_OUTCOME)
         .by(ExtremeRun::run),
       edit("A request that was written counts as not sent", SOURCE, "http/ClientExchange", "if (id <= lastWritten) {",
-        "if (false) {", "linearizability").by(OVER_HTTP),
+        "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
       edit("An exchange is not opened again", SOURCE, "http/Link", "exchange = null;\n    endRival();", "endRival();",
         "liveness").by(OVER_HTTP));
   }
