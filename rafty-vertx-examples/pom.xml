@@ -90,6 +90,13 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- unpacks the data of releases -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+      <version>1.27.1</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
