@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.rafty.vertx.examples.Typist.Step;
 import java.io.File;
 import java.io.IOException;
-import java.lang.module.FindException;
 import java.lang.module.ModuleDescriptor;
-import java.lang.module.ModuleFinder;
-import java.lang.module.ModuleReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,9 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @DisabledOnOs(OS.WINDOWS)
 class ModulePathTest {
 
-  private static final List<ModuleReference> MODULES = Stream.of(System.getProperty("java.class.path")
-    .split(File.pathSeparator)).flatMap(ModulePathTest::explicitModule).toList();
-
   @TempDir
   private Path folder;
 
@@ -44,9 +38,8 @@ class ModulePathTest {
   void onlyTheApiIsExportedToAll() {
     assertEquals(Stream.of("", ".client", ".cluster", ".health", ".http", ".kv", ".log", ".message", ".metrics",
         ".node", ".page", ".shared", ".spi", ".status", ".testkit", ".tool").map("io.rafty.vertx"::concat).toList(),
-      MODULES.stream().map(ModuleReference::descriptor).filter(module -> module.name().startsWith("io.rafty"))
-        .flatMap(module -> module.exports().stream()).filter(export -> !export.isQualified())
-        .map(ModuleDescriptor.Exports::source).sorted().toList());
+      NamedModules.ours().stream().flatMap(module -> module.descriptor().exports().stream())
+        .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source).sorted().toList());
   }
 
   /** The command line runs without Micrometer, the health checks and the cluster manager. */
@@ -99,9 +92,8 @@ class ModulePathTest {
 
   /** Compiles a module of one class. Returns its module path. */
   private String compiled(String descriptor, Path source, Predicate<String> available) throws IOException {
-    String path = MODULES.stream().filter(module -> available.test(module.descriptor().name()))
-      .map(module -> Path.of(module.location().orElseThrow()).toString())
-      .collect(Collectors.joining(File.pathSeparator));
+    String path = NamedModules.ALL.stream().filter(module -> available.test(module.descriptor().name()))
+      .map(module -> NamedModules.place(module).toString()).collect(Collectors.joining(File.pathSeparator));
     String classes = folder.resolve("classes").toString();
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-p", path, "-d",
       classes, Files.writeString(folder.resolve("module-info.java"), descriptor).toString(), source.toString()));
@@ -112,14 +104,5 @@ class ModulePathTest {
     Typist.in(folder, Map.of("JAVA_HOME", jdk, "MODULES", modulePath,
         "JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m"))
       .run(List.of(new Step("", false, commands, shown)), Duration.ofMinutes(4));
-  }
-
-  /** No jar without a descriptor is needed, and some cannot be modules at all. */
-  private static Stream<ModuleReference> explicitModule(String entry) {
-    try {
-      return ModuleFinder.of(Path.of(entry)).findAll().stream().filter(module -> !module.descriptor().isAutomatic());
-    } catch (FindException noModule) {
-      return Stream.empty();
-    }
   }
 }

@@ -46,6 +46,7 @@ class ReleasedCommandsTest {
       run("rafty recover --dry-run --offline ./data");
     }
     workWithFiles();
+    migrate();
     run("rafty members --json --servers SERVER --timeout 1ms");
     run("kv get greeting --servers SERVER --timeout 100");
     List.of("rafty --version --json", "rafty unknown --json", "kv unknown", "example --unknown").forEach(this::run);
@@ -70,6 +71,13 @@ class ReleasedCommandsTest {
     run("rafty backup --overwrite --timeout 60 --header X-Who:me http://SERVER ./one.backup");
     run("rafty backup --json --servers SERVER ./two.backup");
     run("rafty backup --json --servers SERVER ./one.backup");
+  }
+
+  private void migrate() throws IOException {
+    new Archive("af37554", "backup").unpack(folder.resolve("old"));
+    run("rafty verify --json ./old/kv.backup");
+    run("rafty migrate --json --no-progress ./old/kv.backup");
+    run("rafty migrate --json ./missing");
   }
 
   private void workWithFiles() throws IOException {

@@ -1,9 +1,12 @@
 package io.rafty.vertx.examples.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.examples.KeyValueClient;
 import io.rafty.vertx.examples.Programs;
+import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.testkit.StateMachineCheck;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -15,13 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The commands, flags, variables and exit codes of {@code rafty}, of the example, and of its client. */
+/** The commands, flags, variables and exit codes of {@code rafty}, the example, its client, and the test kit. */
 class ReleasedFlagsTest {
 
   /** A flag where the help defines it, and not where a description mentions it. */
@@ -43,6 +47,7 @@ class ReleasedFlagsTest {
     }
     listVariableOfClient();
     listExample();
+    List.of("rafty.test.seed", "rafty.test.seeds").forEach(this::listPropertyOfTestKit);
     listing.assertKeeps("flags.txt");
   }
 
@@ -87,6 +92,22 @@ class ReleasedFlagsTest {
     if (new String(help.redirectErrorStream(true).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)
       .contains("fromvariable")) {
       listing.add("kv", "variable RAFTY_SERVERS");
+    }
+  }
+
+  /** The check refuses a value that is no number before it plays a seed, and so shows that it reads the property. */
+  private void listPropertyOfTestKit(String name) {
+    Properties before = (Properties) System.getProperties().clone();
+    System.clearProperty("rafty.test.seed");
+    System.setProperty(name, "some");
+    try {
+      String refusal = assertThrows(RuntimeException.class,
+        StateMachineCheck.create(server -> KeyValueStateMachine.create())::run).getMessage();
+      if (refusal.contains(name + " ")) {
+        listing.add("test kit", "property " + name);
+      }
+    } finally {
+      System.setProperties(before);
     }
   }
 

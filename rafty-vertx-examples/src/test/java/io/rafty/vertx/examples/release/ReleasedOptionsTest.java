@@ -3,18 +3,24 @@ package io.rafty.vertx.examples.release;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.ConfiguredOptions;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Options in JSON keep their names and defaults, and read each form of a value as they did. */
 class ReleasedOptionsTest {
@@ -28,7 +34,8 @@ class ReleasedOptionsTest {
     "sessionTimeout", List.of(70_000, "70000ms", "1.5m", "7h", "1d"),
     "maxPendingBytes", List.of(70_000_000, "70MB", "1.5GB", "3GiB"),
     "security.ssl.enabledSecureTransportProtocols", List.of(JsonArray.of("TLSv1.3")),
-    "security.ssl.crlValues", List.of(JsonArray.of("AAAA")));
+    "security.ssl.crlValues", List.of(JsonArray.of("AAAA")),
+    "maxHeapShare", List.of(0.25, 0.5), "sharedData.maxHeapShare", List.of(0.25, 0.5));
 
   private final Listing listing = new Listing();
 
@@ -40,6 +47,42 @@ class ReleasedOptionsTest {
     list("SharedDataOptions", json -> new SharedDataOptions(json).toJson(), Map.of());
     list("RaftClusterOptions", json -> new RaftClusterOptions(json).toJson(), Map.of());
     listing.assertKeeps("options.txt");
+  }
+
+  @Test
+  void theClusterManagerReadsEveryReleasedVariableAndProperty(@TempDir Path folder) throws IOException {
+    own(new RaftClusterOptions().toJson()).forEach((name, usual) -> SPECIAL.getOrDefault(name, valuesLike(usual))
+      .stream().filter(value -> !value.equals(usual)).limit(2)
+      .map(value -> value instanceof JsonArray list ? list.getString(0) : value.toString()).distinct()
+      .forEach(text -> listSetting(name, text, "=" + text)));
+    listSetting("config", Files.writeString(folder.resolve("cluster.json"), "{\"port\": 7800}").toString(),
+      " with a file");
+    listing.assertKeeps("cluster-manager-settings.txt");
+  }
+
+  private void listSetting(String option, String text, String shown) {
+    String property = "rafty.cluster." + option;
+    String variable = property.replaceAll("\\.|(?=[A-Z])", "_").toUpperCase(Locale.ROOT);
+    Properties properties = new Properties();
+    properties.setProperty(property, text);
+    listEffect("-D" + property + shown, new ConfiguredOptions(Map.of(), properties));
+    listEffect(variable + shown, new ConfiguredOptions(Map.of(variable, text), new Properties()));
+  }
+
+  /** A value that needs further options, such as a certificate without its key, is refused and promises nothing. */
+  private void listEffect(String setting, ConfiguredOptions configured) {
+    Map<String, Object> defaults = own(new RaftClusterOptions().toJson());
+    Map<String, Object> read;
+    try {
+      read = own(configured.read(getClass().getClassLoader()).toJson());
+    } catch (IllegalArgumentException refused) {
+      return;
+    }
+    read.forEach((name, value) -> {
+      if (!value.equals(defaults.get(name))) {
+        listing.add(setting, "sets " + name + " to " + Json.encode(value));
+      }
+    });
   }
 
   /** Offers values to every option that is written, and to those that are only read, given with a usual value. */

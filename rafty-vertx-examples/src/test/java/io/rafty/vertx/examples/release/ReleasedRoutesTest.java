@@ -45,21 +45,29 @@ class ReleasedRoutesTest {
     List.of(paths).forEach(path -> server.available("GET " + path).addTo(listing, "GET " + path));
   }
 
+  private void head(String... paths) {
+    List.of(paths).forEach(path -> server.available("HEAD " + path).addTo(listing, "HEAD " + path));
+  }
+
   @Test
   void theRoutesOfAServerAnswerAsBefore(@TempDir Path folder) throws IOException {
     try (Served example = Served.example(folder)) {
       server = example;
       askAsClient();
+      askWithConditions();
       askAsOperator();
       for (String path : List.of("appendentries", "appendEntries", "requestvote", "installsnapshot", "join")) {
         ask("POST /" + path + " with nonsense", "?", OF_SERVER);
       }
       ask("POST /exchange", "", OF_SERVER, "X-Raft-Version: 1");
+      ask("POST /batch", "", OF_SERVER, "X-Raft-Version: 1");
       ask("POST /cluster/leader", TO_ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/members", REMOVE_ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/snapshot", "{}", JSON, OF_PAGE);
       get("/", "/cluster", "/cluster/", "/cluster/state", "/cluster/events", "/metrics");
       get("/health/live", "/health/ready", "/health/cluster");
+      head("/", "/cluster", "/cluster/", "/cluster/state", "/metrics", "/health/live", "/health/ready",
+        "/health/cluster", "/status", "/status/cluster", "/members");
     }
     listing.assertKeeps("routes.txt");
   }
@@ -87,6 +95,17 @@ class ReleasedRoutesTest {
     }
   }
 
+  private void askWithConditions() {
+    ask("PUT /kv/colour before it exists", "red", "If-Match: *");
+    ask("PUT /kv/colour", "red");
+    head("/kv/colour");
+    ask("GET /kv/colour", "", "If-None-Match: *");
+    ask("GET /kv/colour", "", "If-Match: \"1\"");
+    ask("PUT /kv/colour", "blue", "If-Match: *");
+    ask("PUT /kv/colour", "green", "If-None-Match: \"1\", W/\"2\"");
+    ask("PATCH /kv/colour", "black");
+  }
+
   private void askAsOperator() {
     get("/status", "/members", "/backup");
     for (String type : List.of(JSON, FORM)) {
@@ -100,6 +119,21 @@ class ReleasedRoutesTest {
     ask("POST /snapshot", "");
     ask("POST /skip", "{\"index\": 2}", JSON);
     get("/status/cluster");
+  }
+
+  @Test
+  void theRoutesOfGroupsAnswerAsBefore(@TempDir Path folder) throws IOException {
+    try (Served groups = Served.groups(folder, "orders")) {
+      server = groups;
+      get("/groups", "/groups/orders/status", "/groups/orders/members", "/groups/orders/backup");
+      head("/groups");
+      ask("POST /groups/orders/command", COMMAND, FORM);
+      ask("POST /groups/orders/query", COMMAND, FORM);
+      ask("GET /groups/unknown/status", "");
+      ask("POST /exchange", "", OF_SERVER, "X-Raft-Version: 1");
+      ask("POST /batch", "", OF_SERVER, "X-Raft-Version: 1");
+    }
+    listing.assertKeeps("group-routes.txt");
   }
 
   @Test

@@ -1,8 +1,11 @@
 package io.rafty.vertx.examples.release;
 
+import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.examples.FreePorts;
 import io.rafty.vertx.examples.Programs;
+import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.kv.KvCommand;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -38,6 +41,17 @@ record Served(Vertx vertx, int port) implements AutoCloseable {
     return server;
   }
 
+  /** Starts a server with one group of keys and values, and waits until that has a leader. */
+  static Served groups(Path dataFolder, String group) throws IOException {
+    Served server = new Served(Vertx.vertx(), FreePorts.take(1).get(0));
+    RaftGroups groups = RaftGroups.create(new RaftOptions().setNodeId("1").setHost("127.0.0.1").setPort(server.port)
+      .setRequestTimeout(HANGS).setDataFolder(dataFolder.toString()));
+    server.vertx.deployVerticle(groups).await();
+    server.vertx.deployVerticle(groups.verticle(group, KeyValueStateMachine.create())).await();
+    groups.nodes().get(group).request(KvCommand.CODEC.encode(KvCommand.get("k"))).await();
+    return server;
+  }
+
   static void until(Vertx vertx, BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       vertx.timer(20).await();
@@ -63,7 +77,7 @@ record Served(Vertx vertx, int port) implements AutoCloseable {
 
     void addTo(Listing listing, String subject) {
       listing.add(subject, "status " + status);
-      headers.stream().filter(name -> name.matches("etag|location|retry-after|x-raft.*"))
+      headers.stream().filter(name -> name.matches("allow|etag|location|retry-after|x-raft.*"))
         .forEach(name -> listing.add(subject, "header " + name));
       if (!type.isEmpty()) {
         listing.add(subject, "content " + type);

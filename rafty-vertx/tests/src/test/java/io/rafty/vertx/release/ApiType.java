@@ -26,12 +26,16 @@ final class ApiType {
   /** The promise that the type gets no new abstract method. */
   static final String IMPLEMENTED = "applications may implement it";
 
+  /** The promise that the type stays sealed, which an exhaustive {@code switch} relies on. */
+  static final String SEALED = "is sealed";
+
   private static final String ROOT = "io.rafty.vertx.";
 
   /** Names a type of an internal package. Of these, {@code Env} is a parameter of {@code RaftSharedData.create}. */
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
-      + "(protocol|node|session|divergence|server|options|quorum|warmup|sim|tool\\.migration|(\\w+\\.)*internal)\\.");
+      + "(protocol|node|session|divergence|entries|server|options|quorum|warmup|sim|tool\\.migration"
+      + "|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
   private static final String ENV = ROOT + "node.Env";
@@ -48,6 +52,9 @@ final class ApiType {
 
   /** Lines that this type satisfies without promising them: weaker ones, and members of foreign supertypes. */
   private final Set<String> implied = new HashSet<>();
+
+  /** The promises that name a constant of an enum, or a subtype of a sealed type. */
+  private final List<String> cases = new ArrayList<>();
 
   ApiType(Elements elements, Types types, String artifact, TypeElement type) {
     boolean inner = type.getNestingKind().isNested() && !has(type, Modifier.STATIC);
@@ -73,6 +80,11 @@ final class ApiType {
       }
     }
     addConstants(type);
+    if (isSealed(type)) {
+      promises.add(SEALED);
+      subtypes(types, type).map(subtype -> "permits " + subtype).sorted().distinct().forEach(cases::add);
+    }
+    promises.addAll(cases);
     sorted.stream().filter(promise -> !INTERNAL.matcher(promise).find()).forEach(promises::add);
   }
 
@@ -84,6 +96,10 @@ final class ApiType {
     return List.copyOf(promises);
   }
 
+  List<String> cases() {
+    return List.copyOf(cases);
+  }
+
   boolean keeps(String promise) {
     return promises.contains(promise) || implied.contains(promise);
   }
@@ -93,8 +109,19 @@ final class ApiType {
     List<? extends Element> constants = type.getEnclosedElements().stream()
       .filter(member -> member.getKind() == ElementKind.ENUM_CONSTANT).toList();
     for (int ordinal = 0; ordinal < constants.size(); ordinal++) {
-      promises.add("constant " + constants.get(ordinal) + " at " + ordinal);
+      cases.add("constant " + constants.get(ordinal) + " at " + ordinal);
     }
+  }
+
+  /** An enum whose constants have bodies is sealed too, but only for the compiler. */
+  private static boolean isSealed(TypeElement type) {
+    return has(type, Modifier.SEALED) && type.getKind() != ElementKind.ENUM;
+  }
+
+  /** Hidden subtypes count too, and those below them: a {@code switch} must cover them all. */
+  private static Stream<TypeElement> subtypes(Types types, TypeElement type) {
+    return type.getPermittedSubclasses().stream().map(each -> (TypeElement) types.asElement(each))
+      .flatMap(each -> Stream.concat(Stream.of(each), isSealed(each) ? subtypes(types, each) : Stream.empty()));
   }
 
   private void describe(Elements elements, Element member, boolean extensible, Set<String> into) {

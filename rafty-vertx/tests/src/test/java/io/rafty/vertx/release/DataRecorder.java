@@ -8,6 +8,7 @@ import io.rafty.vertx.tool.Program;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,9 @@ record DataRecorder(String release, Path scratch) {
     }
     if (!present.contains("cluster-manager")) {
       clusterManager();
+    }
+    if (!present.contains("migrated")) {
+      migrated();
     }
   }
 
@@ -128,6 +132,18 @@ record DataRecorder(String release, Path scratch) {
       nodes.forEach(node -> assertEquals(data, node.contents()));
       Fixtures.add(release, "cluster-manager", folder, JsonObject.of("ports", PORTS, "token", token, "data", data));
     }
+  }
+
+  /** What {@code rafty migrate} makes of a key-value store, before any server has used it. */
+  private void migrated() throws IOException {
+    Path old = scratch.resolve(ReleasedDataTest.MIGRATED);
+    Fixtures.unpack(ReleasedDataTest.MIGRATED, "kv", old);
+    Path folder = Files.move(old.resolve("kv"), scratch.resolve("migrated"));
+    for (String server : List.of("1", "2", "3")) {
+      Program migration = Program.run("migrate", folder.resolve(server));
+      assertEquals(0, migration.code(), migration::toString);
+    }
+    Fixtures.add(release, "migrated", folder, Fixtures.contents(ReleasedDataTest.MIGRATED, "kv"));
   }
 
   private static boolean hasSnapshot(Path folder) {

@@ -22,11 +22,14 @@ import javax.tools.ToolProvider;
 
 /**
  * What programs may rely on in compiled classes. Its listing names each type, followed by indented promises, one a
- * line. Classes are compatible with a listing if they keep each of its promises; what else they offer does not matter.
+ * line. Classes are compatible with a listing if they keep each of its promises; what else they offer does not matter,
+ * unless it is a new case of an enum or a sealed type.
  */
 record PublicApi(SortedMap<String, ApiType> types) {
 
   private static final String INDENT = "  ";
+  private static final Predicate<String> CLOSED = promise -> promise.equals(ApiType.SEALED)
+    || promise.matches("is \\w+ enum");
 
   /**
    * The classes of one jar.
@@ -97,6 +100,18 @@ record PublicApi(SortedMap<String, ApiType> types) {
       }
     });
     return broken;
+  }
+
+  /** The constants and subtypes that a {@code switch} over an enum or a sealed type of that listing does not know. */
+  List<String> casesBeyond(String listing) {
+    List<String> added = new ArrayList<>();
+    parse(listing).forEach((name, promises) -> {
+      if (types.containsKey(name) && promises.stream().anyMatch(CLOSED)) {
+        types.get(name).cases().stream().filter(each -> !promises.contains(each))
+          .forEach(each -> added.add(name + " is closed, but has a new case: " + each));
+      }
+    });
+    return added;
   }
 
   private static Map<String, List<String>> parse(String listing) {

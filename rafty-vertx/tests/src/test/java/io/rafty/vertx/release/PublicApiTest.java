@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PublicApiTest {
 
   private static final String LOST = "A has lost or changed: ";
+  private static final String NEW_CASE = "A is closed, but has a new case: ";
 
   @TempDir
   Path folder;
@@ -34,7 +36,8 @@ class PublicApiTest {
         @Deprecated public void keeps(@org.jspecify.annotations.Nullable String renamed) { }
         public void keeps(int number) { }
         public interface Job { void run(); default void stop() { } default void pause() { } }
-        public enum Kind { ONE, TWO }
+        public enum Kind { ONE { }; public void more() { } }
+        public enum Fresh { ONE, TWO }
       }"""));
   }
 
@@ -88,9 +91,43 @@ class PublicApiTest {
 
   @Test
   void constantsKeepTheirValuesAndTheirOrder() throws IOException {
-    assertEquals(List.of(LOST + "constant TWO at 1", LOST + "public static final long LIMIT = 5L"),
+    assertEquals(List.of(LOST + "constant TWO at 1", LOST + "public static final long LIMIT = 5L",
+        NEW_CASE + "constant HALF at 1", NEW_CASE + "constant TWO at 2"),
       breaks("public enum A { ONE, TWO; public static final long LIMIT = 5; }",
         "public enum A { ONE, HALF, TWO; public static final long LIMIT = 6; }"));
+  }
+
+  @Test
+  void anEnumGetsNoConstantNotEvenAtItsEnd() throws IOException {
+    assertEquals(List.of(NEW_CASE + "constant TWO at 1"),
+      breaks("public enum A { ONE }", "public enum A { ONE, TWO }"));
+  }
+
+  @Test
+  void aSealedTypeGetsNoSubtypeNotEvenAHiddenOneOrOneFurtherDown() throws IOException {
+    assertEquals(List.of(NEW_CASE + "permits A.Added", NEW_CASE + "permits A.Below", NEW_CASE + "permits A.Hidden"),
+      breaks("""
+        public abstract sealed class A {
+          abstract static sealed class Middle extends A { }
+          public static final class Known extends Middle { }
+          public static non-sealed class Open extends A { }
+        }""", """
+        public abstract sealed class A {
+          abstract static sealed class Middle extends A { }
+          public static final class Known extends Middle { }
+          public static non-sealed class Open extends A { }
+          public static final class Added extends A { }
+          public static final class Below extends Middle { }
+          static final class Hidden extends A { }
+          public static final class Welcome extends Open { }
+        }"""));
+  }
+
+  @Test
+  void aSealedTypeIsNotOpened() throws IOException {
+    assertEquals(List.of(LOST + ApiType.SEALED, LOST + "permits A.B"), breaks(
+      "public sealed interface A { record B() implements A { } }",
+      "public interface A { record B() implements A { } }"));
   }
 
   @Test
@@ -102,7 +139,9 @@ class PublicApiTest {
   }
 
   private List<String> breaks(String before, String after) throws IOException {
-    return compiled("core", after).breaksOf(compiled("core", before).listing()).stream()
+    String listing = compiled("core", before).listing();
+    PublicApi now = compiled("core", after);
+    return Stream.concat(now.breaksOf(listing).stream(), now.casesBeyond(listing).stream())
       .map(sentence -> sentence.replace("io.rafty.vertx.", "")).toList();
   }
 

@@ -2,7 +2,6 @@ package io.rafty.vertx.release;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.rafty.vertx.SourceFile;
 import io.rafty.vertx.release.PublicApi.Artifact;
@@ -14,10 +13,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Programs of every release still compile and link: the jars keep all that its {@code api.txt} lists. With
@@ -29,18 +29,45 @@ class ReleasedApiTest {
   private static final Path RELEASES = LIBRARY.resolve("tests/src/test/resources/releases");
   private static final String LISTING = "api.txt";
 
-  @TestFactory
-  Stream<DynamicTest> theApiOfEveryReleaseIsKept() throws IOException {
-    PublicApi now = PublicApi.of(artifacts());
-    // The first two are named, so that a missing listing fails.
-    return Stream.concat(Stream.of(RELEASES.resolve("af37554"), RELEASES.resolve("2da5714d")),
-        foldersWith(RELEASES, LISTING).stream()).distinct()
-      .map(release -> dynamicTest(release.getFileName().toString(), () -> {
-        List<String> broken = now.breaksOf(Files.readString(release.resolve(LISTING)));
-        assertTrue(broken.isEmpty(), () -> "Programs of release " + release.getFileName() + " would break:\n  "
-          + String.join("\n  ", broken) + "\nKeep what was released, if need be as a @Deprecated forward, and give "
-          + "a new method of an interface a default.");
-      }));
+  /**
+   * Their types are closed by the listing of 590f2758, which has all of them. So the cases that 590f2758 has added are
+   * the only exceptions.
+   */
+  private static final List<String> BEFORE_TYPES_WERE_CLOSED = List.of("af37554", "2da5714d");
+
+  private static PublicApi now;
+
+  @BeforeAll
+  static void readTheJars() throws IOException {
+    now = PublicApi.of(artifacts());
+  }
+
+  /** The first ones are named, so that a missing listing fails. */
+  static Stream<String> releases() throws IOException {
+    return Stream.concat(Stream.of("af37554", "2da5714d", "590f2758"),
+      foldersWith(RELEASES, LISTING).stream().map(folder -> folder.getFileName().toString())).distinct();
+  }
+
+  static Stream<String> releasesWithClosedTypes() throws IOException {
+    return releases().filter(release -> !BEFORE_TYPES_WERE_CLOSED.contains(release));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void theApiOfEveryReleaseIsKept(String release) throws IOException {
+    List<String> broken = now.breaksOf(listingOf(release));
+    assertTrue(broken.isEmpty(), () -> "Programs of release " + release + " would break:\n  "
+      + String.join("\n  ", broken) + "\nKeep what was released, if need be as a @Deprecated forward, and give "
+      + "a new method of an interface a default.");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithClosedTypes")
+  void noReleasedEnumOrSealedTypeHasANewCase(String release) throws IOException {
+    List<String> added = now.casesBeyond(listingOf(release));
+    assertTrue(added.isEmpty(), () -> "A switch in a program of release " + release + " would break:\n  "
+      + String.join("\n  ", added) + "\nRemove the case, and use an open form: report the nearest case that exists, "
+      + "and tell the new condition by a name in text, through a new method or a type that is not sealed.");
   }
 
   @Test
@@ -51,10 +78,13 @@ class ReleasedApiTest {
     Path file = RELEASES.resolve(release).resolve(LISTING);
     assertFalse(Files.exists(file), () -> file + " exists, and a release is recorded only once: give another name");
 
-    String listing = PublicApi.of(artifacts()).listing();
-
     Files.createDirectories(file.getParent());
-    Files.writeString(file, "# The public API of release " + release + ", recorded by ReleasedApiTest.\n" + listing);
+    Files.writeString(file, "# The public API of release " + release + ", recorded by ReleasedApiTest.\n"
+      + now.listing());
+  }
+
+  private static String listingOf(String release) throws IOException {
+    return Files.readString(RELEASES.resolve(release).resolve(LISTING));
   }
 
   /** The jar of each module with main sources, and the test jar with the classes that its pom includes. */

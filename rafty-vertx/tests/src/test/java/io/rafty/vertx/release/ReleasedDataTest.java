@@ -27,9 +27,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedDataTest {
 
   /** The one release whose data needs {@code rafty migrate}. */
-  private static final String MIGRATED = "af37554";
+  static final String MIGRATED = "af37554";
   private static final List<String> SERVERS = List.of("1", "2", "3");
   private static final int STARTS = 2;
+
+  /** The data of the example on RocksDB, which {@code ReleasedStoreTest} opens among the examples. */
+  private static final List<String> OF_EXAMPLES = List.of("rocks", "rocks-backup");
 
   @BeforeAll
   static void recordIfAsked(@TempDir Path scratch) throws IOException {
@@ -43,7 +46,8 @@ class ReleasedDataTest {
     List<Arguments> all = new ArrayList<>();
     for (String release : Fixtures.releases()) {
       assertFalse(Fixtures.of(release).isEmpty(), "the release " + release + " has no data");
-      Fixtures.of(release).forEach(name -> all.add(Arguments.of(release, name)));
+      Fixtures.of(release).stream().filter(name -> !OF_EXAMPLES.contains(name))
+        .forEach(name -> all.add(Arguments.of(release, name)));
     }
     return all;
   }

@@ -85,7 +85,7 @@ final class StoredCluster implements AutoCloseable {
 
   private Server withOneNode(RaftOptions options) {
     RaftVerticle verticle = switch (fixture) {
-      case "kv", "backup" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()));
+      case "kv", "backup", "migrated" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()));
       case "machines" -> keyValues(RaftVerticle.create(options, KeyValueStateMachine.create()))
         .machine("archive", KeyValueStateMachine.create()).routes((router, node) -> {
           Router archive = Router.router(vertx);

@@ -1,0 +1,95 @@
+package io.rafty.vertx.examples.rocks;
+
+import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.client.HttpRequest;
+import io.vertx.ext.web.client.HttpResponse;
+import io.vertx.ext.web.client.WebClient;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Servers of the example on folders that exist. They keep the addresses that the data has, but these are only names:
+ * servers reach each other within the process, and serve clients at any free port.
+ */
+final class StoredServers implements AutoCloseable {
+
+  private static final String HOST = "127.0.0.1";
+  private static final long HANGS = 600_000;
+
+  private final Vertx vertx = Vertx.vertx();
+  private final WebClient web = WebClient.create(vertx);
+  private final InProcessPeers network = InProcessPeers.create();
+  private final List<RaftVerticle> servers = new ArrayList<>();
+  private final List<RaftEvent> divergences = new CopyOnWriteArrayList<>();
+
+  /** Starts a server for each port, on the folders {@code store-1}, {@code store-2} and so on. */
+  void start(Path data, List<Integer> ports) {
+    for (int port : ports) {
+      String id = String.valueOf(servers.size() + 1);
+      // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
+      RaftOptions options = new RaftOptions().setNodeId(id).setHost(HOST).setPort(0).setAddress("localhost:" + port)
+        .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400).setRequestTimeout(HANGS);
+      RaftVerticle server = StoreServer.create(vertx, options, data.resolve("store-" + id)).peers(network)
+        .routes((router, node) -> node.onEvent(this::keepDivergence));
+      vertx.deployVerticle(server).await();
+      network.register(options.getAddress(), server.node());
+      servers.add(server);
+    }
+  }
+
+  private void keepDivergence(RaftEvent event) {
+    if (event instanceof RaftEvent.Diverged) {
+      divergences.add(event);
+    }
+  }
+
+  List<RaftVerticle> all() {
+    return List.copyOf(servers);
+  }
+
+  List<RaftEvent> divergences() {
+    return List.copyOf(divergences);
+  }
+
+  /** The status and the body of the answer, as for all requests here. */
+  Future<String> get(RaftVerticle server, String key) {
+    return answer(request(server, HttpMethod.GET, key));
+  }
+
+  Future<String> add(RaftVerticle server, String key, int amount, String idempotencyKey) {
+    return answer(request(server, HttpMethod.POST, key).addQueryParam("add", String.valueOf(amount))
+      .putHeader("Idempotency-Key", idempotencyKey));
+  }
+
+  private HttpRequest<?> request(RaftVerticle server, HttpMethod method, String key) {
+    return web.request(method, server.actualPort(), HOST,
+      "/values/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20"));
+  }
+
+  /** Sends a request until it is not rejected for the moment. */
+  private Future<String> answer(HttpRequest<?> request) {
+    for (RaftVerticle server : servers) {
+      if (server.node().ended().failed()) {
+        return Future.failedFuture(server.node().ended().cause());
+      }
+    }
+    return request.send().compose((HttpResponse<?> answer) -> answer.statusCode() == 503
+      ? vertx.timer(20).compose(later -> answer(request))
+      : Future.succeededFuture(answer.statusCode() + " " + answer.bodyAsString()));
+  }
+
+  @Override
+  public void close() {
+    vertx.close().await();
+  }
+}
