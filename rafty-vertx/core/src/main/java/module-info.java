@@ -21,6 +21,7 @@ module io.rafty.vertx {
 
   exports io.rafty.vertx;
   exports io.rafty.vertx.http;
+  exports io.rafty.vertx.input;
   exports io.rafty.vertx.kv;
   exports io.rafty.vertx.log;
   exports io.rafty.vertx.message;
@@ -29,7 +30,7 @@ module io.rafty.vertx {
   // for Env alone, which a released overload of RaftSharedData.create takes
   exports io.rafty.vertx.node;
 
-  exports io.rafty.vertx.input to io.rafty.vertx.cluster, io.rafty.vertx.ops;
+  exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops, io.rafty.vertx.testkit;

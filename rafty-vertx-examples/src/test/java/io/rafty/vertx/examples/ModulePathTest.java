@@ -36,8 +36,9 @@ class ModulePathTest {
 
   @Test
   void onlyTheApiIsExportedToAll() {
-    assertEquals(Stream.of("", ".client", ".cluster", ".health", ".http", ".kv", ".log", ".message", ".metrics",
-        ".node", ".page", ".shared", ".spi", ".status", ".testkit", ".tool").map("io.rafty.vertx"::concat).toList(),
+    assertEquals(Stream.of("", ".client", ".cluster", ".health", ".http", ".input", ".kv", ".log", ".message",
+        ".metrics", ".node", ".page", ".shared", ".spi", ".status", ".testkit", ".tool")
+        .map("io.rafty.vertx"::concat).toList(),
       NamedModules.ours().stream().flatMap(module -> module.descriptor().exports().stream())
         .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source).sorted().toList());
   }

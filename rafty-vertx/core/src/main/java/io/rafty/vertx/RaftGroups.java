@@ -3,7 +3,7 @@ package io.rafty.vertx;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.input.WrittenPath;
+import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;

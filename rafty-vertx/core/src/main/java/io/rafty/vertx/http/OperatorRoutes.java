@@ -3,7 +3,7 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
-import io.rafty.vertx.input.WrittenJson;
+import io.rafty.vertx.input.internal.RepeatedField;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -66,7 +66,7 @@ final class OperatorRoutes {
     if (body.length() > 0 && !RaftRouter.isJson(context) && !curl) {
       throw new HttpException(415, "the body must be JSON: send the header Content-Type: application/json");
     }
-    if (WrittenJson.hasAFieldTwice(body)) {
+    if (RepeatedField.isIn(body)) {
       throw new IllegalArgumentException("the body has a field twice: write several values as one list");
     }
     return body;

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 
@@ -45,20 +44,5 @@ public final class WrittenJson {
       throw new IllegalArgumentException("file '" + name + "' cannot be read: " + e.getMessage(), e);
     }
     return new JsonObject(text);
-  }
-
-  /** True for JSON whose only mistake is that an object has two fields of one name. */
-  public static boolean hasAFieldTwice(Buffer json) {
-    return !parses(json, true) && parses(json, false);
-  }
-
-  private static boolean parses(Buffer json, boolean strictly) {
-    try (JsonParser parser = STRICT.createParser(json.getBytes())) {
-      parser.configure(JsonParser.Feature.STRICT_DUPLICATE_DETECTION, strictly).nextToken();
-      parser.skipChildren();
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
   }
 }

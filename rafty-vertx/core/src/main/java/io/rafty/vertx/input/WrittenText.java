@@ -1,6 +1,5 @@
 package io.rafty.vertx.input;
 
-import io.rafty.vertx.Printable;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -50,12 +49,6 @@ public final class WrittenText {
       + " UTF-8";
   }
 
-  /** True if the text begins or ends with a space, or has a character that cannot be seen, such as a line's end. */
-  public static boolean hasInvisible(String text) {
-    return !text.isEmpty() && (isSpace(text.charAt(0)) || isSpace(text.charAt(text.length() - 1))
-      || !Printable.of(text).equals(text));
-  }
-
   /** The text without the spaces, line ends and byte order marks around it. */
   public static String visible(String text) {
     int from = 0;
@@ -71,11 +64,5 @@ public final class WrittenText {
 
   private static boolean isSpace(char letter) {
     return Character.isWhitespace(letter) || Character.isSpaceChar(letter);
-  }
-
-  /** The cause for a refusal of text that {@link #hasInvisible}. */
-  public static String invisible(String what, String text) {
-    return what + " '" + Printable.of(text) + "' has a space at its beginning or end, or a character that cannot be"
-      + " seen, such as the line end of Windows: remove it";
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Reads what people write, for all modules: it means what its clean form means, or is refused with its cause.
- * Applications can use {@link io.rafty.vertx.input.WrittenJson} for their own files.
+ * Reads the files, arguments and variables that people write: they mean what their clean form means, or are refused
+ * with the cause.
  */
 package io.rafty.vertx.input;

@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
-import io.rafty.vertx.input.WrittenPath;
+import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.spi.DiskUsage;
 import io.vertx.core.Future;
 import java.io.EOFException;

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.input.internal.RepeatedField;
+import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.buffer.Buffer;
@@ -89,7 +91,7 @@ class WrittenInputTest {
   @Test
   void aFieldThatABodyHasTwiceIsToldFromOtherMistakes() {
     assertEquals(List.of(true, false, false, false), Stream.of("{\"a\":[1],\"a\":[2]}", "{\"a\":{\"a\":1}}", "{a", "")
-      .map(Buffer::buffer).map(WrittenJson::hasAFieldTwice).toList());
+      .map(Buffer::buffer).map(RepeatedField::isIn).toList());
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.rafty.vertx.tool;
 
-import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.input.internal.InvisibleText;
 import io.rafty.vertx.log.SnapshotScan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +47,8 @@ final class BackupCommand implements Callable<Integer> {
     if (arguments.size() > 2 || name.matches("https?://.*|(localhost|[\\d.]+):\\d+")) {
       throw new ToolException(ExitCode.USAGE, "name one file to create, as in 'rafty backup monday.backup'");
     }
-    if (WrittenText.hasInvisible(name)) {
-      throw new ToolException(ExitCode.USAGE, WrittenText.invisible("the file's name", name));
+    if (InvisibleText.isIn(name)) {
+      throw new ToolException(ExitCode.USAGE, InvisibleText.refusal("the file's name", name));
     }
     boolean piped = file.equals(Spool.PIPE);
     if (piped && context.terminal()) {

@@ -3,7 +3,7 @@ package io.rafty.vertx.tool;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.input.internal.InvisibleText;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,8 +71,8 @@ final class RestoreCommand implements Callable<Integer> {
   private Member member() {
     try {
       PeerAddress.parse(address);
-      if (WrittenText.hasInvisible(id)) {
-        throw new IllegalArgumentException(WrittenText.invisible("the id", id));
+      if (InvisibleText.isIn(id)) {
+        throw new IllegalArgumentException(InvisibleText.refusal("the id", id));
       }
       return new Member(id, address, MemberRole.VOTER).in(context.newIncarnation());
     } catch (IllegalArgumentException e) {

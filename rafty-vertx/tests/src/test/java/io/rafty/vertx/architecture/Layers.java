@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
 final class Layers {
 
-  private static final String API = ".* .spi.* .message.* .status.* .input.* .quorum.* .entries.* "
+  private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* "
     + ".options.(FixedLimits|Hosts) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
@@ -34,7 +34,7 @@ final class Layers {
     new Row(".spi.*", BASE),
     new Row(".message.*", API + VERTX + "java.util.."),
     new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
-    new Row(".input.*", BASE + "com.fasterxml.jackson.core.."),
+    new Row(".input..", BASE + "com.fasterxml.jackson.core.."),
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),

@@ -1,11 +1,14 @@
 package io.rafty.vertx.release;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SourceFile;
 import io.rafty.vertx.release.PublicApi.Artifact;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
+import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,6 +71,18 @@ class ReleasedApiTest {
     assertTrue(added.isEmpty(), () -> "A switch in a program of release " + release + " would break:\n  "
       + String.join("\n  ", added) + "\nRemove the case, and use an open form: report the nearest case that exists, "
       + "and tell the new condition by a name in text, through a new method or a type that is not sealed.");
+  }
+
+  /** Otherwise the next release would promise an internal package, or export one that nothing guards. */
+  @Test
+  void thePackagesOfTheApiAreThoseThatTheModulesExport() throws IOException {
+    Path[] modules = foldersWith(LIBRARY, "src/main/java").stream().map(module -> module.resolve("target/classes"))
+      .toArray(Path[]::new);
+
+    assertEquals(ModuleFinder.of(modules).findAll().stream().flatMap(module -> module.descriptor().exports().stream())
+        .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source).sorted().toList(),
+      now.types().keySet().stream().map(type -> type.replaceFirst("\\.[A-Z].*", "")).distinct().sorted().toList(),
+      "Export a package of the API in module-info.java, and name an internal one in ApiType.INTERNAL");
   }
 
   @Test

@@ -1,8 +1,9 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.LogUnavailableException;
-import io.rafty.vertx.input.WrittenPath;
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.input.internal.InvisibleText;
+import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.peers.ClusterCheck;
@@ -77,8 +78,8 @@ final class Start {
   /** A server that has such an id already keeps it. The name of its folder is often made of it, too. */
   private Optional<Throwable> mistakeInId() {
     String id = context.options().getNodeId();
-    if (WrittenText.hasInvisible(id)) {
-      return Optional.of(new IllegalArgumentException(WrittenText.invisible("the nodeId", id)));
+    if (InvisibleText.isIn(id)) {
+      return Optional.of(new IllegalArgumentException(InvisibleText.refusal("the nodeId", id)));
     }
     if (WrittenPath.isForAShell(id, true)) {
       return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"

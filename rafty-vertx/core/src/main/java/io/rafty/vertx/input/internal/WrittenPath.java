@@ -1,6 +1,7 @@
-package io.rafty.vertx.input;
+package io.rafty.vertx.input.internal;
 
 import io.rafty.vertx.Printable;
+import io.rafty.vertx.input.WrittenText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -39,8 +40,8 @@ public final class WrittenPath {
       String name = String.valueOf(path.getFileName());
       if (WrittenText.isGarbled(name)) {
         return Optional.of(WrittenText.notInLocale(option + " '" + written + "'"));
-      } else if (WrittenText.hasInvisible(name)) {
-        return Optional.of(WrittenText.invisible("in " + option + " '" + Printable.of(written.toString())
+      } else if (InvisibleText.isIn(name)) {
+        return Optional.of(InvisibleText.refusal("in " + option + " '" + Printable.of(written.toString())
           + "', the name", name));
       } else if (isForAShell(name, path.getParent() == null)) {
         return Optional.of(option + " '" + written + "' has '" + name + "', which only a shell would replace: write the"
