@@ -27,9 +27,16 @@ final class Access {
 
   private final Vertx vertx;
   private final HttpClient client;
+  private final String prefix;
 
   Access(Vertx vertx) {
+    this(vertx, "");
+  }
+
+  /** Calls the routes below a path, such as that of a group. */
+  Access(Vertx vertx, String prefix) {
     this.vertx = vertx;
+    this.prefix = prefix;
     this.client = vertx.httpClientBuilder()
       .with(new PoolOptions().setHttp1MaxSize(32))
       .withConnectHandler(connection -> connection.exceptionHandler(this::broken))
@@ -72,7 +79,7 @@ final class Access {
 
   private Future<Answer> call(ServerProcess server, HttpMethod method, String path, Buffer body) {
     RequestOptions options = new RequestOptions().setMethod(method).setHost("127.0.0.1").setPort(server.port())
-      .setURI(path).setConnectTimeout(CONNECT_MILLIS).setIdleTimeout(IDLE_MILLIS);
+      .setURI(prefix + path).setConnectTimeout(CONNECT_MILLIS).setIdleTimeout(IDLE_MILLIS);
     Promise<Answer> answer = Promise.promise();
     // All on one context: on the thread of the test, an answer could arrive before its body has a handler.
     vertx.getOrCreateContext().runOnContext(begin -> client.request(options)

@@ -2,6 +2,7 @@ package io.rafty.vertx.kill;
 
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Postmortem;
+import io.rafty.vertx.Waiting;
 import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.io.IOException;
@@ -86,6 +87,12 @@ final class ServerProcess {
       process.onExit().join();
     }
     victims.forEach(victim -> victim.process = Optional.empty());
+  }
+
+  /** Sends SIGTERM, as a service manager does, and waits for the end. The standard input stays open meanwhile. */
+  void stop() {
+    ProcessHandle.of(pid().orElseThrow()).orElseThrow().destroy();
+    Waiting.until("the end of server " + id, () -> !isAlive());
   }
 
   boolean isAlive() {

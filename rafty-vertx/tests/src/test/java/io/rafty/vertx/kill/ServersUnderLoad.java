@@ -33,8 +33,13 @@ final class ServersUnderLoad implements AutoCloseable {
    * @param vertx closed with this
    */
   ServersUnderLoad(Vertx vertx, List<ServerProcess> servers) {
+    this(vertx, servers, "");
+  }
+
+  /** The same for one group of these servers, whose routes are below that path. */
+  ServersUnderLoad(Vertx vertx, List<ServerProcess> servers, String prefix) {
     this.vertx = vertx;
-    this.access = new Access(vertx);
+    this.access = new Access(vertx, prefix);
     this.servers = servers;
     this.writers = new Writers(vertx, access, servers);
   }

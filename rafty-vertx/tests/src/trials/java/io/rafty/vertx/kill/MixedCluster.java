@@ -10,33 +10,51 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Three processes under load, each of which keeps its folder and can run any {@link Build}. */
+/**
+ * Three processes under load, each of which keeps its folder and can run any {@link Build}. If they have groups, what
+ * names no group is about the first.
+ */
 final class MixedCluster implements AutoCloseable {
 
+  private static final int ENTRIES_BETWEEN_SNAPSHOTS = 500;
   private static final int FORMAT_AT = 8;
   private static final int FORMAT_OF_REUSED = 2;
+  private static final int NUMBER_AT = 12;
+  private static final int STATE_IN_JOURNAL = 0x52414603;
+  private static final List<Integer> STATE_RECORDS = List.of(0, 8192);
 
   final List<ServerProcess> servers = new ArrayList<>();
   final Vertx vertx = Vertx.vertx();
-  final ServersUnderLoad load = new ServersUnderLoad(vertx, servers);
+  /** By the name of the group, which is empty for servers without groups. */
+  final Map<String, ServersUnderLoad> loads = new LinkedHashMap<>();
+  final String group;
+  final ServersUnderLoad load;
 
   private final Map<ServerProcess, Build> builds = new HashMap<>();
   private final Path folder;
+  private final List<String> groups;
 
-  MixedCluster(Path folder) throws IOException {
+  MixedCluster(Path folder, List<String> groups) throws IOException {
     this.folder = folder;
+    this.groups = groups;
+    this.group = groups.isEmpty() ? "" : groups.get(0);
+    for (String name : groups.isEmpty() ? List.of("") : groups) {
+      loads.put(name, new ServersUnderLoad(vertx, servers, pathOf(name)));
+    }
+    this.load = loads.get(group);
     for (int port : FreePorts.take(3)) {
       servers.add(new ServerProcess(String.valueOf(servers.size() + 1), port, folder, List.of("-Xmx256m")));
     }
@@ -50,54 +68,84 @@ final class MixedCluster implements AutoCloseable {
     return "127.0.0.1:" + server.port();
   }
 
-  /** Starts a server, and checks that it has the library of that build: of two class paths, Java takes the last. */
+  private static String pathOf(String group) {
+    return group.isEmpty() ? "" : "/groups/" + group;
+  }
+
+  /** Starts a server, and checks that each of its groups has the library of that build. */
   void start(ServerProcess server, Build build) throws IOException {
     builds.put(server, build);
-    server.start("-cp", build.classPath(), UpgradeServer.class.getName(), server.id(), String.valueOf(server.port()),
-      String.join(",", addresses()), folder.resolve(server.id()).toString());
-    Path library = Path.of(URI.create(ask(server, "/process").getString("library")));
-    assertTrue(library.startsWith(build.library()), library + " is not of " + build.name());
+    server.start(Stream.concat(Stream.of("-cp", build.classPath(), UpgradeServer.class.getName(), server.id(),
+        String.valueOf(server.port()), String.join(",", addresses()), folder.resolve(server.id()).toString()),
+      groups.stream()).toArray(String[]::new));
+    loads.values().forEach(each -> build.assertIsAt(ask(each, server, "/process").getString("library")));
   }
 
   Build buildOf(ServerProcess server) {
     return builds.get(server);
   }
 
-  /** As a service manager does: a leader hands over first. */
-  void stop(ServerProcess server) {
-    ProcessHandle.of(server.pid().orElseThrow()).orElseThrow().destroy();
-    until("the end of server " + server.id(), () -> !server.isAlive());
+  JsonObject ask(ServerProcess server, String path) {
+    return ask(load, server, path);
   }
 
-  JsonObject ask(ServerProcess server, String path) {
-    return load.access().await(path + " of server " + server.id(), () -> {
+  /** A server answers with an error for a group that it has not deployed yet. */
+  private static JsonObject ask(ServersUnderLoad of, ServerProcess server, String path) {
+    return of.access().await(path + " of server " + server.id(), () -> {
       assertTrue(server.isAlive(), "server " + server.id() + " is alive");
-      return load.access().get(server, path).map(Optional::of);
+      return of.access().get(server, path).map(answer -> Optional.of(answer).filter(any -> !any.containsKey("error")));
     });
   }
 
-  /** Makes a server the leader, and waits until it has acknowledged new writes. */
+  /** Makes a server the leader of all groups, and waits until it has acknowledged new writes. */
   void lead(ServerProcess server) {
-    until("server " + server.id() + " to lead", () ->
-      Program.run("lead", server.id(), "--servers", address(server)).code() == 0);
+    loads.keySet().forEach(name -> rafty("lead", server, name));
     load.awaitAcknowledgements("with the leader " + server.id());
   }
 
-  /** Waits until a server has taken so many more snapshots of its own. */
-  void awaitSnapshots(ServerProcess server, int more) {
-    int goal = ask(server, "/process").getInteger("taken") + more;
-    until("snapshots of server " + server.id(), () -> ask(server, "/process").getInteger("taken") >= goal);
+  /**
+   * Lets a server take so many more snapshots, with some files of the log between them. They are requested, since a
+   * server spaces its own by the size of the state, which keeps growing here.
+   */
+  void takeSnapshots(ServerProcess server, int more) {
+    for (int taken = 0; taken < more; taken++) {
+      long goal = ask(server, "/status").getLong("lastApplied") + ENTRIES_BETWEEN_SNAPSHOTS;
+      until("more entries at server " + server.id(), () -> ask(server, "/status").getLong("lastApplied") >= goal);
+      rafty("snapshot", server, group);
+    }
   }
 
-  /** Waits until a server has applied what is committed now. */
+  private static void rafty(String command, ServerProcess server, String group) {
+    List<String> line = new ArrayList<>(List.of(command, server.id(), "--servers", address(server)));
+    line.addAll(group.isEmpty() ? List.of() : List.of("--group", group));
+    until("rafty " + line, () -> Program.run(line.toArray()).code() == 0);
+  }
+
+  /** Waits until a server has applied what is committed now, in all groups. */
   void awaitCatchUp(ServerProcess server) {
-    long committed = ask(load.awaitLeader("a leader", 0).server(), "/status").getLong("commitIndex");
-    until("server " + server.id() + " to catch up", () -> ask(server, "/status").getLong("lastApplied") >= committed);
+    for (ServersUnderLoad each : loads.values()) {
+      long committed = ask(each, each.awaitLeader("a leader", 0).server(), "/status").getLong("commitIndex");
+      until("server " + server.id() + " to catch up", () ->
+        ask(each, server, "/status").getLong("lastApplied") >= committed);
+    }
+  }
+
+  /** True if a group of a server has entries that only the journal holds, as a record of its hard state says. */
+  boolean needsJournal(ServerProcess server) throws IOException {
+    for (String name : groups) {
+      Path file = folder.resolve(server.id() + pathOf(name) + "/hard-state");
+      ByteBuffer state = ByteBuffer.wrap(Files.readAllBytes(file));
+      int newest = STATE_RECORDS.stream().max(Comparator.comparing(at -> state.getLong(at + NUMBER_AT))).orElseThrow();
+      if (state.getInt(newest + FORMAT_AT) == STATE_IN_JOURNAL) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** True if the log of a server has a file that was used before. */
   boolean hasReusedFile(ServerProcess server) {
-    try (Stream<Path> files = Files.list(folder.resolve(server.id()))) {
+    try (Stream<Path> files = Files.list(folder.resolve(server.id() + pathOf(group)))) {
       return files.filter(file -> file.toString().endsWith(".log")).anyMatch(MixedCluster::isReused);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -24,9 +24,9 @@ final class RepeatingWriters {
   private final List<Future<Void>> ends = new ArrayList<>();
   private volatile boolean stopping;
 
-  RepeatingWriters(Vertx vertx, List<String> servers) {
+  RepeatingWriters(Vertx vertx, List<String> servers, String group) {
     this.vertx = vertx;
-    this.client = RaftClient.create(vertx, new RaftClientOptions().setServers(servers)
+    this.client = RaftClient.create(vertx, new RaftClientOptions().setServers(servers).setGroup(group)
       .setRequestTimeout(Waiting.HANGS));
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.kill;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.SnapshotOptions;
@@ -14,18 +15,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * An application whose state is the list of all commands, with small files of the log and frequent snapshots. It is
- * compiled against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder. It stops
- * properly on SIGTERM, and ends with its standard input.
+ * compiled against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder, and the
+ * names of its groups if it has some. It stops properly on SIGTERM, and ends with its standard input.
  */
 public final class UpgradeServer implements StateMachine {
 
   private static final int SEGMENT_BYTES = 16 << 10;
 
   private Buffer journal = Buffer.buffer();
-  private int taken;
   private int received;
 
   private UpgradeServer() {
@@ -35,15 +36,8 @@ public final class UpgradeServer implements StateMachine {
     RaftOptions options = new RaftOptions().setNodeId(args[0]).setHost("127.0.0.1").setPort(Integer.parseInt(args[1]))
       .setPeers(List.of(args[2].split(","))).setDataFolder(args[3]).setSegmentBytes(SEGMENT_BYTES)
       .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES));
-    UpgradeServer machine = new UpgradeServer();
     Vertx vertx = Vertx.vertx();
-    vertx.deployVerticle(RaftVerticle.create(options, machine).routes((router, node) -> {
-      node.onEvent(machine::count);
-      router.get("/journal").handler(context -> context.end(machine.journal.copy()));
-      router.get("/process").handler(context -> context.json(JsonObject.of("taken", machine.taken,
-        "received", machine.received,
-        "library", RaftVerticle.class.getProtectionDomain().getCodeSource().getLocation().toString())));
-    })).onFailure(failure -> {
+    deploy(vertx, options, List.of(args).subList(4, args.length)).onFailure(failure -> {
       failure.printStackTrace();
       Runtime.getRuntime().halt(1);
     });
@@ -52,10 +46,27 @@ public final class UpgradeServer implements StateMachine {
     Runtime.getRuntime().halt(0);
   }
 
+  private static Future<?> deploy(Vertx vertx, RaftOptions options, List<String> groups) {
+    if (groups.isEmpty()) {
+      return new UpgradeServer().serve(vertx, machine -> RaftVerticle.create(options, machine));
+    }
+    RaftGroups server = RaftGroups.create(options);
+    return vertx.deployVerticle(server).compose(up -> Future.all(groups.stream()
+      .map(name -> new UpgradeServer().serve(vertx, machine -> server.verticle(name, machine))).toList()));
+  }
+
+  private Future<String> serve(Vertx vertx, Function<StateMachine, RaftVerticle> verticle) {
+    return vertx.deployVerticle(verticle.apply(this).routes((router, node) -> {
+      node.onEvent(this::count);
+      router.get("/journal").handler(context -> context.end(journal.copy()));
+      router.get("/process").handler(context -> context.json(JsonObject.of("received", received,
+        "library", RaftVerticle.class.getProtectionDomain().getCodeSource().getLocation().toString())));
+    }));
+  }
+
   private void count(RaftEvent event) {
     if (event instanceof RaftEvent.SnapshotStored stored) {
       received += stored.fromLeader() ? 1 : 0;
-      taken += stored.fromLeader() ? 0 : 1;
     }
   }
 

@@ -1,0 +1,159 @@
+package io.rafty.vertx.kill;
+
+import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Waiting;
+import io.rafty.vertx.client.RaftClient;
+import io.rafty.vertx.client.RaftClientOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The story of an upgrade and a downgrade of servers that keep their folders, with or without groups. */
+final class ServerUpgrade {
+
+  /** The name of a group that gets no steady load. */
+  static final String IDLE = "idle";
+
+  private static final long PAUSE_MILLIS = 10;
+  private static final int CALLERS = 4;
+  /** After so many snapshots, a leader no longer has the entries that a stopped server needs. */
+  private static final int SNAPSHOTS_AHEAD = 3;
+
+  private final Map<String, Integer> seen = new TreeMap<>();
+  private final List<String> keyed = new ArrayList<>();
+  private final MixedCluster cluster;
+  private final RaftClient withKeys;
+
+  ServerUpgrade(MixedCluster cluster) {
+    this.cluster = cluster;
+    this.withKeys = RaftClient.create(cluster.vertx, new RaftClientOptions().setServers(cluster.addresses())
+      .setGroup(cluster.group).setRequestTimeout(Waiting.HANGS));
+  }
+
+  void playFrom(Build release) throws IOException {
+    Build next = release.workingTree();
+    for (ServerProcess server : cluster.servers) {
+      cluster.start(server, release);
+    }
+    cluster.loads.forEach((group, load) -> {
+      if (!group.equals(IDLE)) {
+        load.begin(PAUSE_MILLIS);
+      }
+    });
+    RepeatingWriters repeating = new RepeatingWriters(cluster.vertx, cluster.addresses(), cluster.group);
+    repeating.start(CALLERS);
+
+    for (Build build : List.of(next, release)) {
+      for (ServerProcess server : cluster.servers) {
+        replace(server, build);
+        wakeTheIdleGroup();
+        loseEachLeader();
+      }
+    }
+
+    List<String> repeated = new ArrayList<>(repeating.stop());
+    repeated.addAll(keyed);
+    assertEachWriteIsAppliedOnce(repeated);
+    for (List<Build> pair : List.of(List.of(release, next), List.of(next, release))) {
+      for (String what : List.of("a snapshot sent by %s to %s", "a majority of only %s, as leader, and %s",
+        "a folder with reused files left by %s to %s")) {
+        assertTrue(seen.containsKey(what.formatted(pair.get(0).name(), pair.get(1).name())), seen::toString);
+      }
+    }
+    seen.forEach((what, times) -> System.out.println("  " + times + " x " + what));
+  }
+
+  private void assertEachWriteIsAppliedOnce(List<String> repeated) {
+    await(Future.all(cluster.loads.values().stream().map(load -> load.writers().stop()).toList()));
+    cluster.loads.values().forEach(ServersUnderLoad::check);
+    ServerProcess first = cluster.servers.get(0);
+    List<String> journal = await(cluster.load.access().journal(first));
+    assertEquals(List.of(), Journals.faults(repeated, List.of(), Map.of(first.id(), journal)));
+    for (ServerProcess server : cluster.servers) {
+      assertEquals(List.of(), server.printed().lines().filter(line -> line.contains("event=Diverged")).toList(),
+        "false alarms");
+    }
+    System.out.println(journal.size() + " writes applied, each once, in " + cluster.ask(first, "/status")
+      .getLong("term") + " terms. Sent until answered: " + repeated.size());
+    cluster.loads.forEach((group, load) ->
+      System.out.println("Sent once" + (group.isEmpty() ? "" : " to " + group) + ": " + load.writers().summary()));
+  }
+
+  /**
+   * Stops a server while it leads, and keeps it away until only a snapshot can bring it back. The second server is
+   * killed instead, so that the other build also has to read what a crash leaves.
+   */
+  private void replace(ServerProcess server, Build build) throws IOException {
+    cluster.lead(server);
+    until("a reused file of server " + server.id(), () -> cluster.hasReusedFile(server));
+    if (server == cluster.servers.get(1)) {
+      crash(server, build);
+    } else {
+      server.stop();
+    }
+    if (cluster.hasReusedFile(server)) {
+      note("a folder with reused files left by %s to %s", cluster.buildOf(server), build);
+    }
+    List<ServerProcess> others = cluster.servers.stream().filter(other -> other != server).toList();
+    for (ServerProcess leader : others) {
+      cluster.lead(leader);
+      cluster.takeSnapshots(leader, SNAPSHOTS_AHEAD);
+      note("a majority of only %s, as leader, and %s", cluster.buildOf(leader),
+        cluster.buildOf(others.get(1 - others.indexOf(leader))));
+    }
+    cluster.start(server, build);
+    cluster.awaitCatchUp(server);
+    if (cluster.ask(server, "/process").getInteger("received") > 0) {
+      note("a snapshot sent by %s to %s", cluster.buildOf(cluster.load.awaitLeader("a leader", 0).server()), build);
+    }
+  }
+
+  /** A server with groups is killed until it leaves entries in its journal, which a checkpoint may have emptied. */
+  private void crash(ServerProcess server, Build next) throws IOException {
+    ServerProcess.kill(List.of(server));
+    while (!cluster.group.isEmpty() && !cluster.needsJournal(server)) {
+      cluster.start(server, cluster.buildOf(server));
+      cluster.awaitCatchUp(server);
+      cluster.lead(server);
+      ServerProcess.kill(List.of(server));
+    }
+    note("a crash" + (cluster.group.isEmpty() ? "" : " with entries in the journal") + " left by %s to %s",
+      cluster.buildOf(server), next);
+  }
+
+  /** An idle group gets one write at each server. Meanwhile, it lives on the heartbeat that its servers share. */
+  private void wakeTheIdleGroup() {
+    ServersUnderLoad idle = cluster.loads.get(IDLE);
+    for (ServerProcess server : idle == null ? List.<ServerProcess>of() : cluster.servers) {
+      until("a write to the idle group", () -> await(idle.writers().write(server, "w" + idle.writers().answers())));
+    }
+  }
+
+  /** Each server leads, takes a new idempotency key and all earlier ones, and is killed. */
+  private void loseEachLeader() throws IOException {
+    for (ServerProcess server : cluster.servers) {
+      cluster.lead(server);
+      keyed.add("key-" + keyed.size());
+      for (String key : keyed) {
+        assertEquals(key, await(withKeys.request(key, Buffer.buffer(key))).toString());
+      }
+      ServerProcess.kill(List.of(server));
+      note("kill -9 of a leader of %s", cluster.buildOf(server));
+      cluster.load.awaitAcknowledgements("after the death of server " + server.id());
+      cluster.start(server, cluster.buildOf(server));
+      cluster.awaitCatchUp(server);
+    }
+  }
+
+  private void note(String what, Build... builds) {
+    seen.merge(what.formatted(List.of(builds).stream().map(Build::name).toArray()), 1, Integer::sum);
+  }
+}
