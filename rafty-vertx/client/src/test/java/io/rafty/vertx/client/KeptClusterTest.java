@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RejectedException;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** A client never changes its cluster, in virtual time. */
 class KeptClusterTest {
 
-  private static final int SEEDS = 200;
+  private static final int SEEDS = Depth.of(70, 200);
 
   /** A server refuses requests that name another cluster. */
   private static Optional<AttemptResult> inCluster(String id, ClientRequest message) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class WireCodecTest {
 
-  private static final int SEEDS = 20;
+  private static final int SEEDS = Depth.of(7, 20);
 
   @Test
   void everyMessageIsDecodedAsItWasEncoded() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
@@ -94,7 +95,7 @@ class SessionReplicasTest {
 
   @Test
   void snapshotsAndRestartsDoNotChangeWhichCommandsAreApplied() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < Depth.of(5, 20); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Buffer> log = log(random, 1_500);
       int cut = random.nextInt(log.size());

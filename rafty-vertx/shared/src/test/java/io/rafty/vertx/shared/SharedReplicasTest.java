@@ -3,6 +3,7 @@ package io.rafty.vertx.shared;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.Golden;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -49,7 +50,7 @@ class SharedReplicasTest {
 
   @Test
   void aReplayAndARestoredSnapshotLeadToTheSameBytes() {
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = 0; seed < Depth.of(20, 60); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       List<Timed> log = log(random, 600);
       int cut = random.nextInt(log.size());
@@ -76,7 +77,7 @@ class SharedReplicasTest {
 
   @Test
   void tokensKeepGrowingAfterSnapshots() {
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = 0; seed < Depth.of(20, 60); seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       Shared shared = new Shared();
       long token = 0;

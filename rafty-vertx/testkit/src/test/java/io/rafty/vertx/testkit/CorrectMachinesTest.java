@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.TypedStateMachine;
@@ -31,7 +32,7 @@ class CorrectMachinesTest {
 
   private static StateMachineCheck check(Function<TestServer, StateMachine> factory) {
     return StateMachineCheck.create(factory).commands(Codec.text(), Tally::anyCommand)
-      .queries(Codec.text(), Tally::anyKey).seeds(2);
+      .queries(Codec.text(), Tally::anyKey).seeds(Depth.of(1, 2));
   }
 
   private static KvCommand anyKvCommand(RandomGenerator random) {
@@ -49,7 +50,7 @@ class CorrectMachinesTest {
     StateMachineCheck.create(server -> KeyValueStateMachine.create())
       .commands(KvCommand.CODEC, CorrectMachinesTest::anyKvCommand)
       .queries(KvCommand.CODEC, random -> KvCommand.get("key" + random.nextInt(30)))
-      .run();
+      .seeds(Depth.of(3, 10)).run();
   }
 
   @Test
@@ -109,7 +110,7 @@ class CorrectMachinesTest {
       .commands(Codec.text(), Tally::anyCommand)
       .commands("files", Codec.text(), Tally::anyCommand)
       .commands("kv", KvCommand.CODEC, CorrectMachinesTest::anyKvCommand)
-      .seeds(2).run();
+      .seeds(Depth.of(1, 2)).run();
   }
 
   @Test

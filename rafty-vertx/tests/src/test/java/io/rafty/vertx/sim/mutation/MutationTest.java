@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.Depth;
 import io.rafty.vertx.sim.ExtremeRun;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
@@ -64,8 +65,8 @@ class MutationTest {
     SnapshotScript.conflict(seed, none);
     SnapshotScript.doubled(seed, none);
     SnapshotScript.crash(seed, none);
-    for (String name : Scenario.names()) {
-      Scenario.named(name).play(seed, none);
-    }
+    // ScenarioFilesTest plays all scenario files in every build, with classes that are warm
+    Scenario.names().stream().limit(Depth.of(1, Integer.MAX_VALUE))
+      .forEach(name -> Scenario.named(name).play(seed, none));
   }
 }

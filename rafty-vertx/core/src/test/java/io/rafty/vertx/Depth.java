@@ -2,7 +2,7 @@ package io.rafty.vertx;
 
 /**
  * Tells each random search how far to go. Every build runs the everyday counts. The profiles {@code search} and {@code
- * trials} set {@code -Drafty.search.long=true}, and run the tests of this module with the long ones.
+ * trials} set {@code -Drafty.search.long=true}, and so run the same tests with the long ones.
  */
 public final class Depth {
 
