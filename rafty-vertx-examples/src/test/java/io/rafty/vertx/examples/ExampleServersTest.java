@@ -92,7 +92,8 @@ class ExampleServersTest {
   void aServerWhoseLogFailsEndsTheProcessWithExitCodeThree() throws Exception {
     Path errors = folder.resolve("errors");
     Process server = new ProcessBuilder("bash", "-c", "ulimit -f 300; exec \"$0\" \"$@\"",
-      Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", System.getProperty("java.class.path"),
+      Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+      "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"),
       KeyValueExample.class.getName(), "--id", "1", "--port", "" + FreePorts.take(1).get(0), "--data",
       folder.resolve("data").toString()).redirectOutput(Redirect.DISCARD).redirectError(errors.toFile()).start();
     String said = "exit code " + server.waitFor() + ": " + Files.readString(errors);

@@ -40,7 +40,7 @@ class ShutdownTest {
 
   private static void stopsInOrder(String main, Path folder) throws IOException, InterruptedException {
     ProcessBuilder server = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-      "-XX:TieredStopAtLevel=1", "-Djava.util.logging.manager=" + KeepsLogging.class.getName(),
+      "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.util.logging.manager=" + KeepsLogging.class.getName(),
       "-cp", System.getProperty("java.class.path"), main, "a", FreePorts.take(1).get(0).toString())
       .directory(folder.toFile()).redirectErrorStream(true);
     Process first = server.start();

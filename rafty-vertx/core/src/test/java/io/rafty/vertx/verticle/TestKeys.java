@@ -1,6 +1,7 @@
 package io.rafty.vertx.verticle;
 
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.SourceFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,12 +12,14 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Keys and certificates for tests, made by the JDK's keytool and also written as PEM. */
 public final class TestKeys {
@@ -26,9 +29,6 @@ public final class TestKeys {
   private static final String HERE = "san=ip:127.0.0.1,dns:localhost";
   private static final Base64.Encoder BASE64 = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
 
-  /** All files, by name: they are made only once, since each takes its own process. */
-  private static final Map<String, byte[]> MADE = new ConcurrentHashMap<>();
-
   private final Path folder;
 
   private TestKeys(Path folder) {
@@ -37,17 +37,34 @@ public final class TestKeys {
 
   /** Writes a certificate authority {@code ca}, and keys of servers and clients, most of them signed by it. */
   public static TestKeys in(Path folder) throws IOException, InterruptedException, GeneralSecurityException {
-    TestKeys keys = new TestKeys(folder);
-    if (MADE.isEmpty()) {
-      keys.make();
-      for (String name : folder.toFile().list()) {
-        MADE.put(name, Files.readAllBytes(folder.resolve(name)));
+    try (Stream<Path> files = Files.list(made())) {
+      for (Path file : files.toList()) {
+        Files.copy(file, folder.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
     }
-    for (Map.Entry<String, byte[]> file : MADE.entrySet()) {
-      Files.write(folder.resolve(file.getKey()), file.getValue());
+    return new TestKeys(folder);
+  }
+
+  /** Each key takes a process, so all modules share one set. It serves for a day, or until this class changes. */
+  private static Path made() throws IOException, InterruptedException, GeneralSecurityException {
+    Path sets = Files.createDirectories(SourceFile.root().resolve("rafty-vertx/core/target/test-keys"));
+    Path set;
+    try (InputStream code = TestKeys.class.getResourceAsStream("TestKeys.class")) {
+      set = sets.resolve(LocalDate.now(ZoneOffset.UTC) + "_" + Arrays.hashCode(code.readAllBytes()));
     }
-    return keys;
+    if (!Files.exists(set)) {
+      Path draft = Files.createTempDirectory(sets, "draft");
+      new TestKeys(draft).make();
+      try {
+        Files.move(draft, set, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException failure) {
+        // another process may have finished its set first
+        if (!Files.exists(set)) {
+          throw failure;
+        }
+      }
+    }
+    return set;
   }
 
   private void make() throws IOException, InterruptedException, GeneralSecurityException {
@@ -84,6 +101,9 @@ public final class TestKeys {
     List<String> command = new ArrayList<>(arguments);
     command.add(0, Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     Collections.addAll(command, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC");
+    // by default, each server that opens a store spends tens of thousands of rounds on its password
+    Stream.of("keyPbe", "certPbe", "mac")
+      .forEach(part -> command.add("-J-Dkeystore.pkcs12." + part + "IterationCount=1"));
     return new ProcessBuilder(command).redirectErrorStream(true)
       .redirectOutput(folder.resolve(log + ".out").toFile()).start();
   }
