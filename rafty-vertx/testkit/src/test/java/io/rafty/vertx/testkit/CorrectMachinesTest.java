@@ -157,7 +157,7 @@ class CorrectMachinesTest {
         }
         return super.restore(index, chunks);
       }
-    }).run();
+    }).seeds(2).run();
 
     assertEquals(Set.of("new", "old"), seen);
   }
