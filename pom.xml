@@ -53,19 +53,22 @@
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.15.4</micrometer.version>
+    <rocksdb.version>10.2.1</rocksdb.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <!-- of these two, the last versions that run on Java 17 -->
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <!-- What verify runs; the profile 'trials' runs the others: what measures time, lasts long or drives other libraries -->
+    <!-- What verify runs; the profile 'trials' adds what measures time, lasts long or drives other libraries -->
     <tests>**/*Test.java</tests>
     <tests.without>none</tests.without>
+    <tests.without.tag>trials</tests.without.tag>
     <tests.seconds>3600</tests.seconds>
-    <!-- while one waits for elections, the other computes -->
-    <tests.forks>2</tests.forks>
-    <!-- less inlining: half as much time goes into compiling what runs for seconds only -->
-    <tests.java.options>-Xmx2g -XX:+UseSerialGC -XX:FreqInlineSize=75 -XX:InlineSmallCode=500</tests.java.options>
+    <!-- A module may set these two. Each further JVM loads and compiles the library again, which pays only where
+         tests wait for elections. The second compiler costs more than it gains in what runs for seconds only. -->
+    <tests.jvms>1</tests.jvms>
+    <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
+    <!-- less inlining: half as much time goes into the second compiler -->
+    <tests.both.compilers>-XX:FreqInlineSize=75 -XX:InlineSmallCode=500</tests.both.compilers>
+    <tests.forks>${tests.jvms}</tests.forks>
+    <tests.java.options>-Xmx2g -XX:+UseSerialGC ${tests.compilers}</tests.java.options>
+    <tests.java.pages/>
   </properties>
 
   <dependencyManagement>
@@ -213,63 +216,18 @@
 
   <profiles>
     <profile>
-      <!-- Checks the sources that .mvn/lint/exempt.txt does not name. Without the tests: verify -DskipTests -Plint -->
+      <!-- Without the tests: verify -DskipTests -Plint -->
       <id>lint</id>
       <activation>
-        <file>
-          <exists>${basedir}/src</exists>
-        </file>
         <property>
           <name>!skipTests</name>
         </property>
       </activation>
-      <properties>
-        <lint.folder>${project.build.directory}/lint</lint.folder>
-      </properties>
+      <modules>
+        <module>.mvn/lint</module>
+      </modules>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>find-new-sources</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <skip>false</skip>
-                  <executable>${java.home}/bin/java</executable>
-                  <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-                  <!-- not as <arguments>, which -Dexec.args would replace -->
-                  <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC
-                    rafty-vertx/tests/src/test/java/io/rafty/vertx/lint/NewSources.java
-                    . "${project.basedir}" "${lint.folder}"</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>properties-maven-plugin</artifactId>
-            <version>1.2.1</version>
-            <executions>
-              <execution>
-                <!-- sets lint.sources and lint.mainSources -->
-                <id>read-new-sources</id>
-                <phase>post-integration-test</phase>
-                <goals>
-                  <goal>read-project-properties</goal>
-                </goals>
-                <configuration>
-                  <files>
-                    <file>${lint.folder}/sources.properties</file>
-                  </files>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <!-- No main class, new or old, may depend on the default locale, charset or time zone. -->
             <groupId>de.thetaphi</groupId>
@@ -287,77 +245,6 @@
                     <bundledSignature>jdk-unsafe-17</bundledSignature>
                   </bundledSignatures>
                   <failOnMissingClasses>false</failOnMissingClasses>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <dependencies>
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <version>${checkstyle.version}</version>
-              </dependency>
-            </dependencies>
-            <executions>
-              <execution>
-                <id>checkstyle</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-                <configuration>
-                  <configLocation>${maven.multiModuleProjectDirectory}/.mvn/lint/checkstyle.xml</configLocation>
-                  <sourceDirectories>
-                    <sourceDirectory>${project.basedir}</sourceDirectory>
-                  </sourceDirectories>
-                  <includes>${lint.sources}</includes>
-                  <includeResources>false</includeResources>
-                  <includeTestResources>false</includeTestResources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Compiles the new main sources again, for the findings alone; .mvn/jvm.config opens javac for it.
-                     The goal 'compile' would make its output the artifact of the module. -->
-                <id>error-prone</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>testCompile</goal>
-                </goals>
-                <configuration>
-                  <compileSourceRoots>
-                    <compileSourceRoot>${project.basedir}</compileSourceRoot>
-                  </compileSourceRoots>
-                  <testIncludes>${lint.mainSources}</testIncludes>
-                  <outputDirectory>${lint.folder}/classes</outputDirectory>
-                  <useIncrementalCompilation>false</useIncrementalCompilation>
-                  <proc>none</proc>
-                  <compilerArgs combine.self="override">
-                    <arg>-Werror</arg>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <!-- Off: ordinals are part of the formats; @InlineMe would need a dependency -->
-                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rafty,example -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.* -Xep:DefaultLocale:ERROR -Xep:EnumOrdinal:OFF -Xep:InlineMeSuggester:OFF</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths combine.self="override">
-                    <path>
-                      <groupId>com.google.errorprone</groupId>
-                      <artifactId>error_prone_core</artifactId>
-                      <version>${errorprone.version}</version>
-                    </path>
-                    <path>
-                      <groupId>com.uber.nullaway</groupId>
-                      <artifactId>nullaway</artifactId>
-                      <version>${nullaway.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
                 </configuration>
               </execution>
             </executions>

@@ -70,7 +70,7 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>10.2.1</version>
+      <version>${rocksdb.version}</version>
       <scope>provided</scope>
     </dependency>
     <!-- brings SnakeYAML, for a listing of the manual and to test what containers are told -->

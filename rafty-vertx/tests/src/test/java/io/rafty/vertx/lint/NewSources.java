@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,20 +18,24 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Tells the profile {@code lint} which sources of a module are not exempt from Checkstyle and Error Prone. Maven runs
- * this file as a source-code program in every module, so it may use nothing but the JDK.
+ * Tells the module {@code .mvn/lint} which sources of the project are not exempt from Checkstyle and Error Prone. Maven
+ * runs this file as a source-code program, so it may use nothing but the JDK.
  */
 final class NewSources {
 
   static final String LIST = ".mvn/lint/exempt.txt";
 
-  /** Leaves out build output, and programs that are resources of tests. */
-  private static final Pattern SOURCE = Pattern.compile("((?!target/|src/)[^/]+/)*src/[^/]+/java/.*\\.java");
+  /** Leaves out programs that are resources of tests. */
+  private static final Pattern SOURCE = Pattern.compile("((?!src/)[^/]+/)*src/[^/]+/java/.*\\.java");
+  /** Folders with build output, whose files come and go while other modules are built, and those of tools. */
+  private static final Pattern NOT_OURS = Pattern.compile("((?!src/)[^/]+/)*(target|data|\\.[^/]+)");
   private static final Pattern MAIN = Pattern.compile("([^/]+/)*src/main/java/(?!module-info\\.java).*");
 
+  private final Path project;
   private final List<Exempt> exempt;
 
   NewSources(Path project) throws IOException {
+    this.project = project;
     exempt = Files.readAllLines(project.resolve(LIST)).stream()
       .filter(line -> !line.isBlank() && !line.startsWith("#"))
       .map(line -> List.of(line.split(" +")))
@@ -38,13 +43,13 @@ final class NewSources {
       .toList();
   }
 
-  /** Takes the folders of the project, of one module, and for the result. */
+  /** Takes the folders of the project, and for the result. */
   public static void main(String[] args) throws IOException {
-    List<String> sources = new NewSources(Path.of(args[0]).toRealPath()).of(Path.of(args[1]).toRealPath());
+    List<String> sources = new NewSources(Path.of(args[0]).toRealPath()).all();
     Properties patterns = new Properties();
     patterns.setProperty("lint.sources", patterns(sources));
     patterns.setProperty("lint.mainSources", patterns(sources.stream().filter(MAIN.asMatchPredicate()).toList()));
-    Path result = Path.of(args[2]);
+    Path result = Path.of(args[1]);
     // The compiler would skip every source whose class file is left from the last run.
     empty(result);
     try (Writer writer = Files.newBufferedWriter(result.resolve("sources.properties"))) {
@@ -52,17 +57,19 @@ final class NewSources {
     }
   }
 
-  /** The sources that are not exempt, relative to their module and with slashes. */
-  List<String> of(Path module) throws IOException {
-    if (!Files.isDirectory(module.resolve("src"))) {
-      // A parent: each of its modules is checked with its own class path.
-      return List.of();
-    }
+  /** The sources that are not exempt, relative to the project and with slashes. */
+  List<String> all() throws IOException {
+    return below(project);
+  }
+
+  private List<String> below(Path folder) throws IOException {
     List<String> found = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(module)) {
+    try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.sorted().toList()) {
-        String name = module.relativize(file).toString().replace('\\', '/');
-        if (SOURCE.matcher(name).matches() && !isExempt(file)) {
+        String name = project.relativize(file).toString().replace('\\', '/');
+        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !NOT_OURS.matcher(name).matches()) {
+          found.addAll(below(file));
+        } else if (SOURCE.matcher(name).matches() && !isExempt(file)) {
           found.add(name);
         }
       }

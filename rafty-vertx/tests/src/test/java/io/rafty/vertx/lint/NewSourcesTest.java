@@ -41,7 +41,7 @@ class NewSourcesTest {
   void anExemptFileStaysExemptWhateverItBecomes() throws IOException {
     write(OLD, "record Timing() { }");
 
-    assertEquals(List.of(), checkedIn("core"));
+    assertEquals(List.of(), checked());
   }
 
   @Test
@@ -49,14 +49,14 @@ class NewSourcesTest {
     Files.delete(project.resolve(OLD));
     write("cluster/src/test/java/group/Timing.java", TEXT.replace("final class", "public final class"));
 
-    assertEquals(List.of(), checkedIn("cluster"));
+    assertEquals(List.of(), checked());
   }
 
   @Test
   void aCopyOfAnExemptFileIsChecked() throws IOException {
     write("core/src/main/java/log/Timing.java", TEXT);
 
-    assertEquals(List.of("src/main/java/log/Timing.java"), checkedIn("core"));
+    assertEquals(List.of("core/src/main/java/log/Timing.java"), checked());
   }
 
   @Test
@@ -64,7 +64,7 @@ class NewSourcesTest {
     Files.delete(project.resolve(OLD));
     write("core/src/main/java/log/Timing.java", "record Timing(long flush) { }");
 
-    assertEquals(List.of("src/main/java/log/Timing.java"), checkedIn("core"));
+    assertEquals(List.of("core/src/main/java/log/Timing.java"), checked());
   }
 
   @Test
@@ -74,26 +74,26 @@ class NewSourcesTest {
       write("core/" + folder + "/A.java", "class A { }");
     }
 
-    assertEquals(List.of("src/test/java/A.java", "src/trials/java/A.java", "starter/src/main/java/A.java"),
-      checkedIn("core"));
+    assertEquals(List.of("core/src/test/java/A.java", "core/src/trials/java/A.java",
+      "core/starter/src/main/java/A.java"), checked());
   }
 
   @Test
-  void aParentLeavesTheSourcesToItsModules() throws IOException {
-    write("core/src/main/java/A.java", "class A { }");
+  void aPackageMayHaveTheNameOfAFolderWithBuildOutput() throws IOException {
+    write("core/src/main/java/data/A.java", "class A { }");
 
-    assertEquals(List.of(), checkedIn(""));
+    assertEquals(List.of("core/src/main/java/data/A.java"), checked());
   }
 
   @Test
   void mavenLearnsWhichOfTheSourcesAreMainSources() throws IOException {
     write("core/src/test/java/ATest.java", "class ATest { }");
-    assertEquals(Map.of("lint.sources", "src/test/java/ATest.java", "lint.mainSources", "none"), toldToMaven());
+    assertEquals(Map.of("lint.sources", "core/src/test/java/ATest.java", "lint.mainSources", "none"), toldToMaven());
 
     write("core/src/main/java/A.java", "class A { }");
     write("core/target/lint/classes/A.class", "of the last run");
-    assertEquals(Map.of("lint.sources", "src/main/java/A.java,src/test/java/ATest.java",
-      "lint.mainSources", "src/main/java/A.java"), toldToMaven());
+    assertEquals(Map.of("lint.sources", "core/src/main/java/A.java,core/src/test/java/ATest.java",
+      "lint.mainSources", "core/src/main/java/A.java"), toldToMaven());
     assertFalse(Files.exists(project.resolve("core/target/lint/classes/A.class")));
   }
 
@@ -105,13 +105,13 @@ class NewSourcesTest {
       + "take the new ones out, and correct what the checks find in them");
   }
 
-  private List<String> checkedIn(String module) throws IOException {
-    return new NewSources(project).of(project.resolve(module));
+  private List<String> checked() throws IOException {
+    return new NewSources(project).all();
   }
 
   private Properties toldToMaven() throws IOException {
     Path result = project.resolve("core/target/lint");
-    NewSources.main(new String[] {project.toString(), project.resolve("core").toString(), result.toString()});
+    NewSources.main(new String[] {project.toString(), result.toString()});
     Properties properties = new Properties();
     try (Reader reader = Files.newBufferedReader(result.resolve("sources.properties"))) {
       properties.load(reader);
