@@ -128,16 +128,20 @@
 
   <profiles>
     <profile>
-      <!-- for the launcher in bin, which needs a shell too; -Dclass-data.skip saves the seconds that it takes -->
+      <!-- For the launcher in bin, which needs a shell too. No test uses the archive, so only builds with -DskipTests
+           or -Pclass-data spend the seconds that it takes, unless they have -Dclass-data.skip. -->
       <id>class-data</id>
       <activation>
         <file>
           <exists>/bin/sh</exists>
         </file>
         <property>
-          <name>!class-data.skip</name>
+          <name>skipTests</name>
         </property>
       </activation>
+      <properties>
+        <class-data.skip>false</class-data.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -151,7 +155,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <skip>false</skip>
+                  <skip>${class-data.skip}</skip>
                   <executable>/bin/sh</executable>
                   <!-- not as <arguments>, which -Dexec.args would replace -->
                   <commandlineArgs>src/build/class-data "${java.home}/bin/java"
