@@ -14,40 +14,16 @@
 
   <properties>
     <library>${project.basedir}/../rafty-vertx</library>
+    <api.sources>${project.build.directory}/sources</api.sources>
   </properties>
 
   <dependencies>
+    <!-- What the sources of the library may name. The library itself is missing, so that the manual need not wait for
+         its tests. -->
     <dependency>
-      <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx</artifactId>
-      <version>${project.version}</version>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx-client</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx-shared</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx-cluster</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx-ops</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.rafty</groupId>
-      <artifactId>rafty-vertx-testkit</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <!-- what the sources may name -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web-client</artifactId>
@@ -74,6 +50,62 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-sources</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${api.sources}</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- without the module descriptors, to get one list of packages -->
+            <id>sources</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${api.sources}/io</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${library}/core/src/main/java/io</directory>
+                </resource>
+                <resource>
+                  <directory>${library}/client/src/main/java/io</directory>
+                </resource>
+                <resource>
+                  <directory>${library}/shared/src/main/java/io</directory>
+                </resource>
+                <resource>
+                  <directory>${library}/cluster/src/main/java/io</directory>
+                </resource>
+                <resource>
+                  <directory>${library}/ops/src/main/java/io</directory>
+                </resource>
+                <resource>
+                  <directory>${library}/testkit/src/main/java/io</directory>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <executions>
           <execution>
@@ -84,28 +116,27 @@
               <goal>javadoc-no-fork</goal>
             </goals>
             <configuration>
-              <!-- below the module descriptors, to get one list of packages -->
-              <sourcepath>${library}/core/src/main/java/io;${library}/client/src/main/java/io;${library}/shared/src/main/java/io;${library}/cluster/src/main/java/io;${library}/ops/src/main/java/io;${library}/testkit/src/main/java/io</sourcepath>
+              <sourcepath>${api.sources}</sourcepath>
               <doctitle>rafty-vertx</doctitle>
               <windowtitle>rafty-vertx API</windowtitle>
               <header><![CDATA[<a href="{@docRoot}/../index.html">Manual</a>]]></header>
               <bottom>rafty-vertx ${project.version}</bottom>
               <use>false</use>
               <sourceFileIncludes>
-                <include>rafty/vertx/*.java</include>
-                <include>rafty/vertx/client/*.java</include>
-                <include>rafty/vertx/cluster/*.java</include>
-                <include>rafty/vertx/health/*.java</include>
-                <include>rafty/vertx/http/*.java</include>
-                <include>rafty/vertx/kv/*.java</include>
-                <include>rafty/vertx/log/*.java</include>
-                <include>rafty/vertx/message/*.java</include>
-                <include>rafty/vertx/metrics/*.java</include>
-                <include>rafty/vertx/page/*.java</include>
-                <include>rafty/vertx/shared/*.java</include>
-                <include>rafty/vertx/spi/*.java</include>
-                <include>rafty/vertx/status/*.java</include>
-                <include>rafty/vertx/testkit/*.java</include>
+                <include>io/rafty/vertx/*.java</include>
+                <include>io/rafty/vertx/client/*.java</include>
+                <include>io/rafty/vertx/cluster/*.java</include>
+                <include>io/rafty/vertx/health/*.java</include>
+                <include>io/rafty/vertx/http/*.java</include>
+                <include>io/rafty/vertx/kv/*.java</include>
+                <include>io/rafty/vertx/log/*.java</include>
+                <include>io/rafty/vertx/message/*.java</include>
+                <include>io/rafty/vertx/metrics/*.java</include>
+                <include>io/rafty/vertx/page/*.java</include>
+                <include>io/rafty/vertx/shared/*.java</include>
+                <include>io/rafty/vertx/spi/*.java</include>
+                <include>io/rafty/vertx/status/*.java</include>
+                <include>io/rafty/vertx/testkit/*.java</include>
               </sourceFileIncludes>
               <groups>
                 <group>
