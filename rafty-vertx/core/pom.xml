@@ -70,4 +70,42 @@
       </testResource>
     </testResources>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- All tests wait for this module, so it arranges for their summary at the end of the build. -->
+      <id>summary</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>summary</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>java</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.test.skip}</skip>
+                  <classpathScope>test</classpathScope>
+                  <mainClass>io.rafty.vertx.summary.EndOfBuild</mainClass>
+                  <commandlineArgs>"${maven.multiModuleProjectDirectory}"</commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -190,7 +190,8 @@ class MonitoringFilesTest {
   private static void promtool(String input, String... arguments) throws IOException, InterruptedException {
     assumeTrue("required".equals(System.getProperty("rafty.promtool"))
       || Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-        .anyMatch(entry -> new File(entry, "promtool").canExecute()), "promtool is missing: install Prometheus");
+        .anyMatch(entry -> new File(entry, "promtool").canExecute()), "promtool is not on the path, so metrics, alert"
+        + " rules and dashboard are not checked: install it (on Debian: apt-get install promtool, or prometheus)");
     Process process = new ProcessBuilder(Stream.concat(Stream.of("promtool"), Stream.of(arguments)).toList())
       .redirectInput(Files.writeString(folder.resolve("input"), input).toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);
