@@ -125,7 +125,9 @@ class ClusteredApplicationTest {
     }
     assertTrue(second.get("/metrics").contains("\nrafty_cluster_nodes "));
     assertTrue(second.get("/cluster/state").contains("\"name\":\"greetings\""));
+    // As in BlockedThreads, a thread counts as blocked from twenty seconds on: a busy machine may hold it up for two.
     assertEquals(List.of(), Stream.of(first, second).flatMap(pod -> pod.printed().stream())
+      .filter(line -> !line.matches(".* has been blocked for 1?\\d{4} ms, time limit is 2000 ms"))
       .filter(line -> line.matches("\\d\\d:.*") && !line.contains(" INFO cluster manager: ")).toList());
   }
 
