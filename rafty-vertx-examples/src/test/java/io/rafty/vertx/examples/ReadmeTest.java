@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -38,6 +39,7 @@ class ReadmeTest {
   }
 
   @Test
+  @Tag("trials")
   @DisabledOnOs(OS.WINDOWS)
   void freshServersAnswerEveryCommandOfTheExamplesAsPrinted(@TempDir Path folder) throws IOException {
     follow(Readme.EXAMPLES, 20, folder);

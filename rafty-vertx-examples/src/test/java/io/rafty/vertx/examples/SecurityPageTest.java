@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -64,6 +65,7 @@ class SecurityPageTest {
   }
 
   @Test
+  @Tag("trials")
   void serversReadTheKeyStores() throws Exception {
     SecurityPage.run(home, SecurityPage.steps("keytool"));
     SecurityOptions options = new SecurityOptions().setKeyPath(home.resolve("server.p12").toString())

@@ -20,6 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ class ClusterPageBrowserTest {
   }
 
   @Test
+  @Tag("trials")
   void thePageShowsTheNewLeaderAfterTheOldOneIsKilled() throws Exception {
     servers.start("1", "2", "3");
     open("1");

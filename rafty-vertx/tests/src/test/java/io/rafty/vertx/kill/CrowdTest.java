@@ -11,6 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -51,6 +52,7 @@ class CrowdTest {
   }
 
   @Test
+  @Tag("trials")
   void unreadAnswersDoNotExhaustTheMemory() throws Exception {
     server = CrowdedProcess.start(vertx, folder, "-Xmx128m", 0, new SecurityOptions());
     server.succeeds("the first command");
@@ -67,6 +69,7 @@ class CrowdTest {
 
   /** Each client sends a command of four bytes, and reads its result of 1 MiB, more or less quickly. */
   @Test
+  @Tag("trials")
   void largeResultsDoNotExhaustTheMemory() throws Exception {
     server = CrowdedProcess.start(vertx, folder, "-Xmx256m", 0, new SecurityOptions());
     server.succeeds("the first command");
@@ -81,6 +84,7 @@ class CrowdTest {
   }
 
   @Test
+  @Tag("trials")
   void silentConnectionsLeaveEnoughFilesForTheLog() throws Exception {
     server = CrowdedProcess.start(vertx, folder, "-Xmx128m", 300,
       TestKeys.in(folder).options("server").setRequireCertificates(false));

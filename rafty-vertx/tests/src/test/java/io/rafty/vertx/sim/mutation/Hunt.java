@@ -40,14 +40,12 @@ record Hunt(String table, int seeds, List<Mutation> all) {
   private static final Map<String, List<Mutation>> STALE = new ConcurrentHashMap<>();
 
   /**
-   * The bugs that {@code verify} plants: those whose sources have changed since the table was renewed, and always the
-   * first, which shows that planting works. The edits of all others were fitted to the code when they were listed.
+   * The bugs that {@code verify} plants: those whose sources have changed since the table was renewed. The edits of
+   * all others were fitted to the code when they were listed.
    */
   Stream<Named<Mutation>> due() {
     MutationTable known = known();
-    List<Mutation> quick = all.stream().filter(bug -> !known.isLong(bug)).toList();
-    List<Mutation> stale = stale();
-    return (WORDS.isEmpty() ? quick.stream().filter(bug -> bug == quick.get(0) || stale.contains(bug)) : named())
+    return (WORDS.isEmpty() ? stale().stream().filter(bug -> !known.isLong(bug)) : named())
       .map(bug -> Named.of(bug.name(), bug));
   }
 

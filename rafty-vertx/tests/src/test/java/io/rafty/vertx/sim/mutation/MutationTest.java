@@ -1,6 +1,5 @@
 package io.rafty.vertx.sim.mutation;
 
-import io.rafty.vertx.Depth;
 import io.rafty.vertx.sim.ExtremeRun;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,8 +39,20 @@ class MutationTest {
     HUNT.checkTable();
   }
 
-  /** Makes sure that no violation is caused by the scripts, or by how mutated code is loaded. */
+  /** Shows in every build that planting works, also if no bug is stale. */
   @Test
+  void theFirstBugIsCaught() {
+    HUNT.mustCatch(HUNT.all().get(0));
+  }
+
+  @Test
+  void theScriptsCauseNoViolation() {
+    playScripts(Plant.NONE);
+  }
+
+  /** Makes sure that no violation is caused by how mutated code is loaded. */
+  @Test
+  @Tag("trials")
   void correctCodeCausesNoViolation() {
     Nodes unchanged = MutantLoader.nodes(Map.of());
     Plant none = new Plant() {
@@ -49,6 +61,13 @@ class MutationTest {
         return unchanged;
       }
     };
+    playScripts(none);
+    for (String name : Scenario.names()) {
+      Scenario.named(name).play(0, none);
+    }
+  }
+
+  private static void playScripts(Plant none) {
     int seed = 0;
     Mutation.CHAOS.run(seed, none);
     Mutation.FUZZER.run(seed, none);
@@ -65,8 +84,5 @@ class MutationTest {
     SnapshotScript.conflict(seed, none);
     SnapshotScript.doubled(seed, none);
     SnapshotScript.crash(seed, none);
-    // ScenarioFilesTest plays all scenario files in every build, with classes that are warm
-    Scenario.names().stream().limit(Depth.of(1, Integer.MAX_VALUE))
-      .forEach(name -> Scenario.named(name).play(seed, none));
   }
 }

@@ -5,6 +5,7 @@ import io.rafty.vertx.sim.Plant;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ class SharedMutationTest {
   }
 
   @Test
+  @Tag("trials")
   void correctCodeCausesNoViolation() {
     Nodes unchanged = MutantLoader.nodes(Map.of());
     SharedMutations.CLIENTS.run(0, new Plant() {
