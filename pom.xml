@@ -145,7 +145,8 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${tests.forks}</forkCount>
-            <argLine>${tests.java.options}</argLine>
+            <argLine>${tests.java.pages} ${tests.java.options}</argLine>
+            <excludedGroups>${tests.without.tag}</excludedGroups>
             <includes>
               <include>${tests}</include>
             </includes>
@@ -259,13 +260,79 @@
       </properties>
     </profile>
     <profile>
+      <!-- Large pages save the tests a twelfth of their time. -->
+      <id>large-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <tests.java.pages>-XX:+UseTransparentHugePages</tests.java.pages>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dtest=NAME runs all of that test, also the methods that verify leaves to the trials -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.without.tag>none-at-all</tests.without.tag>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The long search: the tests with the long counts of Depth, and all planted bugs; no processes, no browser -->
+      <id>search</id>
+      <properties>
+        <tests>**/*Test.java,**/*MutationTrial.java</tests>
+        <tests.without>%regex[.*/(kill|page)/.*]</tests.without>
+        <tests.without.tag>none-at-all</tests.without.tag>
+        <tests.seconds>0</tests.seconds>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <rafty.search.long>true</rafty.search.long>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
       <id>trials</id>
       <properties>
-        <tests>**/*Trial.java</tests>
+        <tests>**/*Test.java,**/*Trial.java</tests>
+        <tests.without.tag>none-at-all</tests.without.tag>
         <tests.forks>1</tests.forks>
         <tests.seconds>0</tests.seconds>
         <tests.java.options>-Xmx2g</tests.java.options>
+        <tests.java.pages/>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <rafty.search.long>true</rafty.search.long>
+                  <!-- for OneModuleAtATime -->
+                  <tests.lock>${maven.multiModuleProjectDirectory}/rafty-vertx/core/target/trials.lock</tests.lock>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- checks and signs: src-docs/contributing.adoc -->

@@ -14,6 +14,7 @@
   <properties>
     <exec.skip>false</exec.skip>
     <tests.java.options>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</tests.java.options>
+    <tests.jvms>2</tests.jvms>
   </properties>
 
   <dependencies>
@@ -144,6 +145,8 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/example.jar</outputFile>
+              <!-- it would appear among the sources while TidyTest reads them -->
+              <createDependencyReducedPom>false</createDependencyReducedPom>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>io.rafty.vertx.examples.KeyValueExample</mainClass>

@@ -12,6 +12,10 @@
   <name>rafty-vertx: Raft</name>
   <description>A Raft node in a Vert.x application</description>
 
+  <properties>
+    <tests.jvms>3</tests.jvms>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vertx</groupId>
@@ -52,6 +56,11 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -98,10 +98,17 @@
   </dependencies>
 
   <build>
-    <!-- without the fixtures of the core -->
+    <!-- without the fixtures of the core, except the lock of the trials -->
     <testResources>
       <testResource>
         <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../core/target/test-classes</directory>
+        <includes>
+          <include>**/OneModuleAtATime.class</include>
+          <include>**/*.TestExecutionListener</include>
+        </includes>
       </testResource>
     </testResources>
     <plugins>

@@ -15,6 +15,8 @@
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <tests.jvms>3</tests.jvms>
+    <tests.compilers>${tests.both.compilers}</tests.compilers>
   </properties>
 
   <dependencies>
@@ -191,6 +193,59 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Tests in real time mostly wait, and so run in several JVMs with the first compiler. Those in virtual time
+           only compute, and take twice as long in a cold JVM: they share one, and the methods of a class run on all
+           cores. A test that -Dtest=NAME names runs once, with both compilers. -->
+      <id>two-kinds-of-time</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <properties>
+        <real.time>ApplicationMistakes|ClusterData|DeparturesThreads|ManyAtOnce|RealWorld|RequestFuzz|Start</real.time>
+        <virtual.time>%regex[(?!.*/(${real.time})Test).*/vertx/((sim|scenario|explore|cluster|fuzz)/.*|.*Crash|.*FlippedBit)Test.class]</virtual.time>
+        <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludes combine.children="append">
+                    <exclude>${virtual.time}</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>virtual-time</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes combine.self="override">
+                    <include>${virtual.time}</include>
+                  </includes>
+                  <forkCount>1</forkCount>
+                  <argLine>-Xmx3g -XX:+UseParallelGC ${tests.java.pages} ${tests.both.compilers}</argLine>
+                  <properties>
+                    <configurationParameters>
+                      junit.jupiter.execution.parallel.enabled = true
+                      junit.jupiter.execution.parallel.mode.default = concurrent
+                      junit.jupiter.execution.parallel.mode.classes.default = same_thread
+                    </configurationParameters>
+                  </properties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- sources and Javadoc of what the test jar contains -->
       <id>release</id>
