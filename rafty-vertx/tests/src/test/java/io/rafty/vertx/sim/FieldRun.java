@@ -39,11 +39,12 @@ public final class FieldRun {
     load = new Load(cluster);
   }
 
-  /** Throws a {@link Violation} if an invariant is broken. */
-  public static void run(long seed, Plant plant) {
+  /** Returns the troubles that were played. Throws a {@link Violation} if an invariant is broken. */
+  public static List<String> run(long seed, Plant plant) {
     FieldRun run = new FieldRun(seed, plant);
     try {
       run.play();
+      return run.troubles;
     } catch (Violation broken) {
       String seen = broken.getMessage().substring(broken.invariant().length() + 2).lines().findFirst().orElse("");
       throw new Violation(broken.invariant(), seen + ", at " + run.cluster.world().millis() + " ms after "

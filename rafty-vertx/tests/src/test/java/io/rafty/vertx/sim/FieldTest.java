@@ -1,9 +1,12 @@
 package io.rafty.vertx.sim;
 
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+
 import io.rafty.vertx.Depth;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code -Drafty.sim.field.seeds=N} seeds of {@link FieldRun}. */
 class FieldTest {
@@ -13,15 +16,16 @@ class FieldTest {
     Seeds.check("FieldTest", Depth.of("rafty.sim.field.seeds", 2, 6), seed -> FieldRun.run(seed, Plant.NONE));
   }
 
-  @Test
-  void aLoadBeyondTheLinksIsAnsweredAtTheirSpeed() {
-    FieldRun.run(18, Plant.NONE);
-  }
-
-  /** State machines that hang beside full links or slow followers, and a queue that is left to a new leader. */
+  /**
+   * A load beyond the links; state machines that hang beside full links or slow followers; and a queue that is left to
+   * a new leader. If a seed no longer plays its troubles, find one that does.
+   */
   @ParameterizedTest
-  @ValueSource(longs = {73, 198, 207, 530, 652})
-  void alsoWhereFewSeedsLead(long seed) {
-    FieldRun.run(seed, Plant.NONE);
+  @CsvSource(delimiter = '|', value = {"518 | each has links of 1[0-3].*",
+    "143 | each has links of 1[0-3].*leader . hangs.*", "629 | leader . has links.*old image.*leader . hangs.*",
+    "215 | . hangs.*, . hangs.*", "599 | each has links.*leader . has disks that stall.*",
+    "8 | each takes .. ms to apply.*leader . hangs.*"})
+  void alsoWhereFewSeedsLead(long seed, String troubles) {
+    assertLinesMatch(List.of(troubles), List.of(String.join(", ", FieldRun.run(seed, Plant.NONE))));
   }
 }

@@ -15,6 +15,11 @@ class FieldTrial {
   }
 
   @Test
+  void optionsAndSizesAtTheirLimits() {
+    Seeds.check("ExtremesTest", SEEDS, seed -> ExtremeRun.run(seed, Plant.NONE));
+  }
+
+  @Test
   void idleGroups() {
     Seeds.check("SpecialRunsTest", SEEDS, seed -> IdleGroup.run(seed, Plant.NONE));
   }
