@@ -205,7 +205,8 @@
       </activation>
       <properties>
         <real.time>ApplicationMistakes|ClusterData|DeparturesThreads|ManyAtOnce|RealWorld|RequestFuzz|Start</real.time>
-        <virtual.time>%regex[(?!.*/(${real.time})Test).*/vertx/((sim|scenario|explore|cluster|fuzz)/.*|.*Crash|.*FlippedBit)Test.class]</virtual.time>
+        <!-- Surefire forbids a negative lookahead: the atomic group swallows the names above, and leaves no match -->
+        <virtual.time>%regex[(?>.*/(${real.time})Test.class|).*/vertx/((sim|scenario|explore|cluster|fuzz)/.*|.*Crash|.*FlippedBit)Test.class]</virtual.time>
         <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
       </properties>
       <build>
