@@ -146,6 +146,10 @@
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${tests.forks}</forkCount>
             <argLine>${tests.java.pages} ${tests.java.options}</argLine>
+            <systemPropertyVariables>
+              <!-- Vert.x copies each key into a store in memory, whose password took most of the time of TLS tests -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+            </systemPropertyVariables>
             <excludedGroups>${tests.without.tag}</excludedGroups>
             <includes>
               <include>${tests}</include>
