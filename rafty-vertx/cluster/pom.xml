@@ -12,10 +12,6 @@
   <name>rafty-vertx: cluster manager</name>
   <description>A cluster manager for Vert.x that needs no other software</description>
 
-  <properties>
-    <tests.jvms>2</tests.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

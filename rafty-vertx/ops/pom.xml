@@ -12,10 +12,6 @@
   <name>rafty-vertx: operations</name>
   <description>Command line, cluster page, metrics and health checks</description>
 
-  <properties>
-    <tests.jvms>3</tests.jvms>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>

@@ -15,7 +15,7 @@
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <tests.jvms>3</tests.jvms>
+    <tests.jvms>4</tests.jvms>
     <tests.compilers>${tests.both.compilers}</tests.compilers>
   </properties>
 
@@ -204,7 +204,7 @@
         </property>
       </activation>
       <properties>
-        <real.time>ApplicationMistakes|ClusterData|DeparturesThreads|ManyAtOnce|RealWorld|RequestFuzz|Start</real.time>
+        <real.time>ApplicationMistakes|ClusterData|DeparturesThreads|HttpHost|ManyAtOnce|RealWorld|RequestFuzz|Start</real.time>
         <!-- Surefire forbids a negative lookahead: the atomic group swallows the names above, and leaves no match -->
         <virtual.time>%regex[(?>.*/(${real.time})Test.class|).*/vertx/((sim|scenario|explore|cluster|fuzz)/.*|.*Crash|.*FlippedBit)Test.class]</virtual.time>
         <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
