@@ -217,6 +217,8 @@
               <execution>
                 <id>default-test</id>
                 <configuration>
+                  <!-- those that wait longest run beside the examples and the lint, and those that compute come last -->
+                  <runOrder>reversealphabetical</runOrder>
                   <excludes combine.children="append">
                     <exclude>${virtual.time}</exclude>
                   </excludes>
