@@ -7,7 +7,7 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.RequestOptions;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -99,7 +99,7 @@ final class Batches {
   private final class Line {
 
     private final Queue<PendingCall<?, ?>> waiting = new ArrayDeque<>();
-    private final Set<Batch> open = new HashSet<>();
+    private final Set<Batch> open = new LinkedHashSet<>();
 
     private void flush() {
       while (!waiting.isEmpty() && open.size() < MOST_OPEN) {
