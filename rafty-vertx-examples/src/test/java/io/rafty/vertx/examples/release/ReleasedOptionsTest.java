@@ -52,7 +52,7 @@ class ReleasedOptionsTest {
   @Test
   void theClusterManagerReadsEveryReleasedVariableAndProperty(@TempDir Path folder) throws IOException {
     own(new RaftClusterOptions().toJson()).forEach((name, usual) -> SPECIAL.getOrDefault(name, valuesLike(usual))
-      .stream().filter(value -> !value.equals(usual)).limit(2)
+      .stream().filter(value -> !value.equals(usual))
       .map(value -> value instanceof JsonArray list ? list.getString(0) : value.toString()).distinct()
       .forEach(text -> listSetting(name, text, "=" + text)));
     listSetting("config", Files.writeString(folder.resolve("cluster.json"), "{\"port\": 7800}").toString(),
