@@ -95,16 +95,23 @@ class ClientCallTest {
 
   @Test
   void theLeaderThatAServerNamesIsAskedAtOnceAndFromThenOn() {
-    PlayedWorld world = new PlayedWorld(2);
-    everywhere(world, message -> PlayedWorld.redirected(message, "c:1"));
-    world.servers.put("c:1", message -> PlayedWorld.result(message, "led"));
-    ClientCore client = world.client(PlayedWorld.options());
-    assertEquals("led", world.command(client, "first").result().toString());
-    // one round trip to learn which cluster it is, and one for each attempt
-    assertTrue(world.arrived.size() <= 2 && world.took <= 1 + 2, world.arrived::toString);
-    world.arrived.clear();
-    world.command(client, "second");
-    assertEquals(List.of("c:1"), world.arrived.stream().map(Arrived::server).toList());
+    int redirected = 0;
+    for (int seed = 0; seed < 10; seed++) {
+      PlayedWorld world = new PlayedWorld(seed);
+      everywhere(world, message -> PlayedWorld.redirected(message, "c:1"));
+      world.servers.put("c:1", message -> PlayedWorld.result(message, "led"));
+      ClientCore client = world.client(PlayedWorld.options());
+      assertEquals("led", world.command(client, "first").result().toString());
+      // one round trip to learn which cluster it is, and one for each attempt
+      assertTrue(world.arrived.size() <= 2 && world.took <= 1 + 2, world.arrived::toString);
+      if (world.arrived.size() == 2) {
+        redirected++;
+        world.arrived.clear();
+        world.command(client, "second");
+        assertEquals(List.of("c:1"), world.arrived.stream().map(Arrived::server).toList());
+      }
+    }
+    assertTrue(redirected > 0, "no seed began with another server");
   }
 
   @Test

@@ -17,6 +17,7 @@ record PeerLimits(WireLimits wire, long connectTimeout, long idleTimeout, long i
     long idleTimeout = options.getRequestTimeout() + options.getMaxElectionTimeout();
     // an idle leader's heartbeats are rare, and its followers would take the end of the exchange for its death
     long idleGrace = options.getMaxElectionTimeout() * Math.max(0, options.getIdleSlowdown() - 1);
-    return new PeerLimits(wire, options.getMaxElectionTimeout(), idleTimeout, idleGrace, options.getHeartbeatInterval());
+    return new PeerLimits(wire, options.getMaxElectionTimeout(), idleTimeout, idleGrace,
+      options.getHeartbeatInterval());
   }
 }

@@ -337,7 +337,8 @@ class ExchangeTest {
 
   @Test
   void aResultTooLargeToSendIsUnknownAndDoesNotEndTheExchange() throws InterruptedException {
-    node.onCommand = request -> Future.succeededFuture(CommandResponse.result(Buffer.buffer(new byte[100_000])));
+    Buffer result = Buffer.buffer(new byte[WireLimits.of(world.options).answer()]);
+    node.onCommand = request -> Future.succeededFuture(CommandResponse.result(result));
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();

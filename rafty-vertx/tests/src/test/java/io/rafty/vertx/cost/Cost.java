@@ -25,7 +25,8 @@ record Cost(String of, List<Double> counts) {
 
   /** Four significant digits at least, so that rounding is far below any margin. */
   String toRow() {
-    return counts.stream().map(count -> String.format(Locale.ROOT, count == 0 || count >= 1000 ? "%.0f" : "%.4g", count))
+    return counts.stream()
+      .map(count -> String.format(Locale.ROOT, count == 0 || count >= 1000 ? "%.0f" : "%.4g", count))
       .collect(Collectors.joining(" | ", "| " + of + " | ", " |"));
   }
 }

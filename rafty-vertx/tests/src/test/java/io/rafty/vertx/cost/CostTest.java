@@ -38,8 +38,8 @@ class CostTest {
   void aRiseBeyondTheMarginIsNamedAndSoIsALargeFall() {
     List<String> found = differences(Cost.parse("| a command | 2000 | 10 | 4 | 4 | 0 |"),
       Cost.parse("| a command | 2116 | 10.2 | 3 | 3.9 | 0.001 |"));
-    assertEquals(List.of("a command: bytes have risen", "a command: messages have fallen", "a command: syncs have risen"),
-      found.stream().map(line -> line.substring(0, line.indexOf(" from"))).toList());
+    assertEquals(List.of("a command: bytes have risen", "a command: messages have fallen",
+      "a command: syncs have risen"), found.stream().map(line -> line.substring(0, line.indexOf(" from"))).toList());
   }
 
   private static List<String> differences(Cost recorded, Cost counted) {
