@@ -110,6 +110,8 @@ class CapabilitiesTest {
   void aClientMakesItsCalls() throws IOException {
     deployed(RaftVerticle.create(server(), new GuestBook()));
     RaftClient client = ClientCalls.create(vertx, HOST + ":" + port);
+    // The last call has only half a second, which on a busy machine is too short for the first connection.
+    client.read(Buffer.buffer()).await();
     List<String> answers = ClientCalls.calls(client, ANN, Buffer.buffer()).stream().map(answer -> answer.await())
       .map(Buffer::toString).toList();
     assertEquals(5, answers.size());
