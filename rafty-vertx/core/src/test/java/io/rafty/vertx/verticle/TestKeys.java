@@ -4,10 +4,12 @@ import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.SourceFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -53,14 +55,14 @@ public final class TestKeys {
       set = sets.resolve(LocalDate.now(ZoneOffset.UTC) + "_" + Arrays.hashCode(code.readAllBytes()));
     }
     if (!Files.exists(set)) {
-      Path draft = Files.createTempDirectory(sets, "draft");
-      new TestKeys(draft).make();
-      try {
-        Files.move(draft, set, StandardCopyOption.ATOMIC_MOVE);
-      } catch (IOException failure) {
-        // another process may have finished its set first
+      try (FileChannel lock = FileChannel.open(sets.resolve("lock"), StandardOpenOption.CREATE,
+        StandardOpenOption.WRITE)) {
+        lock.lock();
+        // another process may have made the set while this one waited
         if (!Files.exists(set)) {
-          throw failure;
+          Path draft = Files.createTempDirectory(sets, "draft");
+          new TestKeys(draft).make();
+          Files.move(draft, set, StandardCopyOption.ATOMIC_MOVE);
         }
       }
     }
