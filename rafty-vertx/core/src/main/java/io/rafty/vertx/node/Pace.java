@@ -158,7 +158,7 @@ public final class Pace {
     if (spread.samples() != taken) {
       spread = Spread.of(taken, withoutSlowest(HISTORY));
     }
-    return Math.max(wait, spread.worstMillisFor(backlog));
+    return Math.max(wait, spread.worstMillisFor((double) backlog));
   }
 
   /** Called once a turn, with the committed entries that wait: how long they will take. */

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs five servers for a minute of virtual time under faults, with one seed after another: a fixed number, for
- * {@code -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.sim.seeds=N} runs N seeds instead;
- * {@code -Drafty.sim.from=S} begins with seed S. {@code -Drafty.sim.seed=S} runs a single seed, prints its story and
- * writes its page.
+ * {@code -Drafty.sim.seconds=N} and until all required events have happened. {@code -Drafty.sim.seeds=N} runs N
+ * seeds instead; {@code -Drafty.sim.from=S} begins with seed S. {@code -Drafty.sim.seed=S} runs a single seed, prints
+ * its story and writes its page.
  */
 class SimulatorTest {
 
