@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 /** Planted bugs in the code that the simulator replaces: real files, the real clock, and the server of groups. */
 final class RealMutations {
 
-  static final Hunt HUNT = new Hunt("real.md", 1, List.of(
+  /** On a busy machine, a stall can wake an idle group, and so do the work of a shared heartbeat that is broken. */
+  private static final int ATTEMPTS = 3;
+
+  static final Hunt HUNT = new Hunt("real.md", ATTEMPTS, List.of(
     sync("A real file is never synced", "log/FolderDisk", "        channel.force(false);\n", ""),
     sync("A real folder is never synced", "log/FolderDisk", "    FolderLock.sync(folder);\n", ""),
     sync("Of two real files, one is synced", "log/FolderDisk", "      other.force();\n", ""),
