@@ -17,9 +17,11 @@ import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The cluster manager in the simulator. The judges of the {@link Fleet} watch over the stories, too. */
@@ -33,26 +35,38 @@ class FleetTest {
     FleetSeeds.run(ordeal.name(), 1, Depth.of(1, 2));
   }
 
-  /** A lookup missed a brief majority; a node that stood still took its own answer for another cluster's. */
-  @Test
-  void stormsThatHaveFoundBugsPass() {
-    List.of(51, 525).forEach(seed -> FleetSeeds.run("STORM", seed, 1));
+  /** These seeds catch planted bugs that the first seeds miss: see {@code mutations/fleet.md}. */
+  @ParameterizedTest
+  @CsvSource({"STORM, 18", "STORM, 476", "CHURN, 0"})
+  void theGuaranteesHoldWhereRareBugsShow(Ordeal ordeal, long seed) {
+    FleetSeeds.run(ordeal.name(), seed, 1);
   }
 
   @Test
   void aVoterThatIsCutOffDoesNotDesertItsClusterForAnother() {
-    FleetSeeds.run("MERGER", 177, 1);
+    List<SimNode> own = clusterOf(3);
+    SimNode cutOff = own.get(2);
+    String clusterId = members(cutOff).clusterId();
+    fleet.data.unusedUntil(60_000);
+    Function<SimNode, Future<List<String>>> apart = asker -> Fleet.addresses(fleet.nodes().stream()
+      .filter(node -> own.contains(node) == own.contains(asker)).toList());
+    fleet.dns(1, apart);
+    fleet.start(4);
+    fleet.awaitJoins();
+    for (SimNode fellow : own.subList(0, 2)) {
+      fleet.block(cutOff, fellow);
+      fleet.block(fellow, cutOff);
+    }
+    fleet.run(NODE_TIMEOUT);
+    fleet.dns(1, asker -> asker == cutOff ? Fleet.addresses(fleet.nodes()) : apart.apply(asker));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertEquals(clusterId, members(cutOff).clusterId());
   }
 
   @Test
   void selectorsAreToldAtOnceAlsoAfterABurstOfJoins() {
-    FleetSeeds.run("CROWD", 192, 1);
-    FleetSeeds.run("CROWD", 1, Depth.of(0, 1));
-  }
-
-  @Test
-  void callsWaitForAnElectionIfANewNodeHasTheAddressOfTheDeadLeader() {
-    FleetSeeds.run("CHURN", 60, 1);
+    FleetSeeds.run("CROWD", 1, Depth.of(1, 2));
   }
 
   @Test
