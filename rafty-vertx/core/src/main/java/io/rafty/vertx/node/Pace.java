@@ -12,6 +12,8 @@ public final class Pace {
   private static final int SAMPLES = 16;
   /** So many samples show the mix of cheap and costly commands. */
   private static final int HISTORY = 128;
+  /** After so many request timeouts, a sample no longer says which commands are being sent. */
+  private static final int HISTORY_IN_TIMEOUTS = 4;
   /** Standard deviations by which a backlog may take longer than the history suggests. */
   private static final int DEVIATIONS = 3;
   /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
@@ -24,22 +26,22 @@ public final class Pace {
   private static final int MANY = 64;
   private static final double NANOS_PER_MILLI = 1e6;
 
-  private record Sample(long nanos, long entries, long calls) {
+  private record Sample(long nanos, long entries, long calls, long endedAt) {
 
     double each() {
       return (double) nanos / entries;
     }
   }
 
-  /** The milliseconds of an entry and their variance, as measured on so many entries after so many samples. */
-  private record Spread(long samples, long entries, double mean, double variance) {
+  /** The milliseconds of an entry and their variance, as measured on so many entries in these samples. */
+  private record Spread(long firstSample, long samples, long entries, double mean, double variance) {
 
-    static Spread of(long samples, Sample[] history) {
+    static Spread of(long firstSample, long samples, Sample[] history) {
       Sample all = sum(history);
       double mean = all.each() / NANOS_PER_MILLI;
       double squares = Arrays.stream(history)
         .mapToDouble(sample -> Math.pow(sample.nanos() / NANOS_PER_MILLI - sample.entries() * mean, 2)).sum();
-      return new Spread(samples, all.entries(), mean, squares / all.entries());
+      return new Spread(firstSample, samples, all.entries(), mean, squares / all.entries());
     }
 
     /** The backlog may have more costly commands than usual, and the history may have had fewer. */
@@ -51,6 +53,7 @@ public final class Pace {
   private final Env env;
   private final int largestBatch;
   private final long sliceMillis;
+  private final long historyNanos;
   private final Sample[] samples = new Sample[HISTORY];
   private long taken;
   private boolean working;
@@ -59,8 +62,8 @@ public final class Pace {
   private long nanos;
   private long entries;
   private long calls;
-  private Sample usual = new Sample(0, 0, 0);
-  private Spread spread = new Spread(0, 0, 0, 0);
+  private Sample usual = new Sample(0, 0, 0, 0);
+  private Spread spread = new Spread(0, 0, 0, 0, 0);
   private long callMillis;
   private double millisPerEntry;
   private double millisPerCall;
@@ -70,6 +73,7 @@ public final class Pace {
     this.env = env;
     this.largestBatch = options.getMaxEntriesPerAppend();
     this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
+    this.historyNanos = (long) (NANOS_PER_MILLI * HISTORY_IN_TIMEOUTS * (double) options.getRequestTimeout());
   }
 
   /** The state machine gets work. */
@@ -97,7 +101,7 @@ public final class Pace {
       slice = sliceAt(nanos / NANOS_PER_MILLI / entries);
     }
     if (nanos >= SAMPLE_NANOS || entries >= SAMPLE_ENTRIES) {
-      samples[(int) (taken++ % HISTORY)] = new Sample(nanos, entries, calls);
+      samples[(int) (taken++ % HISTORY)] = new Sample(nanos, entries, calls, now);
       nanos = 0;
       entries = 0;
       calls = 0;
@@ -146,17 +150,22 @@ public final class Pace {
       allEntries += sample.entries();
       allCalls += sample.calls();
     }
-    return new Sample(allNanos, allEntries, allCalls);
+    return new Sample(allNanos, allEntries, allCalls, 0);
   }
 
   /** How long a command waits behind so many entries with bad luck, if commands differ much in their cost. */
   public long worstWaitBehind(long backlog) {
     long wait = waitBehind(backlog);
-    if (taken < FEWEST || millisPerCall > 0) {
+    long first = Math.max(spread.firstSample(), taken - HISTORY);
+    long now = env.nanos();
+    while (first < taken && now - samples[(int) (first % HISTORY)].endedAt() > historyNanos) {
+      first++;
+    }
+    if (taken - first < FEWEST || millisPerCall > 0) {
       return wait;
     }
-    if (spread.samples() != taken) {
-      spread = Spread.of(taken, withoutSlowest(HISTORY));
+    if (spread.samples() != taken || spread.firstSample() != first) {
+      spread = Spread.of(first, taken, withoutSlowest((int) (taken - first)));
     }
     return Math.max(wait, spread.worstMillisFor((double) backlog));
   }

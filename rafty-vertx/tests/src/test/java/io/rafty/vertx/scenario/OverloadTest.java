@@ -110,6 +110,17 @@ public class OverloadTest extends Story {
   }
 
   @Test
+  public void aSlowSpellThatIsLongOverDoesNotLowerTheBound() {
+    SimCluster cluster = measured();
+    IntStream.range(0, 310).forEach(i -> write(cluster, i < 10 ? "300" : "1"));
+    cluster.run(60_000);
+
+    List<Future<Buffer>> sent = burst(cluster, 1000, "1");
+    cluster.run(5000);
+    assertEquals(1000, answered(sent));
+  }
+
+  @Test
   public void oneLongCommandDoesNotLowerTheBound() {
     SimCluster cluster = measured();
     write(cluster, "3000");

@@ -62,12 +62,15 @@ final class Overload {
       return;
     }
     long spare = timeout / SPARE;
+    long worst = pace.worstWaitBehind(backlog);
     // if even the worst estimate was too low, the oldest command is about to time out
-    boolean full = pace.worstWaitBehind(backlog) > timeout - spare || oldestDeadline - now < spare / 2;
+    boolean full = worst > timeout - spare || oldestDeadline - now < spare / 2;
     if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.getAsBoolean()) {
       machineFullAt = now;
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + backlog
-        + " entries wait to be applied, which takes about " + wait + " ms. Retry a little later", nodeId);
+        + " entries wait to be applied, which takes about " + wait + " ms"
+        + (worst > 2 * wait ? ", or " + worst + " ms if costly ones are among them" : "") + ". Retry a little later",
+        nodeId);
     }
   }
 
