@@ -28,6 +28,7 @@ import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.protocol.raft.Voting;
+import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -339,6 +340,17 @@ public final class RaftCore {
   /** False if this server would send the caller of a command to another one. */
   public boolean takesCommands() {
     return leadership.isPresent() && !leadership.get().yielding() && replica.applied().failedAt() == 0;
+  }
+
+  /** The state machine has failed: this server opens its terms with that data from now on, and at once if it leads. */
+  public void recordFailure(Buffer opening) {
+    replica.applied().openWith(opening);
+    leadership.ifPresent(leader -> leader.append(EntryType.NO_OP, opening));
+  }
+
+  /** The last entry of earlier terms, in the log of this leader. */
+  public long lastIndexBeforeTerm() {
+    return leader().firstIndexOfTerm() - 1;
   }
 
   /** The bytes of the entries that this leader has appended and not committed yet. */

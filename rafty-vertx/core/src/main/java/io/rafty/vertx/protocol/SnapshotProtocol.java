@@ -31,15 +31,15 @@ public final class SnapshotProtocol {
   }
 
   /**
-   * True if a snapshot can begin now. It cannot while a leader's snapshot is about to replace the log; after a restart,
-   * before the first configuration that the log still has; between a skipped entry and the configuration that lists it;
-   * with an entry in the state that all others skip; or, after an interrupted recovery, while the configuration is that
-   * of the old cluster.
+   * True if a snapshot can begin now. It cannot while a leader's snapshot is about to replace the log; before the first
+   * configuration; between a skipped entry and the configuration that lists it; with an entry in the state that all
+   * others skip; or, after an interrupted recovery, while the configuration is that of the old cluster.
    */
   public boolean possible() {
     long index = replica.applied().lastApplied();
-    return index >= replica.log().baseIndex() && replica.membership().knownAt(index) && replica.applied().complete()
-      && next().configuration().clusterId().equals(replica.clusterId());
+    String clusterId = replica.membership().inState(index).clusterId();
+    return index >= replica.log().baseIndex() && !clusterId.isEmpty() && clusterId.equals(replica.clusterId())
+      && replica.applied().complete();
   }
 
   /** Describes a snapshot that begins now and contains everything applied. */

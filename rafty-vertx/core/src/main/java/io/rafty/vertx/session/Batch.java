@@ -62,9 +62,14 @@ public final class Batch {
     return machine.apply(CommandBatch.of(items)).map(done -> items.stream().map(Item::answer).toList()).mapEmpty();
   }
 
-  /** After a failure: the entry that has caused it, as far as the outcomes tell. */
-  public long failedAt() {
-    return items.stream().filter(item -> item.answer == null).findFirst().orElse(items.get(0)).index;
+  /** The first entry that the state machine gets. */
+  public long firstCommand() {
+    return items.get(0).index;
+  }
+
+  /** The last entry that the state machine gets. */
+  public long lastCommand() {
+    return items.get(items.size() - 1).index;
   }
 
   /** After the success, on the node's thread: stores the answers, and returns one for each entry. */

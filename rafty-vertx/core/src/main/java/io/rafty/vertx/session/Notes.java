@@ -23,6 +23,9 @@ record Notes(long index, Map<Long, Long> byKey) {
   /** With the name of a state machine: its state is not in the snapshot, but durable in its database up to there. */
   static final String SYNCED = "synced/";
 
+  /** With the index of an entry: the state will pass over it, by a decision that is committed up to this entry. */
+  static final String SKIPS = "skips/";
+
   private static final String ORIGIN = "origin";
   private static final String SUM = "sum";
   private static final String BRANCH_INDEX = "branch index";

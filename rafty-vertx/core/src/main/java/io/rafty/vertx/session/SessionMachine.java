@@ -17,6 +17,8 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongConsumer;
 
 /**
  * Passes each command of a session or key to the application's state machine only once, and repeats the answer when the
@@ -48,6 +50,9 @@ public final class SessionMachine implements StateMachine {
   private long restoredBytes;
   private boolean restoredWhole = true;
   private List<Long> skipped = List.of();
+  private LongConsumer passedOver = index -> { };
+  private Notes restoredNotes = new Notes(0);
+  private long commands;
   /** The time of a restored snapshot, which a leader may need before the next command puts its sessions in force. */
   private volatile long restoredTime;
 
@@ -93,6 +98,21 @@ public final class SessionMachine implements StateMachine {
    */
   public void passOver(List<Long> decided) {
     skipped = decided;
+  }
+
+  /** Sets who learns of each entry that was passed over. */
+  public void onPassedOver(LongConsumer listener) {
+    passedOver = listener;
+  }
+
+  /** A commit index that includes the decision to skip an entry, if the restored snapshot has noted that decision. */
+  public OptionalLong notedSkip(long index) {
+    return restoredNotes.get(Notes.SKIPS + index);
+  }
+
+  /** Changes whenever commands are applied, or the state is replaced. */
+  public long commands() {
+    return commands;
   }
 
   /** The application's state machines. */
@@ -167,6 +187,10 @@ public final class SessionMachine implements StateMachine {
   /** Applies the command of an entry. */
   public Future<Answer> apply(EntryRun run, long index) {
     settle();
+    commands++;
+    if (!skipped.isEmpty() && skipped.contains(index)) {
+      passedOver.accept(index);
+    }
     Buffer data = run.memory().buffer();
     if (!head.of(run, index).valid()) {
       return Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED));
@@ -332,6 +356,7 @@ public final class SessionMachine implements StateMachine {
   /** A snapshot of that size has been restored. Called on the node's thread. */
   public void restored(long bytes) {
     settle();
+    commands++;
     restoredBytes = bytes;
   }
 
@@ -358,8 +383,14 @@ public final class SessionMachine implements StateMachine {
    * @param whole false if states on disk are only made durable: such a snapshot is of no use to another server
    */
   public Future<Optional<ChunkSource>> snapshot(long index, boolean whole) {
+    return snapshot(index, whole, List.of(), 0);
+  }
+
+  /** The same, with a note that the state will pass over these entries, as was decided up to {@code commitIndex}. */
+  public Future<Optional<ChunkSource>> snapshot(long index, boolean whole, List<Long> skips, long commitIndex) {
     settle();
     Notes notes = new Notes(index);
+    skips.forEach(skip -> notes.put(Notes.SKIPS + skip, commitIndex));
     machines.note(notes);
     outcomes.note(notes);
     return snapshot(notes, whole);
@@ -382,6 +413,7 @@ public final class SessionMachine implements StateMachine {
           machines.restored(found.notes());
           outcomes.restored(found.notes());
           restoredWhole = found.whole();
+          restoredNotes = found.notes();
         });
         restoredTime = restored.time();
         return done;

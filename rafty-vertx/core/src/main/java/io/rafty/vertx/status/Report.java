@@ -40,6 +40,17 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     }
   }
 
+  /** Whether the state machine has failed at a batch, of which any command may be the cause. */
+  boolean failedAtBatch() {
+    return json.getValue("failedUpTo") instanceof Number last && last.longValue() > failedAt;
+  }
+
+  /** Names the entry at which the state machine has failed, or those of the batch. */
+  String failed() {
+    return failedAtBatch() ? "one of the entries " + failedAt + " to " + json.getValue("failedUpTo")
+      : "entry " + failedAt;
+  }
+
   /** Whether the state machine has stopped at a command of a newer version. */
   boolean needsUpgrade() {
     return "UPGRADE".equals(json.getValue("cure"));

@@ -224,7 +224,7 @@ final class Survey {
       case DISK_STALLED -> id + (folderLost(id) ? " has lost its data folder" : " has a disk that does not answer");
       case SNAPSHOTS_FAILING -> id + " cannot store snapshots";
       case DIVERGED -> id + " has a state that differs from others, at the latest since entry " + diverged.get(id);
-      case MACHINE_FAILED -> id + " has a state machine that failed at entry " + reports.get(id).failedAt();
+      case MACHINE_FAILED -> id + " has a state machine that failed at " + reports.get(id).failed();
     };
   }
 

@@ -110,8 +110,10 @@ final class Verdict {
           + " network between them.");
     }
     return voters.stream().filter(survey::machineFailed).findFirst().flatMap(survey::running)
-      .map(report -> stopped("the state machine has failed at entry " + report.failedAt(),
+      .map(report -> stopped("the state machine has failed at " + report.failed(),
         report.needsUpgrade() ? "Upgrade the servers, or start one that has the newer version."
+          : report.failedAtBatch() ? "Correct any local cause that the servers' notes name, such as a full disk, and"
+            + " restart them: they then apply these entries one by one."
           : "If the servers' notes name a local cause, such as a full disk, correct it and restart them. Otherwise,"
             + " restart them with a version that can apply the command, or skip the entry with rafty skip."))
       .orElseGet(() -> stopped("only witnesses are left", stepFor(counts.negate())));

@@ -254,7 +254,7 @@ public final class Inspection {
     if (state.getLong("lastApplied", 0L) >= index && !skipped) {
       throw new RejectedException(Reason.INVALID_CHANGE, "server '" + member.id() + "' has applied entry " + index
         + ", so the command can be applied: check the index. If other servers have failed at it, make sure that this"
-        + " one can lead, or stop it to skip the command anyway");
+        + " one can lead");
     }
     return null;
   }

@@ -84,12 +84,14 @@ final class NodeLoop {
     this.farewell = new Farewell(context, core, commands);
     this.features = new Feature[] {peers, this::store, snapshots, replies, applier, commands, reads, events, farewell};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
-      .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader()));
+      .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())
+      .put("failedUpTo", core.appliedState().failedUpTo()));
     context.onWake(this::turn);
   }
 
   void begin() {
     events.publish();
+    applier.begin();
     peers.begin();
     tick();
   }

@@ -17,6 +17,7 @@ import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Batch;
+import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -54,6 +55,7 @@ public final class Applier implements Feature {
   private final ReplicaCheck check;
   private final BlockedApply blocked;
   private final Pace pace;
+  private final SessionMachine.Boundary batchEnds;
   private Optional<Runnable> interruption = Optional.empty();
   private Entries batch = Entries.NONE;
   private int next;
@@ -78,12 +80,21 @@ public final class Applier implements Feature {
     this.snapshots = snapshots;
     this.events = events;
     this.pace = pace;
-    this.failedMachine = new FailedMachine(context, core.appliedState(), core.state().lastIndex(),
-      core.state().configuration().skipped(), this::machineFailed);
+    this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new Digests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots, commands);
     this.blocked = new BlockedApply(context);
     this.appliedTo = core.lastApplied();
+    this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
+    context.machine().onPassedOver(core.appliedState().skipped()::passedOver);
+  }
+
+  /** The node runs from now on. */
+  public void begin() {
+    if (context.machines().batches() && appliedTo < core.lastIndex()) {
+      busy = true;
+      failedMachine.recall(this::applyBatch);
+    }
   }
 
   @Override
@@ -93,7 +104,7 @@ public final class Applier implements Feature {
     core.appliedState().delay(pace.delay(core.appliedState().committedBacklog()));
     advance();
     // otherwise these get their turn at the end of the current batch
-    if (!busy && (snapshots.requested() || digests.wanted())) {
+    if (!busy && (snapshots.wanted() || digests.wanted())) {
       endBatch();
     }
   }
@@ -217,8 +228,8 @@ public final class Applier implements Feature {
       applyBatch();
       return;
     }
-    if (entries.isEmpty() && appliedTo < core.snapshots().baseIndex()) {
-      // a leader's snapshot has replaced these entries, and will be restored
+    if (entries.isEmpty() ? appliedTo < core.snapshots().baseIndex() : appliedTo >= core.applicable()) {
+      // a leader's snapshot has replaced these entries, or the state machine was stopped while they were read
       busy = false;
       return;
     }
@@ -236,7 +247,7 @@ public final class Applier implements Feature {
 
   private void applyBatch() {
     // operators decide only between two calls of this method
-    context.machine().passOver(core.appliedState().passedOver());
+    context.machine().passOver(core.appliedState().decided());
     blocked.runBegins(appliedTo + 1, batch.size() - next);
     Runnable rest = applyAtOnce();
     blocked.runEnded(appliedTo);
@@ -271,7 +282,7 @@ public final class Applier implements Feature {
       }
     }
     if (context.machines().batches()) {
-      Optional<Batch> together = context.machine().collect(batch, next, digests::dueBefore);
+      Optional<Batch> together = context.machine().collect(batch, next, batchEnds);
       if (together.isPresent()) {
         return Optional.of(applyTogether(together.get()));
       }
@@ -282,6 +293,8 @@ public final class Applier implements Feature {
     }
     if (run.type() == EntryType.NO_OP) {
       context.machine().commandCheck().opened(run.entry(index));
+    } else {
+      core.appliedState().reached(run);
     }
     reached(run, index);
     answer(run, index, Answer.EMPTY);
@@ -327,7 +340,6 @@ public final class Applier implements Feature {
   private Runnable applyTogether(Batch together) {
     Entries entries = batch.subList(next, next + together.size());
     next += entries.size();
-    List<Long> skipped = core.appliedState().passedOver();
     long last = entries.lastIndex();
     reads.applying();
     pace.batchCalled();
@@ -337,8 +349,6 @@ public final class Applier implements Feature {
     // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
     Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
     return () -> context.back(applied, done -> {
-      core.appliedState().passedOver().stream().filter(index -> index > appliedTo && index <= last
-        && !skipped.contains(index)).forEach(failedMachine::applied);
       List<Answer> answers = together.finish();
       core.appliedState().appliedTo(last);
       events.publish();
@@ -347,7 +357,7 @@ public final class Applier implements Feature {
         answer(entries.runAt(i), entries.firstIndex() + i, answers.get(i));
       }
       then.run();
-    }, cause -> failed(together.failedAt(), cause));
+    }, cause -> failed(together.firstCommand(), together.lastCommand(), cause));
   }
 
   private void finishBatch() {
@@ -378,18 +388,17 @@ public final class Applier implements Feature {
   private void await(EntryRun run, long index, Future<Answer> result) {
     inARow = 0;
     context.back(result, given -> {
-      failedMachine.applied(index);
       context.machine().settle();
       reached(run, index);
       core.appliedState().appliedTo(appliedTo);
       events.publish();
       answer(run, index, given);
       continueBatch();
-    }, cause -> failed(index, cause));
+    }, cause -> failed(index, index, cause));
   }
 
-  private void failed(long index, Throwable cause) {
-    failedMachine.begin(index, cause);
+  private void failed(long first, long last, Throwable cause) {
+    failedMachine.begin(first, last, cause);
     if (interruption.isPresent()) {
       failedMachine.refuseSnapshot();
     }
@@ -398,7 +407,7 @@ public final class Applier implements Feature {
   /** Continues after a pause. An operator may have asked to skip an entry meanwhile: the batch ends before it. */
   private void continueBatch() {
     pace.reached(appliedCommands);
-    long left = core.applicable() - appliedTo;
+    long left = Math.max(0, core.applicable() - appliedTo);
     if (batch.size() - next > left) {
       batch = batch.subList(0, next + (int) left);
     }

@@ -2,9 +2,13 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.machine.FailureRecords.Failure;
+import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
 import io.rafty.vertx.session.OutdatedException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,44 +20,76 @@ import java.util.function.Consumer;
  */
 final class FailedMachine {
 
+  /** A command whose term is older than so many of this server's cannot be skipped on its word. */
+  private static final int MOST_TERMS = 100;
+
   private final NodeContext context;
+  private final RaftCore core;
   private final AppliedState state;
+  private final FailureRecords records;
   private final long recovered;
   private final Consumer<Throwable> stopped;
-  private final List<Long> skippedAtStart;
+  private final Deque<Long> termsLed = new ArrayDeque<>();
+  private List<Failure> earlier = List.of();
+  private Optional<Failure> own = Optional.empty();
+  private long examinedTerm;
   private boolean ending;
 
   /**
    * Creates the handler while nothing has failed.
    *
-   * @param recovered the last entry in the log when the node started
-   * @param skipped   the skipped entries that the log listed then
-   * @param stopped   called with the failure when the state machine cannot answer any more
+   * @param stopped called with the failure when the state machine cannot answer any more
    */
-  FailedMachine(NodeContext context, AppliedState state, long recovered, List<Long> skipped,
-                Consumer<Throwable> stopped) {
-    this.skippedAtStart = skipped;
+  FailedMachine(NodeContext context, RaftCore core, Consumer<Throwable> stopped) {
     this.context = context;
-    this.state = state;
-    this.recovered = recovered;
+    this.core = core;
+    this.state = core.appliedState();
+    this.records = new FailureRecords(context);
+    this.recovered = core.lastIndex();
     this.stopped = stopped;
   }
 
+  /** Looks for batches that have failed before the start, so that their commands are applied one by one. */
+  void recall(Runnable then) {
+    records.latest(core.lastApplied(), recovered, found -> {
+      earlier = found;
+      then.run();
+    });
+  }
+
+  /** True if that entry must not share a batch with the one before it. */
+  boolean parts(long index) {
+    return !earlier.isEmpty()
+      && earlier.stream().anyMatch(failure -> index >= failure.first() && index <= failure.last() + 1);
+  }
+
   /**
-   * The state machine has failed at an entry. After an error such as a lack of memory, the command may not be to blame:
-   * the node stops, so that a new process can try again, but only once for each command.
+   * The state machine has failed at a call with these entries. After an error such as a lack of memory, they may not be
+   * to blame: the node stops, so that a new process can try again, but only once for each command.
    */
-  void begin(long index, Throwable failure) {
-    state.fail(context.now(), index, failure.toString());
-    if (OutdatedException.causes(failure)) {
-      state.failAt(index, "the state machine has failed at entry " + index + " (" + failure.getMessage()
-        + "): upgrade this server", Cure.UPGRADE);
+  void begin(long first, long last, Throwable cause) {
+    if (OutdatedException.causes(cause)) {
+      state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
+        + cause.getMessage() + "): upgrade this server", Cure.UPGRADE);
+    } else {
+      noteTerm();
+      own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));
+      state.fail(context.now(), first, last, cause.toString());
+      core.recordFailure(FailureRecords.added(context.machine().commandCheck().opening(), own.get()));
     }
-    if (failure instanceof VirtualMachineError && state.failedAt() > recovered) {
-      throw new NodeFailedException("the state machine has failed at entry " + state.failedAt() + " (" + failure
-        + "), perhaps because memory ran out: restart the server to try once more", failure);
+    if (cause instanceof VirtualMachineError && first > recovered) {
+      end(new NodeFailedException("the state machine has failed at " + state.failed() + " (" + cause
+        + "), perhaps because memory ran out: restart the server to try once more", cause));
     }
-    stopped.accept(failure);
+    stopped.accept(cause);
+  }
+
+  /** Stops the node, once the others and the operator have had time to learn what it has written or decided. */
+  private void end(NodeFailedException why) {
+    ending = true;
+    context.after(context.options().getMinElectionTimeout(), () -> {
+      throw why;
+    });
   }
 
   /** This server has refused a command as unreadable, but another server has decoded it. */
@@ -62,7 +98,7 @@ final class FailedMachine {
       String why = "this server needs a newer version: it could not decode entry " + index + ", which other servers"
         + " have applied. Upgrade it; if 'rafty status' then says that its state differs, replace its disk. With"
         + " StateMachine.commandCodec, a server stops before such a command, and an upgrade is all that it needs";
-      state.failAt(index, why, Cure.UPGRADE);
+      state.failAt(index, index, why, Cure.UPGRADE);
       stopped.accept(new NodeFailedException(why));
     }
   }
@@ -75,74 +111,57 @@ final class FailedMachine {
     }
   }
 
-  /** The state machine has applied an entry. Meanwhile all servers may have decided to skip it. */
-  void applied(long index) {
-    if (state.passedOver().contains(index)) {
-      throw appliedThoughSkipped(index);
-    }
-  }
-
   /** Called once a turn. An operator's decision to skip an entry may require this node to stop. */
   void settle() {
-    if (state.passedOver().isEmpty()) {
+    noteTerm();
+    if (own.isPresent() && core.isLeader() && examinedTerm != core.term()) {
+      examine(own.get(), core.term());
+    }
+    if (ending || state.decided().isEmpty()) {
       return;
     }
-    for (long skipped : state.passedOver()) {
-      if (state.failedAt() == 0 && isStored(skipped)) {
-        ending = true;
-        differs(skipped, "Its state machine has stored it, so a restart does not help");
+    state.appliedThoughSkipped().ifPresent(this::contains);
+    state.decided().stream().filter(index -> !ending && state.hasFailedAt(index) && !state.restored(index)).findFirst()
+      .ifPresent(index -> end(new NodeFailedException("entry " + index + ", at which the state machine had failed, is"
+        + " now skipped: restart the server to continue from its snapshot and log")));
+  }
+
+  private void noteTerm() {
+    if (core.isLeader() && (termsLed.isEmpty() || termsLed.getLast() != core.term())) {
+      termsLed.add(core.term());
+      if (termsLed.size() > MOST_TERMS) {
+        termsLed.remove();
       }
     }
-    if (!ending) {
-      state.appliedThoughPassedOver().ifPresent(this::leaveOut);
-    }
-    long index = state.failedAt();
-    if (!ending && index > 0 && state.passedOver().contains(index) && !state.restored(index)) {
-      ending = true;
-      // Followers and the operator must learn of the decision first.
-      context.after(context.options().getMinElectionTimeout(), () -> {
-        throw new NodeFailedException("entry " + index + ", at which the state machine had failed, is now skipped:"
-          + " restart the server to continue from its snapshot and log");
-      });
-    }
+  }
+
+  /** Finds out for the protocol whether the entry at which this leader has failed may have been acknowledged. */
+  private void examine(Failure failure, long term) {
+    examinedTerm = term;
+    records.termsInDoubt(failure, core.lastIndexBeforeTerm(), terms -> {
+      state.examined(term, terms.isEmpty() ? Optional.empty() : Optional.of(terms.first()));
+      context.wake();
+    });
   }
 
   /**
-   * True if a state on disk is certain to contain a skipped entry: it has come that far before the skip was known here.
-   * A restart would not help, and would hide it.
+   * The state contains an entry that the others skip. After a restart, the node applies its log without it, unless it
+   * is in the snapshot or in a database. Then the server needs an empty data folder. Until it gets one it goes on
+   * voting: there may be no majority without the servers that have to be replaced.
    */
-  private boolean isStored(long skipped) {
-    long furthest = context.machines().furthest();
-    return skipped == furthest || (skipped < furthest && !skippedAtStart.contains(skipped))
-      || (context.machine().outlivesRestarts() && state.appliedThoughPassedOver().equals(Optional.of(skipped)));
-  }
-
-  /**
-   * After a restart, the node applies its log without the entry, unless its snapshot contains it. In that case the
-   * server needs an empty data folder. Until it gets one it goes on voting: there may be no majority without the
-   * servers that have to be replaced.
-   */
-  private void leaveOut(long index) {
-    if (!state.restored(index)) {
-      throw appliedThoughSkipped(index);
+  private void contains(long index) {
+    String applied = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
+      + " from that of the others";
+    if (!state.restored(index) && !context.machine().outlivesRestarts()) {
+      throw new NodeFailedException(applied + ": restart the server to apply its log without that entry. If its state"
+        + " machine stores its state itself, replace its disk instead");
     }
-    if (state.failedAt() == 0) {
-      differs(index, "The entry is in its snapshot, too");
-    }
-  }
-
-  private void differs(long index, String where) {
-    String why = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
-      + " from that of the others. " + where + ": only if 'rafty status' shows that the others"
-      + " have a leader, move the data folder and any database aside and restart the server with them as its"
+    ending = true;
+    String why = applied + (state.restored(index) ? ". The entry is in its snapshot, too"
+      : ". Its state machine has stored it, so a restart does not help") + ": only if 'rafty status' shows that the"
+      + " others have a leader, move the data folder and any database aside and restart the server with them as its"
       + " peers. If several servers report this, do so one after the other";
-    state.failAt(index, why, Cure.REPLACE);
+    state.failAt(index, index, why, Cure.REPLACE);
     stopped.accept(new NodeFailedException(why));
-  }
-
-  private static NodeFailedException appliedThoughSkipped(long index) {
-    return new NodeFailedException("an operator has skipped entry " + index + ", but this server had applied it, so its"
-      + " state differs from that of the others: restart the server to apply its log without that entry. If its"
-      + " state machine stores its state itself, replace its disk instead");
   }
 }

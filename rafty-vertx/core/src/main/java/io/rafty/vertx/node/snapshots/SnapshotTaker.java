@@ -43,6 +43,9 @@ final class SnapshotTaker {
   private boolean replaces;
   private long size;
   private boolean warned;
+  /** The skipped entries that the last snapshot notes, and when it began. */
+  private List<Long> skips = List.of();
+  private long begunAt = Long.MIN_VALUE / 2;
 
   SnapshotTaker(NodeContext context, RaftCore core, Snapshots owner) {
     this.context = context;
@@ -67,6 +70,17 @@ final class SnapshotTaker {
   /** True if a request waits for a snapshot that has not begun yet. */
   boolean requested() {
     return !waiting.isEmpty();
+  }
+
+  boolean isAble() {
+    return able;
+  }
+
+  /** True if the state waits for a snapshot that notes a skipped entry. One that has failed is not repeated at once. */
+  boolean isNoteDue() {
+    List<Long> unnoted = core.appliedState().skipped().unnoted();
+    return !unnoted.isEmpty() && !busy && core.appliedState().failedAt() == 0
+      && (!skips.containsAll(unnoted) || context.now() - begunAt >= context.options().getMaxElectionTimeout());
   }
 
   /** Answers all requests with the newest snapshot, which already contains everything that they need. */
@@ -105,8 +119,10 @@ final class SnapshotTaker {
   void consider(long appliedBytes, boolean again) {
     if (!able) {
       refuse(appliedBytes);
-    } else if (!busy && (spacing.due(appliedBytes) || requested())) {
+    } else if (!busy && (spacing.due(appliedBytes) || requested() || isNoteDue())) {
       busy = true;
+      skips = core.appliedState().decided().stream().filter(index -> index > core.lastApplied()).toList();
+      begunAt = context.now();
       whole = requested() || !context.machines().syncs()
         || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty();
       replaces = again;
@@ -121,6 +137,7 @@ final class SnapshotTaker {
       context.back(source, chunks -> {
         if (chunks.isEmpty()) {
           able = false;
+          core.appliedState().skipped().notesFirst(false);
           failRequests(unable());
           end();
         } else {
@@ -134,7 +151,7 @@ final class SnapshotTaker {
   }
 
   private Future<Optional<ChunkSource>> capture() {
-    return context.machine().snapshot(core.lastApplied(), whole);
+    return context.machine().snapshot(core.lastApplied(), whole, skips, core.appliedState().commitIndex());
   }
 
   private void refuse(long appliedBytes) {
@@ -202,6 +219,7 @@ final class SnapshotTaker {
         close();
         context.ask(writer::commit, durable -> {
           stored(size, whole);
+          core.appliedState().skipped().noted(skips);
           owner.taken(meta);
           end();
           take(served).forEach(this::give);

@@ -11,6 +11,7 @@ import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -50,11 +51,26 @@ public final class Snapshots implements Feature {
     if (newest.isPresent()) {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
       taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
-      if (wholeAt == 0) {
-        // A whole snapshot needs the log to be applied as far as the databases are. To wait for the next commit could
-        // be for ever, because the follower that needs the snapshot may be needed for that commit.
-        core.appliedState().wasCommitted(context.machines().furthest());
-      }
+    }
+    recall(core.appliedState(), context.machines().furthest(), newest.isPresent() && wholeAt == 0);
+  }
+
+  /**
+   * Tells the protocol what this server's disk says is committed. A whole snapshot needs the log to be applied as far
+   * as the databases are, and beyond any entry that they have passed over. To wait for the next commit could be for
+   * ever, because the follower that needs the snapshot may be needed for that commit.
+   */
+  private void recall(AppliedState state, long furthest, boolean needsWhole) {
+    boolean notes = context.machines().syncs() && taker.isAble();
+    state.skipped().notesFirst(notes);
+    // a state on disk that cannot note a decision is taken to have obeyed all that its log has
+    state.skipped().startedWith(furthest, index -> context.machine().notedSkip(index).isPresent()
+      || (!notes && index < furthest));
+    for (long index : core.state().configuration().skipped()) {
+      context.machine().notedSkip(index).ifPresent(state::wasCommitted);
+    }
+    if (needsWhole) {
+      state.wasCommitted(furthest);
     }
   }
 
@@ -66,7 +82,10 @@ public final class Snapshots implements Feature {
     if (taker.whole()) {
       wholeAt = meta.lastIncludedIndex();
       sender.copy(core.snapshots().witnesses(meta), appliedBytes);
+    } else if (wholeAt == meta.lastIncludedIndex()) {
+      wholeAt = 0;
     }
+    context.wake();
     events.snapshotStored(meta.lastIncludedIndex(), false);
   }
 
@@ -107,8 +126,8 @@ public final class Snapshots implements Feature {
     appliedBytes = bytes;
     if (core.snapshots().possible() && core.lastApplied() > compaction.newest()) {
       taker.consider(appliedBytes, false);
-    } else if (requested() && core.snapshots().possible() && core.lastApplied() == compaction.newest()
-      && !isWhole(compaction.newest())) {
+    } else if (core.snapshots().possible() && core.lastApplied() == compaction.newest()
+      && (taker.isNoteDue() || requested() && !isWhole(compaction.newest()))) {
       taker.consider(appliedBytes, true);
     } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
       taker.giveNewest();
@@ -121,9 +140,13 @@ public final class Snapshots implements Feature {
     return taker.request();
   }
 
-  /** True if such a request waits for its snapshot to begin. */
-  public boolean requested() {
+  private boolean requested() {
     return taker.requested();
+  }
+
+  /** True if a snapshot should begin although no command is applied. */
+  public boolean wanted() {
+    return requested() || taker.isNoteDue();
   }
 
   /** The state machine has failed, so no such snapshot can be taken. */

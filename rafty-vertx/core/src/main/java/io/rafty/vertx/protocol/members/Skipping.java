@@ -1,6 +1,5 @@
 package io.rafty.vertx.protocol.members;
 
-import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.protocol.raft.AppliedState;
@@ -14,7 +13,8 @@ import java.util.Optional;
 
 /**
  * Lets an operator skip a command that the state machine cannot apply. All servers must skip it or none, so the
- * decision is made like a membership change, except that it takes effect only once it is committed.
+ * decision is made like a membership change, except that it takes effect only once it is committed. The command
+ * must have failed alone, and on every leader that could have acknowledged it.
  */
 final class Skipping {
 
@@ -49,7 +49,7 @@ final class Skipping {
 
   void begin(long call, Buffer body) {
     long index = Long.parseLong(body.toString().substring(SKIP.length()));
-    if (applied.passedOver().contains(index)) {
+    if (applied.decided().contains(index)) {
       replica.reply(new Ready.OperationReply(call, replica.configuration().toBuffer()));
       return;
     }
@@ -61,14 +61,19 @@ final class Skipping {
         + " command can be applied, and the fault is in the server that fails at it. Correct that server, and restart"
         + " it");
     }
-    if (index != applied.failedAt()) {
-      throw replica.invalid("the state machine of server '" + replica.selfId() + "', the leader, "
-        + (applied.failedAt() > 0 ? "has failed at entry " + applied.failedAt() : "has failed at no entry")
+    if (!applied.hasFailedAt(index)) {
+      throw replica.invalid("the state machine of server '" + replica.selfId() + "', the leader, has failed at "
+        + (applied.failedAt() > 0 ? applied.failed() : "no entry")
         + ", and only an entry at which the leader has failed can be skipped, not entry " + index);
     }
     if (applied.cure() == AppliedState.Cure.UPGRADE) {
       throw replica.invalid("entry " + index + " comes from a newer version, which may have acknowledged it, so it must"
         + " not be skipped: upgrade the servers, or start one that has that version");
+    }
+    if (applied.failedAt() < applied.failedUpTo()) {
+      throw replica.invalid("the state machine has failed at " + applied.failed() + ", which it got in one batch, and"
+        + " the cause may be any of them: restart the servers. They then apply these entries one by one, and name the"
+        + " one that fails");
     }
     wish = Optional.of(new Wish(call, index, replica.term(), replica.operationDeadline(), false));
   }
@@ -77,7 +82,7 @@ final class Skipping {
   void advance(Optional<Leadership> leadership) {
     wish.ifPresent(pending -> {
       boolean leads = leadership.isPresent() && replica.term() == pending.term();
-      if (applied.passedOver().contains(pending.index())) {
+      if (applied.decided().contains(pending.index())) {
         over(new Ready.OperationReply(pending.call(), replica.configuration().toBuffer()));
       } else if (!leads || replica.now() >= pending.deadline()) {
         over(pending.begun() ? new Ready.UnknownReply(pending.call(), "the decision to skip entry " + pending.index()
@@ -85,13 +90,23 @@ final class Skipping {
           : new Ready.Refusal(pending.call(), new RejectedException(Reason.CHANGE_NOT_MADE, "entry "
             + pending.index() + " was not skipped: another server may be able to apply it, or another change is in"
             + " progress. Try again", replica.leaderId())));
-      } else if (!pending.begun() && !reconfiguration.busy(leadership.get())
+      } else if (!pending.begun() && applied.isExamined() && !reconfiguration.busy(leadership.get())
         && !preference.mayBeRelieved(leadership.get())) {
-        Configuration next = replica.configuration().skipping(List.of(pending.index()));
-        wish = Optional.of(new Wish(pending.call(), pending.index(), pending.term(), pending.deadline(), true));
-        rules.change(leadership.get(), next);
+        decide(pending, leadership.get());
       }
     });
+  }
+
+  private void decide(Wish pending, Leadership leadership) {
+    if (applied.termInDoubt().isPresent()) {
+      over(new Ready.Refusal(pending.call(), replica.invalid("entry " + pending.index() + " may have been acknowledged,"
+        + " so it must not be skipped: the leader of term " + applied.termInDoubt().get() + " has not recorded that it"
+        + " failed at it. Restart the servers with a version that applies the command or, if it cannot have succeeded"
+        + " before, refuses it with a CommandFailedException")));
+    } else {
+      wish = Optional.of(new Wish(pending.call(), pending.index(), pending.term(), pending.deadline(), true));
+      rules.change(leadership, replica.configuration().skipping(List.of(pending.index())));
+    }
   }
 
   private void over(Ready.Reply reply) {

@@ -3,17 +3,15 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * What this server's state machine has applied, and whether it has failed. After a failure, nothing more is applied.
- *
- * <p>An operator can have all servers skip an entry ({@code Skipping}). The configuration lists such entries, but
- * unlike members they count only once the configuration is committed: the state machine cannot undo a command.
  */
 public final class AppliedState {
 
@@ -28,12 +26,15 @@ public final class AppliedState {
   }
 
   private final Replica replica;
-  /** The skipped entries that this state does not contain. */
-  private final List<Long> lacking = new ArrayList<>();
+  private final SkippedEntries skipped;
   private long restoredTo;
   private long restoreBegan;
   private long lastApplied;
   private long failedAt;
+  private long failedUpTo;
+  /** The term for which {@link #termInDoubt} holds. */
+  private long examinedTerm;
+  private Optional<Long> termInDoubt = Optional.empty();
   private long delay;
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
@@ -41,14 +42,14 @@ public final class AppliedState {
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
     this.replica = replica;
+    this.skipped = new SkippedEntries(replica);
     this.lastApplied = lastApplied;
     snapshot.ifPresent(this::restored);
   }
 
   /** The state was restored from a snapshot, or will be next. */
   public void restored(SnapshotMeta meta) {
-    lacking.clear();
-    lacking.addAll(meta.configuration().skipped());
+    skipped.restored(meta);
     restoredTo = meta.lastIncludedIndex();
     restoreBegan = replica.now();
   }
@@ -90,6 +91,13 @@ public final class AppliedState {
     return replica.log().lastIndex() - Math.max(lastApplied, restoredTo);
   }
 
+  /** False if it is certain that the log has no command that is not applied. */
+  public boolean hasCommandsToApply() {
+    return lastApplied < replica.log().lastIndex() && inMemory(lastApplied + 1)
+      .filter(entries -> entries.lastIndex() == replica.log().lastIndex())
+      .map(entries -> entries.stream().anyMatch(entry -> entry.type() == EntryType.COMMAND)).orElse(true);
+  }
+
   /** How many of them could be applied now. */
   public long committedBacklog() {
     return lastApplicable() - Math.max(lastApplied, restoredTo);
@@ -113,14 +121,14 @@ public final class AppliedState {
   /** Every entry up to {@code index} was applied, or skipped as decided. */
   public void appliedTo(long index) {
     Invariant.check(index > lastApplied, "entries are applied in order", index, lastApplied);
-    for (long skipped : passedOver()) {
-      if (skipped > lastApplied && skipped <= index && !restored(skipped)) {
-        lacking.add(skipped);
-      }
-    }
     lastApplied = index;
     replica.membership().applied(index);
     replica.checkInvariants();
+  }
+
+  /** A configuration is being applied. */
+  public void reached(EntryRun configuration) {
+    replica.membership().reached(configuration);
   }
 
   /** Entries to apply, from {@code index} on, if they are in memory; otherwise they must be read from the log. */
@@ -133,33 +141,26 @@ public final class AppliedState {
     if (failedAt > 0) {
       return lastApplied;
     }
-    long durablyCommitted = Math.min(replica.commitIndex(), replica.log().durableIndex());
-    List<Long> wanted = replica.configuration().skipped();
-    if (wanted.isEmpty()) {
-      return durablyCommitted;
-    }
-    List<Long> decided = passedOver();
-    return wanted.stream().filter(index -> index > lastApplied && !decided.contains(index)).findFirst()
-      .map(undecided -> Math.min(durablyCommitted, undecided - 1)).orElse(durablyCommitted);
+    return skipped.applicable(lastApplied, Math.min(replica.commitIndex(), replica.log().durableIndex()));
   }
 
-  /** True if a snapshot taken now would list all skipped entries that its state lacks, as it must. */
+  /** True if a snapshot taken now would list all skipped entries that its state lacks, and contain none of them. */
   public boolean complete() {
-    return (lacking.isEmpty() || replica.membership().at(lastApplied).skipped().containsAll(lacking))
-      && appliedThoughPassedOver().isEmpty();
+    return skipped.areListedAt(lastApplied) && appliedThoughSkipped().isEmpty();
+  }
+
+  public SkippedEntries skipped() {
+    return skipped;
   }
 
   /** The entries that all servers skip. */
-  public List<Long> passedOver() {
-    return replica.configuration().skipped().isEmpty() ? List.of()
-      : replica.membership().at(replica.commitIndex()).skipped();
+  public List<Long> decided() {
+    return skipped.decided();
   }
 
   /** An entry that all others skip, but that this server had applied before: its state differs from theirs. */
-  public Optional<Long> appliedThoughPassedOver() {
-    List<Long> skipped = passedOver();
-    return skipped.isEmpty() || replica.options().isWitness() ? Optional.empty() : skipped.stream()
-      .filter(index -> index <= lastApplied && !lacking.contains(index)).findFirst();
+  public Optional<Long> appliedThoughSkipped() {
+    return skipped.contained(lastApplied);
   }
 
   /** True if the snapshot from which the state was last restored covers that entry. */
@@ -167,18 +168,58 @@ public final class AppliedState {
     return index <= restoredTo;
   }
 
-  /** The state machine has failed at an entry: the one after the last applied one, or a later one in its batch. */
-  public void fail(long now, long index, String why) {
+  /** The state machine has failed at a call with the commands from {@code first} to {@code last}. */
+  public void fail(long now, long first, long last, String why) {
     replica.now(now);
-    failAt(index, "the state machine has failed at entry " + index + " (" + why + "): start this server with a"
-      + " version that can apply the entry or, if all servers fail at it, skip it with rafty skip", Cure.REPAIR);
+    failAt(first, last, "the state machine has failed at " + named(first, last) + " (" + why + "): " + (first == last
+      ? "start this server with a version that can apply the entry or, if all servers fail at it, skip it with rafty"
+        + " skip"
+      : "start this server with a version that can apply them or, if all servers fail there, restart them: they then"
+        + " apply these entries one by one, and name the one that fails"), Cure.REPAIR);
   }
 
-  /** The state machine cannot go on because of an entry; {@code why} tells the operator what to do. */
-  public void failAt(long index, String why, Cure how) {
+  /** The state machine cannot go on because of one of these entries; {@code why} tells the operator what to do. */
+  public void failAt(long first, long last, String why, Cure how) {
     cure = how;
-    failedAt = index;
+    failedAt = first;
+    failedUpTo = last;
     trouble = why;
+  }
+
+  /** Names the entries of a call that has failed. Only a command that has failed alone is known to be the cause. */
+  public static String named(long first, long last) {
+    return first == last ? "entry " + first : "one of the entries " + first + " to " + last;
+  }
+
+  /** Names the entries at which the state machine has failed. */
+  public String failed() {
+    return named(failedAt, failedUpTo);
+  }
+
+  /** True if the call at which the state machine has failed had that entry. */
+  public boolean hasFailedAt(long index) {
+    return failedAt > 0 && index >= failedAt && index <= failedUpTo;
+  }
+
+  /** The last entry of the call at which the state machine has failed, 0 if it has not. */
+  public long failedUpTo() {
+    return failedUpTo;
+  }
+
+  /** The log before that term was searched for a term whose leader may have acknowledged the entry that has failed. */
+  public void examined(long term, Optional<Long> inDoubt) {
+    examinedTerm = term;
+    termInDoubt = inDoubt;
+  }
+
+  /** True if {@link #termInDoubt} is known for the current term. */
+  public boolean isExamined() {
+    return examinedTerm == replica.term();
+  }
+
+  /** A term whose leader may have acknowledged the entry at which the state machine has failed. */
+  public Optional<Long> termInDoubt() {
+    return termInDoubt;
   }
 
   /** The cure for the failure, if there is one. */
@@ -186,7 +227,7 @@ public final class AppliedState {
     return cure;
   }
 
-  /** The entry at which the state machine has failed, 0 if it has not. */
+  /** The first entry of the call at which the state machine has failed, 0 if it has not. */
   public long failedAt() {
     return failedAt;
   }
@@ -200,8 +241,9 @@ public final class AppliedState {
   public RejectedException refusal() {
     boolean leads = replica.leaderId().equals(replica.selfId());
     return new RejectedException(RejectedException.Reason.STOPPED, "the state machine of server '" + replica.selfId()
-      + "' has failed at entry " + failedAt + ": " + (leads
+      + "' has failed at " + failed() + ": " + (leads
         ? cure == Cure.UPGRADE ? "it needs a newer version"
+        : failedAt < failedUpTo ? "no server can continue until this is fixed, or a restart has shown which one it is"
         : "no server can continue until this is fixed, or the entry is skipped with rafty skip" : "ask another server"),
       leads ? Member.NO_ID : replica.leaderId());
   }

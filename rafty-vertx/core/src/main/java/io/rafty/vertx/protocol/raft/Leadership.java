@@ -49,6 +49,11 @@ public final class Leadership {
     append(EntryType.NO_OP, replica.applied().opening());
   }
 
+  /** The entry with which this leader has opened its term. */
+  public long firstIndexOfTerm() {
+    return firstIndexOfTerm;
+  }
+
   boolean hasLedFor(long millis) {
     return replica.now() - began >= millis;
   }

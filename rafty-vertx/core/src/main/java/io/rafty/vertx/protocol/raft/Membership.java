@@ -24,8 +24,13 @@ public final class Membership {
     Optional<Member> voting) {
   }
 
+  private record Applied(long index, Configuration configuration) {
+  }
+
   private final String selfId;
   private final List<Placed> placed = new ArrayList<>();
+  /** The last applied configuration, if it is older than all placed ones: a recovered log reports only its last. */
+  private Optional<Applied> earlier;
   private final Map<String, String> metAt = new TreeMap<>();
   /** For each skipped entry, the first configuration that is known to list it. */
   private final TreeMap<Long, Long> skippedBy = new TreeMap<>();
@@ -39,6 +44,7 @@ public final class Membership {
    */
   Membership(String selfId, Optional<SnapshotMeta> snapshot, List<LogEntry> configurations) {
     this.selfId = selfId;
+    this.earlier = snapshot.map(meta -> new Applied(meta.configurationIndex(), meta.configuration()));
     snapshot.ifPresent(meta -> listSkipped(meta.configurationIndex(), meta.configuration()));
     // the log may report only its last two configurations: one between these and the snapshot's would then be unknown
     snapshot.filter(meta -> configurations.size() < 2 || configurations.get(0).index() <= meta.configurationIndex())
@@ -160,6 +166,11 @@ public final class Membership {
     configuration.skipped().forEach(skipped -> skippedBy.putIfAbsent(skipped, index));
   }
 
+  /** The first configuration that is known to skip an entry. */
+  long skippedBy(long index) {
+    return skippedBy.getOrDefault(index, Long.MAX_VALUE);
+  }
+
   /**
    * The commit index to tell a follower whose log will match up to {@code matching}. It ends before any entry that is
    * skipped by a later configuration: the follower would apply that entry before it learns of the decision.
@@ -187,14 +198,30 @@ public final class Membership {
     }
   }
 
-  /** True if the configuration in force at entry {@code index} is known. */
-  public boolean knownAt(long index) {
+  /** A configuration is being applied. */
+  void reached(EntryRun run) {
+    if (!isPlacedAt(run.firstIndex())) {
+      earlier = Optional.of(new Applied(run.firstIndex(), Configuration.fromBuffer(run.data(run.firstIndex()))));
+    }
+  }
+
+  private boolean isPlacedAt(long index) {
     return !placed.isEmpty() && placed.get(0).index() <= index;
+  }
+
+  private Applied appliedAt(long lastApplied) {
+    return isPlacedAt(lastApplied) ? new Applied(placed.get(0).index(), placed.get(0).configuration())
+      : earlier.filter(known -> known.index() <= lastApplied).orElse(new Applied(0, Configuration.NONE));
+  }
+
+  /** The last configuration that has been applied; {@link Configuration#NONE} before the first. */
+  public Configuration inState(long lastApplied) {
+    return appliedAt(lastApplied).configuration();
   }
 
   /** Describes a snapshot of everything that has been applied. */
   public SnapshotMeta snapshot(long lastApplied, long term) {
-    Placed inForce = placed.get(0);
+    Applied inForce = appliedAt(lastApplied);
     return new SnapshotMeta(lastApplied, term, inForce.configuration(), inForce.index());
   }
 
