@@ -167,7 +167,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     Urgency urgency = new Urgency();
     long index = core.lastIndex();
     long waiting = core.uncommittedBytes();
-    long time = clusterTime.of(core.term(), now, machine.time());
+    long time = timeForEntries(now);
     for (Gathering.Command command : commands) {
       Envelope envelope = command.envelope();
       try {
@@ -191,6 +191,14 @@ public final class Commands implements Feature, RequestTable.Performer {
       Invariant.check(last == index, "callers wait for the entries of their commands", index, last);
     }
     rejections.forEach(Runnable::run);
+  }
+
+  private long timeForEntries(long now) {
+    if (!clusterTime.leads(core.term())) {
+      clusterTime.follow(now, true, machine.commands(), machine.time());
+      clusterTime.lead(core.term(), now, core.appliedState().hasCommandsToApply());
+    }
+    return clusterTime.of(now, machine.time());
   }
 
   /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
@@ -283,6 +291,10 @@ public final class Commands implements Feature, RequestTable.Performer {
     if (gathering.size() > 0) {
       // they may have come while this turn began, or its end may have changed the role
       wakeWhenDue(context.now());
+    }
+    boolean hasLeader = !core.leaderId().isEmpty();
+    if (clusterTime.isBehind(hasLeader, machine.commands())) {
+      clusterTime.follow(context.now(), hasLeader, machine.commands(), machine.time());
     }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();
