@@ -38,7 +38,7 @@ final class ChunkLoop {
         next = chunks.next();
       }
       next.onComplete(this::arrived);
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       end.fail(e);
     }
   }
@@ -48,7 +48,7 @@ final class ChunkLoop {
       if (taken(piece)) {
         go();
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
       end.fail(e);
     }
   }

@@ -27,12 +27,13 @@ public interface Codec<T> {
    * and the node continues. But if the command comes from a newer version of the application, the server stops applying
    * until it is upgraded: see {@link StateMachine#commandCodec()}.
    *
-   * @throws CommandFailedException if the bytes are not a command
+   * @throws CommandFailedException if the bytes are not a command: {@link #decode} throws any exception, or returns
+   *     null
    */
   default T command(Buffer bytes) {
     try {
-      return decode(bytes);
-    } catch (RuntimeException e) {
+      return Objects.requireNonNull(decode(bytes), "it decodes to null");
+    } catch (Exception e) {
       throw new CommandFailedException("the command cannot be read: " + e.getMessage(), true);
     }
   }

@@ -28,6 +28,7 @@ final class TidyRules {
   private static final Pattern RELATED_SEEDS = Pattern.compile(
     "\\bnew\\s+Random\\(\\s*+(?![\\d_]*L?\\s*\\)|\\w+\\.nextLong\\(\\))"
       + "|\\bnew\\s+SplittableRandom\\([^();]*[*+^-]");
+  private static final Pattern UNCHECKED_ONLY = Pattern.compile("catch \\(RuntimeException \\| Error\\b");
   private static final Pattern LATER = Pattern.compile("TO" + "DO|FIX" + "ME");
   private static final Pattern MACHINE = Pattern.compile("/" + "(work|root|home)/|/" + "tmp\\b");
   private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s+[\\w. ]+\\.(\\w+)\\s*;");
@@ -79,6 +80,10 @@ final class TidyRules {
   static List<String> relatedSeeds(SourceFile file) {
     return found(file, file.code(), RELATED_SEEDS, "may draw what another seed draws: give the plain seed to a"
       + " SplittableRandom and split that, or use World.split");
+  }
+
+  static List<String> uncheckedOnly(SourceFile file) {
+    return found(file, file.code(), UNCHECKED_ONLY, "misses the checked exceptions that Kotlin throws: use Guard");
   }
 
   static List<String> later(SourceFile file) {

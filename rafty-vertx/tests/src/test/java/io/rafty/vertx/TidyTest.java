@@ -81,6 +81,11 @@ class TidyTest {
   }
 
   @Test
+  void theLibraryExpectsCheckedExceptionsToo() {
+    holds(file -> file.isMain() && file.isLibrary(), TidyRules::uncheckedOnly);
+  }
+
+  @Test
   void nothingIsLeftForLater() {
     holds(file -> true, TidyRules::later);
   }

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.Backup;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
@@ -46,7 +47,7 @@ final class BackupRoute {
       return;
     }
     Context connection = context.vertx().getOrCreateContext();
-    Dispatcher.on(connection, Dispatcher.guarded(node::backup), (backup, failure) -> {
+    Dispatcher.on(connection, Guard.call(node::backup), (backup, failure) -> {
       if (failure != null) {
         readers.decrementAndGet();
         Statuses.fail(context, failure, node.state());
@@ -72,7 +73,7 @@ final class BackupRoute {
   }
 
   private void next() {
-    Dispatcher.on(connection, Dispatcher.guarded(backup::next), (piece, failure) -> {
+    Dispatcher.on(connection, Guard.call(backup::next), (piece, failure) -> {
       if (over) {
         return;
       }

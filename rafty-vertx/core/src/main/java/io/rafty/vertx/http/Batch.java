@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -67,7 +68,7 @@ final class Batch {
 
   /** Sends the batch. The result never fails. */
   Future<End> send(HttpClient client, RequestOptions post) {
-    Dispatcher.guarded(() -> client.request(post))
+    Guard.call(() -> client.request(post))
       .onComplete(this::write, failure -> end("not connected: " + failure.getMessage()));
     return end.future();
   }

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -117,11 +118,7 @@ public final class Bodies {
 
   /** Vert.x does not handle exceptions that are thrown after the body has arrived, so they are answered here. */
   private void hand(Buffer whole) {
-    try {
-      then.handle(whole);
-    } catch (RuntimeException e) {
-      Statuses.fail(context, e);
-    }
+    Guard.pass(then::handle, whole).ifPresent(thrown -> Statuses.fail(context, thrown));
   }
 
   private static long announced(HttpServerRequest request) {

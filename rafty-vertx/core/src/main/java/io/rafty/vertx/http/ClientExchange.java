@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -128,7 +129,7 @@ final class ClientExchange {
 
   void connect(HttpClient client) {
     // a closed client throws an exception
-    Dispatcher.guarded(() -> client.request(post)).onComplete((connected, failure) -> {
+    Guard.call(() -> client.request(post)).onComplete((connected, failure) -> {
       if (failure != null) {
         // for TLS, only the cause says what is wrong
         String why = failure instanceof SSLException ? ": " + failure.getCause() : "";

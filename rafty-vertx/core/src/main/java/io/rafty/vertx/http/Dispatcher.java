@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -10,7 +11,6 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Passes requests of other servers to the node, except malformed ones. It remembers the exchange that the leader uses,
@@ -78,16 +78,7 @@ final class Dispatcher implements Receiver {
   }
 
   private <Q, A> Future<A> perform(RaftCall<Q, A> call, Q request) {
-    return guarded(() -> call.method().apply(node, request));
-  }
-
-  /** Turns an exception into a failed Future, so that it cannot end the connection. */
-  static <T> Future<T> guarded(Supplier<Future<T>> call) {
-    try {
-      return call.get();
-    } catch (RuntimeException e) {
-      return Future.failedFuture(e);
-    }
+    return Guard.call(() -> call.method().apply(node, request));
   }
 
   /** Passes the result of a call, which may complete on any thread, to the context of a connection. */

@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -49,7 +50,7 @@ public final class GroupRouter {
     @Override
     public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
       return Future.future(answer -> context.runOnContext(
-        hop -> Dispatcher.guarded(() -> dispatcher.perform(call, message, exchange)).onComplete(answer)));
+        hop -> Guard.call(() -> dispatcher.perform(call, message, exchange)).onComplete(answer)));
     }
 
     /** Called after all messages that came over this exchange. */

@@ -3,6 +3,7 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.internal.RepeatedField;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -74,7 +75,7 @@ final class OperatorRoutes {
 
   /** Reports a body that cannot be read as malformed, before any method of the node is called. */
   private void answer(RoutingContext context, Supplier<Future<Buffer>> operation) {
-    answer.accept(context, Dispatcher.guarded(() -> {
+    answer.accept(context, Guard.call(() -> {
       try {
         return operation.get();
       } catch (IllegalArgumentException e) {

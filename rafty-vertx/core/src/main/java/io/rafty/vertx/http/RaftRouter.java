@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -150,7 +151,7 @@ public final class RaftRouter {
     Promise<Buffer> fresh = Promise.promise();
     Future<Buffer> shared = survey.updateAndGet(last -> last.isComplete() ? fresh.future() : last);
     if (shared == fresh.future()) {
-      Dispatcher.guarded(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer())).onComplete(fresh);
+      Guard.call(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer())).onComplete(fresh);
     }
     return shared;
   }
@@ -186,7 +187,7 @@ public final class RaftRouter {
     } else {
       String contentType = isJson(context) ? JSON : BYTES;
       Bodies.read(context, limits.command(),
-        body -> answer(context, contentType, Dispatcher.guarded(() -> request(context, body)),
+        body -> answer(context, contentType, Guard.call(() -> request(context, body)),
           result -> Bodies.answerCommand(context, result)));
     }
   }
@@ -216,7 +217,7 @@ public final class RaftRouter {
   }
 
   private void query(RoutingContext context, Buffer query) {
-    Future<Buffer> answer = Dispatcher.guarded(
+    Future<Buffer> answer = Guard.call(
       () -> ReadLevel.of(context.request(), MachineName.of(context, node)).apply(query));
     answer(context, isJson(context) ? JSON : BYTES, answer, body -> Bodies.answer(context, body));
   }

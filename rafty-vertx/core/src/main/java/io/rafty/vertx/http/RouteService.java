@@ -3,6 +3,7 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
@@ -104,7 +105,7 @@ final class RouteService implements ServerExchange.Service {
       exchange.answer(id, size, MessageKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
     } else if (bodies.add(size)) {
       queries.ifPresent(AtomicInteger::incrementAndGet);
-      Dispatcher.on(exchange.context(), Dispatcher.guarded(() -> route.apply(request)), (result, failure) -> {
+      Dispatcher.on(exchange.context(), Guard.call(() -> route.apply(request)), (result, failure) -> {
         bodies.remove(size);
         queries.ifPresent(AtomicInteger::decrementAndGet);
         exchange.answer(id, size, MessageKind.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),

@@ -254,7 +254,7 @@ final class JournaledLog implements Log {
       }
       try {
         work.get().onComplete(this);
-      } catch (RuntimeException | Error e) {
+      } catch (Throwable e) {
         complete(null, e);
       }
     }

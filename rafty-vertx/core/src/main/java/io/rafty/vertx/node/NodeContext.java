@@ -2,13 +2,14 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.guard.OpenCalls;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeContext {
 
+  private static final int OVERDUE_IN_ELECTIONS = 10;
+
   private final Env env;
   private final RaftOptions options;
   private final Log log;
@@ -26,6 +29,8 @@ public final class NodeContext {
   private final SessionMachine machine;
   private final LogLines lines;
   private final Consumer<Throwable> broken;
+  private final OpenCalls openCalls = new OpenCalls();
+  private String overdue = "";
   private Runnable turn = () -> { };
   private boolean turnPending;
   private boolean closed;
@@ -112,34 +117,46 @@ public final class NodeContext {
     return env.schedule(delayMillis, () -> run(task));
   }
 
-  /** Calls code of the application. An exception, or null instead of a Future, becomes a failed Future. */
-  public static <T> Future<T> safely(Supplier<Future<T>> question) {
-    try {
-      return Objects.requireNonNull(question.get(), "null was returned instead of a Future");
-    } catch (RuntimeException | Error e) {
-      return Future.failedFuture(e);
-    }
-  }
-
-  /** Calls code of the application on which nothing depends, and ignores its exceptions. */
-  public static void quietly(Runnable call) {
-    try {
-      call.run();
-    } catch (RuntimeException | Error e) {
-      // a hint, or the tidying up of a node that stops
-    }
-  }
-
-  /** Calls code of the application, and handles the answer on the node's thread. */
+  /** Calls code of the application that has a timeout of its own, and handles the answer on the node's thread. */
   public <T> void ask(Supplier<Future<T>> question, Consumer<T> success, Consumer<Throwable> failure) {
-    back(safely(question), success, failure);
+    back(Guard.call(question), success, failure);
+  }
+
+  /** The same for a method for which the node must wait, however long it takes. */
+  public <T> void ask(String method, Supplier<Future<T>> question, Consumer<T> success, Consumer<Throwable> failure) {
+    back(watch(method, Guard.call(question)), success, failure);
   }
 
   /** Calls code that the node cannot do without: a failure stops the node, with {@code failure} as the reason. */
-  public <T> void demand(Supplier<Future<T>> question, Consumer<T> success, String failure) {
-    ask(question, success, cause -> {
+  public <T> void demand(String method, Supplier<Future<T>> question, Consumer<T> success, String failure) {
+    ask(method, question, success, cause -> {
       throw new NodeFailedException(failure + ": " + cause.getMessage(), cause);
     });
+  }
+
+  /** Notes that the node waits for the answer of a method, which is named if that is overdue. */
+  public <T> Future<T> watch(String method, Future<T> answer) {
+    if (!answer.isComplete()) {
+      openCalls.add(method, answer, env.now());
+    }
+    return answer;
+  }
+
+  /** The milliseconds after which a call of the application's code is overdue. */
+  public long callTimeout() {
+    return OVERDUE_IN_ELECTIONS * options.getMaxElectionTimeout();
+  }
+
+  /** Names the oldest call that is overdue, and logs it once; empty if there is none. */
+  public String overdue(long now) {
+    String found = openCalls.openSince(now - callTimeout()).map(method -> "the Future of " + method + " has not"
+      + " completed for more than " + callTimeout() + " ms, and this server waits for it: if it never completes, correct"
+      + " that code, and restart the server").orElse("");
+    if (!found.isEmpty() && !found.equals(overdue)) {
+      lines.advise(found);
+    }
+    overdue = found;
+    return found;
   }
 
   /** Handles an answer on the node's thread. */
@@ -164,7 +181,7 @@ public final class NodeContext {
     }
     try {
       task.run();
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       broken.accept(e);
     }
   }
@@ -197,7 +214,7 @@ public final class NodeContext {
         if (!closed) {
           handler.complete(result, failure);
         }
-      } catch (RuntimeException | Error e) {
+      } catch (Throwable e) {
         broken.accept(e);
       }
     }

@@ -10,6 +10,7 @@ import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.entries.EntryWriter;
 import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.AsyncResult;
@@ -272,11 +273,7 @@ public final class SessionMachine implements StateMachine {
 
   /** Whether a command for the state machine {@code name} is urgent. One that cannot be read must not stop the node. */
   public boolean isUrgent(String name, Buffer command) {
-    try {
-      return machines.named(name).isUrgent(command);
-    } catch (RuntimeException e) {
-      return false;
-    }
+    return Guard.value(() -> machines.named(name).isUrgent(command), false);
   }
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */

@@ -5,10 +5,13 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** One state machine of a node, and how far it has come. */
 final class Slot {
@@ -16,6 +19,7 @@ final class Slot {
   private final String name;
   private final StateMachine machine;
   private final Optional<Codec<?>> codec;
+  private final Consumer<Buffer> decode;
   private final boolean borrows;
   /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
   private long startedWith;
@@ -29,7 +33,8 @@ final class Slot {
   Slot(String name, StateMachine machine) {
     this.name = name;
     this.machine = machine;
-    this.codec = machine.commandCodec();
+    this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
+    this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
     this.borrows = machine.borrowsCommands();
   }
 
@@ -70,17 +75,9 @@ final class Slot {
 
   /** Why the codec cannot decode a command; empty if it can, or if there is none. */
   Optional<CommandFailedException> check(Buffer command) {
-    try {
-      if (codec.isPresent()) {
-        codec.get().command(command);
-      }
-      return Optional.empty();
-    } catch (CommandFailedException e) {
-      return Optional.of(e);
-    } catch (RuntimeException | Error e) {
-      // a codec may allocate by a length in the input, and the command would go on to the next leader
-      return Optional.of(new CommandFailedException("the command cannot be read: " + e));
-    }
+    // errors too: a codec may allocate by a length in the input, and the command would go on to the next leader
+    return Guard.pass(decode, command).map(thrown -> thrown instanceof CommandFailedException refusal ? refusal
+      : new CommandFailedException("the command cannot be read: " + thrown));
   }
 
   /**

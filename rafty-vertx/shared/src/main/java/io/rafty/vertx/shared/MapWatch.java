@@ -1,11 +1,13 @@
 package io.rafty.vertx.shared;
 
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import java.util.Optional;
 
 /** Polls this server for changes, and passes them to a handler. */
 final class MapWatch implements Watch {
@@ -97,10 +99,9 @@ final class MapWatch implements Watch {
       if (change.revision() <= revision) {
         continue;
       }
-      try {
-        handler.handle(change);
-      } catch (RuntimeException | Error e) {
-        end(e);
+      Optional<Throwable> thrown = Guard.pass(handler::handle, change);
+      if (thrown.isPresent()) {
+        end(thrown.get());
         return;
       }
       revision = change.revision();

@@ -75,7 +75,7 @@ final class Pace {
           return;
         }
       }
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       done.fail(e);
       return;
     }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.shared;
 
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -53,10 +54,9 @@ final class ServiceWatch implements Watch {
       return;
     }
     TreeMap<String, JsonObject> entries = new TreeMap<>(state.entries());
-    try {
-      handler.handle(entries);
-    } catch (RuntimeException | Error e) {
-      ended.tryFail(e);
+    Optional<Throwable> thrown = Guard.pass(handler::handle, entries);
+    if (thrown.isPresent()) {
+      ended.tryFail(thrown.get());
       return;
     }
     Watch changes = map.watch(prefix, state.revision(), change -> {

@@ -4,6 +4,7 @@ import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.SharedReply.Status;
@@ -117,11 +118,7 @@ final class StateAccess {
     if (closed) {
       return Future.failedFuture(closedFailure());
     }
-    try {
-      return work.get();
-    } catch (RuntimeException | Error e) {
-      return Future.failedFuture(e);
-    }
+    return Guard.call(work);
   }
 
   /** Runs a task on the same context after a delay, unless this was closed by then. */

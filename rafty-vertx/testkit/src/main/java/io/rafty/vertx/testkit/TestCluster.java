@@ -56,7 +56,7 @@ public final class TestCluster implements AutoCloseable {
       "To replay it, run the test again with TestOptions.setSeed(" + options.getSeed() + "); the default is 1.");
     try {
       simulation.start();
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       simulation.close();
       throw e;
     }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
 final class Layers {
 
-  private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* "
+  private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
     + ".options.(FixedLimits|Hosts) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
@@ -38,6 +38,7 @@ final class Layers {
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),
+    new Row(".guard.*", "java.util.. io.vertx.core.Future"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),

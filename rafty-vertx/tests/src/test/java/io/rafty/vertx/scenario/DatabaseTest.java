@@ -120,10 +120,19 @@ class DatabaseTest {
   }
 
   @Test
-  void aBugInABatchIsReportedForItsCommandWhichCanBeSkipped() {
+  void aRestartFindsTheCommandThatFailsABatchWhichCanThenBeSkipped() {
     long before = tallies.add(1);
     List.of(1, 666, 1).forEach(tallies::send);
     cluster.run(5_000);
+    assertEquals("Stopped: the state machine has failed at one of the entries " + (before + 1) + " to " + (before + 3),
+      tallies.status().headline());
+    Future<?> guess = tallies.leader().node().skip(before + 1);
+    cluster.runUntil("an answer", 5_000, guess::isComplete);
+    assertTrue(guess.cause().getMessage().contains("restart the servers"), guess::toString);
+
+    List.of("a", "b", "c").forEach(id -> cluster.server(id).kill());
+    List.of("a", "b", "c").forEach(id -> cluster.server(id).start());
+    cluster.run(8_000);
     assertEquals("Stopped: the state machine has failed at entry " + (before + 2), tallies.status().headline());
 
     cluster.await(tallies.leader().node().skip(before + 2));

@@ -256,17 +256,64 @@ class PoisonTest {
     assertEquals("a b", read(leader()));
   }
 
-  /** It was cut off when the others decided, and had answered from a state that they will never have. */
+  /** Lets these followers apply the command, and cuts them off before they could lead and acknowledge it. */
+  private void appliedOnlyBy(List<SimServer> healthy) {
+    long index = leader().state().lastIndex() + 1;
+    cluster.request(leader().id(), POISON);
+    cluster.runUntil("they have applied it", 1_000,
+      () -> healthy.stream().allMatch(server -> server.state().lastApplied() >= index));
+    healthy.forEach(server -> cluster.isolate(server.id()));
+  }
+
+  private void assertNotSkipped(long index) {
+    RejectedException refusal = assertInstanceOf(RejectedException.class, failure(leader().node().skip(index)));
+    assertTrue(refusal.getMessage().contains("may have been acknowledged"), refusal::getMessage);
+  }
+
   @Test
-  void aServerThatHadAppliedTheSkippedCommandRestartsWithoutIt() {
+  void aCommandThatAnAbsentLeaderMayHaveAcknowledgedIsNotSkipped() {
     start();
     SimServer healthy = healthyFollower(TOLERATES);
     assertEquals("3", cluster.await(leader().node().request(Buffer.buffer(POISON))).toString());
     assertEquals(healthy, leader());
     cluster.run(1_000);
-    cluster.isolate(healthy.id());
-    cluster.runUntil("another leader", 20_000, () -> leader() != healthy);
-    cluster.run(5_000);
+    healthy.kill();
+    cluster.run(10_000);
+    assertNotSkipped(failedAt(leader()));
+  }
+
+  @Test
+  void norIsOneThatFailsOnlyWhenAWorseVersionReplaysTheLog() {
+    cluster.machines(TOLERATES);
+    start();
+    write(POISON);
+    cluster.machines(FAILS);
+    restartAll();
+    cluster.run(10_000);
+    assertNotSkipped(failedAt(leader()));
+
+    cluster.machines(TOLERATES);
+    restartAll();
+    assertEquals("a b poison", read(leader()));
+  }
+
+  @Test
+  void aCommandThatWasNeverAcknowledgedIsSkippedAfterRestartsToo() {
+    start();
+    allFail();
+    restartAll();
+    cluster.run(10_000);
+    skip();
+    supervise(5_000);
+    assertEquals("a b", read(leader()));
+  }
+
+  /** It was cut off when the others decided. */
+  @Test
+  void aServerThatHadAppliedTheSkippedCommandRestartsWithoutIt() {
+    start();
+    appliedOnlyBy(List.of(healthyFollower(TOLERATES)));
+    cluster.run(10_000);
     skip();
     cluster.run(3_000);
     cluster.heal();
@@ -297,6 +344,7 @@ class PoisonTest {
   /** Only an empty disk repairs them, and until they get one their votes may be needed. */
   @Test
   void serversWithTheSkippedCommandInASnapshotVoteUntilTheyAreWiped() {
+    cluster.limits(options -> options.setSnapshots(new SnapshotOptions().setLogBytes(1)));
     cluster.start("1", "2", "3", "4", "5");
     write("a");
     List<SimServer> healthy = List.of(cluster.server("1"), cluster.server("2"));
@@ -307,10 +355,8 @@ class PoisonTest {
       cluster.run(3_000);
     }
     cluster.machines(FAILS);
-    cluster.await(leader().node().request(Buffer.buffer(POISON)));
-    healthy.forEach(server -> cluster.await(server.node().snapshot()));
-    cluster.partition(List.of("1", "2"), List.of("3", "4", "5"));
-    cluster.runUntil("another leader", 20_000, () -> !healthy.contains(leader()));
+    cluster.await(leader().node().transferLeadership("3"));
+    appliedOnlyBy(healthy);
     cluster.run(10_000);
     skip();
     supervise(5_000);

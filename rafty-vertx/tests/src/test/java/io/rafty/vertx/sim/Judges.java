@@ -219,7 +219,9 @@ public final class Judges {
 
   void nodeFailed(SimServer server, Throwable cause) {
     tell(server, Kind.NOTE, "has stopped itself: " + cause.getMessage());
-    observe(server, () -> observers.failed(server, cause));
+    if (!cluster.plant().excuses(server)) {
+      observe(server, () -> observers.failed(server, cause));
+    }
   }
 
   /** The first violation, if there is one. */

@@ -44,6 +44,11 @@ public interface Plant {
     return node;
   }
 
+  /** True if the node of a server may stop itself because of what was planted. */
+  default boolean excuses(SimServer server) {
+    return false;
+  }
+
   /** Replaces a request in flight. */
   default <T> T request(String from, String to, T message) {
     return message;

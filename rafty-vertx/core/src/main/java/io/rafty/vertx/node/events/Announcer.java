@@ -4,12 +4,14 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Publishes the node's state and events, from its creation to its end. The state is readable from any thread. */
 public final class Announcer {
@@ -47,13 +49,9 @@ public final class Announcer {
   }
 
   private <T> Handler<T> harmless(Handler<T> handler) {
-    return news -> {
-      try {
-        handler.handle(news);
-      } catch (RuntimeException | Error e) {
-        trouble.accept("a handler of the application threw an exception", e);
-      }
-    };
+    Consumer<T> listener = handler::handle;
+    return news -> Guard.pass(listener, news)
+      .ifPresent(thrown -> trouble.accept("a handler of the application threw an exception", thrown));
   }
 
   void publish(NodeState state) {

@@ -59,6 +59,7 @@ public final class Events implements Feature {
   private long isolatedFrom = Long.MAX_VALUE;
   private String snapshotTrouble = "";
   private String reportedTrouble = "";
+  private String overdue = "";
 
   /** {@code causes} tells why the last attempts to reach other servers have failed. */
   public Events(NodeContext context, RaftCore core, Announcer announcer, Supplier<Stream<String>> causes) {
@@ -91,7 +92,8 @@ public final class Events implements Feature {
 
   /** The protocol knows what a node waits for, but not why the last attempts have failed. */
   private NodeState explained(NodeState state) {
-    String note = state.note().isEmpty() ? snapshotTrouble : state.leaderId().isPresent() ? state.note()
+    String note = state.note().isEmpty() ? overdue.isEmpty() ? snapshotTrouble : overdue
+      : state.leaderId().isPresent() ? state.note()
       : Stream.concat(Stream.of(state.note()), causes.get()).filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
     return note.equals(state.note()) ? state : new NodeState(state.id(), state.role(), state.term(), state.votedFor(),
@@ -122,6 +124,7 @@ public final class Events implements Feature {
 
   @Override
   public void tick(long now) {
+    overdue = context.overdue(now);
     if (stalled != core.diskStalled()) {
       stalled = !stalled;
       report(new DiskStalled(id, stalled));

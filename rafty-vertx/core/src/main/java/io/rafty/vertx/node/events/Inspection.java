@@ -8,6 +8,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.node.Env;
@@ -137,9 +138,9 @@ public final class Inspection {
     Promise<JsonObject> promise = env.promise();
     boolean measuring = snapshots.isComplete();
     if (measuring) {
-      snapshots = NodeContext.safely(context.store()::usage).otherwise(Optional.empty());
+      snapshots = Guard.call(context.store()::usage).otherwise(Optional.empty());
     }
-    Future<Optional<DiskUsage>> log = NodeContext.safely(context.log()::usage);
+    Future<Optional<DiskUsage>> log = Guard.call(context.log()::usage);
     Future<JsonArray> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {
@@ -194,7 +195,7 @@ public final class Inspection {
 
   /** Reads entries without a gap up to the last one: a shorter list would look like the end of the log. */
   private Future<List<LogEntry>> last(long last, int count) {
-    return NodeContext.safely(() -> context.log().read(Math.max(1, last + 1 - count), count, MAX_ENTRY_BYTES))
+    return Guard.call(() -> context.log().read(Math.max(1, last + 1 - count), count, MAX_ENTRY_BYTES))
       .compose(entries -> count == 1 || !entries.isEmpty() && entries.get(entries.size() - 1).index() == last
         ? Future.succeededFuture(entries) : last(last, count / 2));
   }
@@ -216,7 +217,7 @@ public final class Inspection {
     Promise<JsonObject> promise = env.promise();
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
       () -> promise.tryFail(silent(member, "no answer in time")));
-    NodeContext.safely(() -> peers.apply(member.address())
+    Guard.call(() -> peers.apply(member.address())
         .command(new CommandRequest(clusterId, CommandRequest.Kind.INSPECT, question, 0)))
       .compose(CommandResponse::toFuture)
       .map(JsonObject::new)

@@ -4,6 +4,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.spi.LogEntry;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -129,11 +131,10 @@ public final class Instrumentation {
 
   /** An exception in the measurements must not affect the node: it switches them off. */
   private void tell(Consumer<RaftMeasurements> what) {
-    try {
-      what.accept(measurements);
-    } catch (RuntimeException e) {
+    Optional<Throwable> thrown = Guard.pass(what, measurements);
+    if (thrown.isPresent()) {
       measurements = RaftMeasurements.NONE;
-      lines.trouble("measurements are switched off: the RaftMeasurements object threw an exception", e);
+      lines.trouble("measurements are switched off: the RaftMeasurements object threw an exception", thrown.get());
     }
   }
 }

@@ -13,6 +13,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
@@ -37,9 +38,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -207,8 +210,22 @@ public final class LocalNode implements RaftNode {
 
   private Future<Void> release() {
     home.cancel();
-    released = Future.join(NodeContext.safely(context.log()::close), NodeContext.safely(context.store()::close),
-      peerCache.close(), life.close()).<Void>mapEmpty().otherwiseEmpty();
+    Promise<Void> over = Promise.promise();
+    Map<String, Future<?>> closing = new TreeMap<>(Map.of("Log.close()", Guard.call(context.log()::close),
+      "SnapshotStore.close()", Guard.call(context.store()::close), "Peer.close()", peerCache.close(),
+      "close() of the state machine, or a call before it", life.close()));
+    Future.join(List.copyOf(closing.values())).onComplete(all -> over.tryComplete());
+    if (!over.future().isComplete()) {
+      // a process that does not end is not restarted
+      Env.Timer timeout = Guard.value(() -> env.schedule(context.callTimeout(), () -> {
+        closing.values().removeIf(Future::isComplete);
+        lines.advise("the node ends, although " + String.join(" and ", closing.keySet()) + " has not completed within "
+          + context.callTimeout() + " ms");
+        over.tryComplete();
+      }), () -> { });
+      over.future().onComplete(done -> timeout.cancel());
+    }
+    released = over.future();
     return released;
   }
 
@@ -362,7 +379,7 @@ public final class LocalNode implements RaftNode {
   private <T> Future<T> whileRunning(Function<NodeLoop, Future<T>> work) {
     try {
       return lifecycle == Lifecycle.RUNNING ? work.apply(loop.orElseThrow()) : Future.failedFuture(notRunning());
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       return failed(e);
     }
   }
@@ -400,7 +417,7 @@ public final class LocalNode implements RaftNode {
       work.begin(loop.orElseThrow(), now, observed);
     } catch (RejectedException e) {
       observed.fail(e);
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       fail(e);
       caller.fail(e);
     }
@@ -429,7 +446,7 @@ public final class LocalNode implements RaftNode {
   private <T> Future<T> guarded(Supplier<Future<T>> work) {
     try {
       return work.get();
-    } catch (RuntimeException | Error e) {
+    } catch (Throwable e) {
       return failed(e);
     }
   }

@@ -5,6 +5,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.JoinRequest;
@@ -158,7 +159,7 @@ final class NodeLoop {
   private void write(Ready.Write write) {
     Log log = context.log();
     long began = instrumentation.begin();
-    Future<Void> written = NodeContext.safely(() -> write.reset().isEmpty()
+    Future<Void> written = Guard.call(() -> write.reset().isEmpty()
       ? log.append(write.hardState(), write.entries())
       : log.compact(write.reset().get().lastIncludedIndex(), write.reset().get().lastIncludedTerm())
         .compose(replaced -> log.append(write.hardState(), write.entries())));
@@ -178,7 +179,7 @@ final class NodeLoop {
 
   private void fetch(Ready.Fetch fetch) {
     RaftOptions options = context.options();
-    context.demand(() -> context.log().read(fetch.fromIndex(), options.getMaxEntriesPerAppend(),
+    context.demand("Log.read()", () -> context.log().read(fetch.fromIndex(), options.getMaxEntriesPerAppend(),
       options.getMaxBytesPerAppend()), entries -> {
         core.fetched(env.now(), fetch, entries);
         context.wake();

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.input.internal.InvisibleText;
 import io.rafty.vertx.input.internal.WrittenPath;
@@ -45,11 +46,25 @@ final class Start {
   }
 
   void run(Consumer<Beginning> success, Consumer<Throwable> failure) {
-    Future<Beginning> steps = openLog().compose(recovered -> step(context.store()::open).compose(snapshot -> {
-      checkTogether(recovered, snapshot);
-      return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
-    }));
+    Future<Beginning> steps = openLog().compose(recovered -> step("SnapshotStore.open()", context.store()::open)
+      .compose(snapshot -> {
+        checkTogether(recovered, snapshot);
+        return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
+      }));
+    tellIfOverdue(steps);
     context.back(steps, success, failure);
+  }
+
+  private void tellIfOverdue(Future<?> steps) {
+    Env.Timer timer = context.after(context.callTimeout(), () -> {
+      context.overdue(context.now());
+      tellIfOverdue(steps);
+    });
+    steps.onComplete(over -> timer.cancel());
+  }
+
+  private <T> Future<T> step(String method, Supplier<Future<T>> work) {
+    return step(() -> context.watch(method, Guard.call(work)));
   }
 
   /** What follows a step runs on the node's thread, and not at all if the node has stopped meanwhile. */
@@ -58,7 +73,7 @@ final class Start {
   }
 
   private Future<RecoveredLog> openLog() {
-    return step(() -> {
+    return step("Log.open()", () -> {
       provider.check(context.options().getAddress());
       return context.log().open();
     }).compose(this::ifOwn,
@@ -138,7 +153,7 @@ final class Start {
     RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
       : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
-    return step(context.machine()::lastApplied).compose(lastApplied -> {
+    return step("open() or lastApplied() of the state machine", context.machine()::lastApplied).compose(lastApplied -> {
       if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
         throw new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
           + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together. Put back"
@@ -146,6 +161,6 @@ final class Start {
       }
       return snapshot.isEmpty() ? Future.succeededFuture(0L)
         : Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
-    }).compose(index -> step(replaceLog).map(new Beginning(recovered, snapshot, index)));
+    }).compose(index -> step("Log.compact()", replaceLog).map(new Beginning(recovered, snapshot, index)));
   }
 }

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.machine;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.Pace;
@@ -44,6 +45,8 @@ public final class Applier implements Feature {
   /** After so many bytes of results, the event loop gets a turn to send them: until then they are in memory. */
   private static final int RESULT_BYTES = 1 << 20;
 
+  private static final String APPLY = "apply() of the state machine";
+
   private final NodeContext context;
   private final RaftCore core;
   private final Proposals proposals;
@@ -56,6 +59,7 @@ public final class Applier implements Feature {
   private final BlockedApply blocked;
   private final Pace pace;
   private final SessionMachine.Boundary batchEnds;
+  private final Guard.ForEntry<EntryRun, Answer> applyOne;
   private Optional<Runnable> interruption = Optional.empty();
   private Entries batch = Entries.NONE;
   private int next;
@@ -85,6 +89,7 @@ public final class Applier implements Feature {
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots, commands);
     this.blocked = new BlockedApply(context);
     this.appliedTo = core.lastApplied();
+    this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
     context.machine().onPassedOver(core.appliedState().skipped()::passedOver);
   }
@@ -172,6 +177,8 @@ public final class Applier implements Feature {
       return false;
     }
     busy = true;
+    // commands wait as they do behind a slow one, so another server may have to lead
+    pace.begin();
     context.back(work, (done, failed) -> applyBatch());
     return true;
   }
@@ -218,7 +225,7 @@ public final class Applier implements Feature {
       loaded(entries.get());
     } else {
       RaftOptions options = context.options();
-      context.demand(() -> context.log().read(appliedTo + 1, options.getMaxEntriesPerAppend(),
+      context.demand("Log.read()", () -> context.log().read(appliedTo + 1, options.getMaxEntriesPerAppend(),
         options.getMaxBytesPerAppend()), this::loaded, "the log cannot be read");
     }
   }
@@ -304,16 +311,10 @@ public final class Applier implements Feature {
   private Optional<Runnable> applyCommand(EntryRun run, long index) {
     reads.applying();
     blocked.callBegins();
-    Future<Answer> result;
-    try {
-      result = context.machine().apply(run, index);
-    } catch (RuntimeException | Error e) {
-      result = Future.failedFuture(e);
-    }
+    Future<Answer> result = Guard.call(applyOne, run, index);
     blocked.callEnded(index, index);
     if (!result.succeeded()) {
-      Future<Answer> later = result;
-      return Optional.of(() -> await(run, index, later));
+      return Optional.of(() -> await(run, index, result));
     }
     context.machine().settle();
     reached(run, index);
@@ -344,7 +345,7 @@ public final class Applier implements Feature {
     reads.applying();
     pace.batchCalled();
     blocked.callBegins();
-    Future<Void> applied = NodeContext.safely(together::apply);
+    Future<Void> applied = context.watch(APPLY, Guard.call(together::apply));
     blocked.callEnded(entries.firstIndex(), last);
     // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
     Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
@@ -387,7 +388,7 @@ public final class Applier implements Feature {
 
   private void await(EntryRun run, long index, Future<Answer> result) {
     inARow = 0;
-    context.back(result, given -> {
+    context.back(context.watch(APPLY, result), given -> {
       context.machine().settle();
       reached(run, index);
       core.appliedState().appliedTo(appliedTo);

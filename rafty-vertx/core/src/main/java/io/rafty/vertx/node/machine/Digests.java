@@ -2,6 +2,7 @@ package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.divergence.Fingerprint.DigestKey;
 import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
@@ -94,7 +95,8 @@ final class Digests {
   private Future<Void> take(long index) {
     long began = context.now();
     Map<String, Future<OptionalLong>> asked = new LinkedHashMap<>();
-    names.forEach(name -> asked.put(name, NodeContext.safely(machines.named(name)::stateDigest)));
+    names.forEach(name -> asked.put(name,
+      context.watch("stateDigest() of the state machine", Guard.call(machines.named(name)::stateDigest))));
     Promise<Void> taken = context.env().promise();
     Runnable end = () -> {
       lastIndex = index;

@@ -94,10 +94,10 @@ final class FailureRecords {
       return;
     }
     RaftOptions options = context.options();
-    context.demand(() -> context.log().read(from, (int) Math.min(to - from + 1, options.getMaxEntriesPerAppend()),
-      options.getMaxBytesPerAppend()), entries -> {
-        entries.forEach(each);
-        context.later(entries.isEmpty() ? then : () -> read(from + entries.size(), to, each, then));
-      }, "the log cannot be read");
+    int count = (int) Math.min(to - from + 1, options.getMaxEntriesPerAppend());
+    context.demand("Log.read()", () -> context.log().read(from, count, options.getMaxBytesPerAppend()), entries -> {
+      entries.forEach(each);
+      context.later(entries.isEmpty() ? then : () -> read(from + entries.size(), to, each, then));
+    }, "the log cannot be read");
   }
 }

@@ -4,8 +4,8 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.NodeContext;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -40,7 +40,7 @@ final class GuardedMachine implements DiskStateMachine {
     if (closing.isPresent()) {
       return Future.failedFuture(new IllegalStateException("the node has stopped"));
     }
-    return track(NodeContext.safely(call));
+    return track(Guard.call(call));
   }
 
   private <T> Future<T> track(Future<T> call) {
@@ -54,7 +54,7 @@ final class GuardedMachine implements DiskStateMachine {
 
   private Future<Void> afterAllCalls(Supplier<Future<Void>> call) {
     Promise<Void> done = Promise.promise();
-    Future.join(List.copyOf(calls)).onComplete(over -> onContext(() -> NodeContext.safely(call).onComplete(done)));
+    Future.join(List.copyOf(calls)).onComplete(over -> onContext(() -> Guard.call(call).onComplete(done)));
     return done.future();
   }
 

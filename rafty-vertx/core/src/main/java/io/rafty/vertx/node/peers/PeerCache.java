@@ -2,7 +2,7 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -28,7 +28,7 @@ public final class PeerCache {
 
     /** Closes the connection. Nothing depends on it any more, so failures are ignored. */
     private Future<Void> close() {
-      return NodeContext.safely(peer::close);
+      return Guard.call(peer::close);
     }
   }
 
@@ -75,7 +75,7 @@ public final class PeerCache {
 
   /** Passes the hint on if there is a peer at this address. */
   void heardFrom(String address) {
-    Optional.ofNullable(connections.get(address)).ifPresent(known -> NodeContext.quietly(known.peer::heardFrom));
+    Optional.ofNullable(connections.get(address)).ifPresent(known -> Guard.run(known.peer::heardFrom));
   }
 
   /** Closes connections that were not used since {@code time}. */

@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -118,7 +119,7 @@ public final class Peers implements Feature {
       call(() -> peerCache.at(join.address(), env.now()).join(join.message().withApplication(application)),
         response -> core.answered(env.now(), join, response), () -> core.lost(env.now(), join));
     } else if (message instanceof Ready.WarmUp way) {
-      NodeContext.quietly(() -> peerCache.at(way.address(), env.now()).warmUp());
+      Guard.run(() -> peerCache.at(way.address(), env.now()).warmUp());
     }
   }
 
@@ -128,7 +129,7 @@ public final class Peers implements Feature {
     Optional<Calls.Call> timed = entries == 0 ? Optional.of(messages.begin(env.now(), () -> lost(append)))
       : Optional.empty();
     long began = instrumentation.begin();
-    context.back(NodeContext.safely(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message())),
+    context.back(Guard.call(() -> peerCache.at(append.address(), env.now()).appendEntries(append.message())),
       (response, failure) -> {
         boolean inTime = timed.isEmpty() || messages.end(timed.get());
         if (failure != null) {

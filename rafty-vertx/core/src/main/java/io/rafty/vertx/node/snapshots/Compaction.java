@@ -101,7 +101,7 @@ final class Compaction {
     if (index > core.snapshots().baseIndex()) {
       long term = core.snapshots().termAt(index);
       core.snapshots().compact(index);
-      context.demand(() -> context.log().compact(index, term), done -> { }, "the log failed");
+      context.demand("Log.compact()", () -> context.log().compact(index, term), done -> { }, "the log failed");
     }
   }
 

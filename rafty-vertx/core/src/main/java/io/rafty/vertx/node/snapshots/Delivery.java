@@ -130,7 +130,8 @@ final class Delivery {
     } else {
       long offset = next;
       reading = true;
-      context.demand(() -> reader.read(offset, chunkBytes()), data -> read(offset, data), UNREADABLE);
+      context.demand("SnapshotStore.Reader.read()", () -> reader.read(offset, chunkBytes()),
+        data -> read(offset, data), UNREADABLE);
     }
   }
 

@@ -30,11 +30,11 @@ public final class Restore implements ChunkSource {
   public static void run(NodeContext context, Consumer<Long> success, Consumer<Throwable> failure) {
     Consumer<Throwable> failed = cause -> failure.accept(cause instanceof CorruptLogException ? cause
       : new NodeFailedException("the snapshot cannot be restored: " + cause.getMessage(), cause));
-    context.ask(context.store()::newest, found -> {
+    context.ask("SnapshotStore.newest()", context.store()::newest, found -> {
       SnapshotStore.Reader reader = found.orElseThrow(() -> new IllegalStateException("the snapshot is gone"));
       Restore chunks = new Restore(reader, context.options().getSnapshots().getChunkBytes());
       long index = reader.meta().lastIncludedIndex();
-      context.ask(() -> context.machine().restore(index, chunks), restored -> {
+      context.ask("restore() of the state machine", () -> context.machine().restore(index, chunks), restored -> {
         context.machine().restored(reader.size());
         chunks.close();
         success.accept(index);

@@ -122,7 +122,7 @@ final class SnapshotReceiver {
   }
 
   private void begin(long call, SnapshotMeta meta, long term) {
-    Runnable create = () -> context.ask(() -> store.create(meta), writer -> {
+    Runnable create = () -> context.ask("SnapshotStore.create()", () -> store.create(meta), writer -> {
       incoming = Optional.of(new Incoming(meta, term, writer));
       position = 0;
       answer(call);
@@ -136,10 +136,11 @@ final class SnapshotReceiver {
 
   private void keep(long call, InstallSnapshot piece, SnapshotStore.Writer writer) {
     Consumer<Throwable> refused = cause -> ask(writer::abort, aborted -> giveUp(call, cause));
-    context.ask(() -> writer.write(piece.data()), written -> {
+    context.ask("SnapshotStore.Writer.write()", () -> writer.write(piece.data()), written -> {
       position += piece.data().length();
       if (piece.done()) {
-        context.ask(writer::commit, durable -> install(call, piece.snapshot()), refused);
+        context.ask("SnapshotStore.Writer.commit()", writer::commit, durable -> install(call, piece.snapshot()),
+          refused);
       } else {
         answer(call);
       }
@@ -172,6 +173,6 @@ final class SnapshotReceiver {
   }
 
   private <T> void ask(Supplier<Future<T>> question, Consumer<T> answer) {
-    context.demand(question, answer, "the leader's snapshot could not be kept");
+    context.demand("SnapshotStore.Writer.abort()", question, answer, "the leader's snapshot could not be kept");
   }
 }

@@ -53,7 +53,7 @@ final class SnapshotSender {
     copiedAt.keySet().retainAll(witnesses.stream().map(Ready.Install::to).toList());
     for (Ready.Install witness : witnesses) {
       if (all().noneMatch(delivery -> delivery.to().equals(witness.to()))) {
-        context.demand(store::newest, found -> found.ifPresent(reader -> {
+        context.demand("SnapshotStore.newest()", store::newest, found -> found.ifPresent(reader -> {
           Long last = copiedAt.get(witness.to());
           if (last != null && appliedBytes - last < reader.size()) {
             reader.close();
@@ -67,7 +67,7 @@ final class SnapshotSender {
 
   /** Begins to send the newest snapshot to a follower. */
   void install(Ready.Install install) {
-    context.demand(store::newest, found -> {
+    context.demand("SnapshotStore.newest()", store::newest, found -> {
       if (found.isEmpty()) {
         throw new IllegalStateException("the log begins after entry " + core.snapshots().baseIndex()
           + ", but there is no snapshot");

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -12,6 +13,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -105,7 +107,7 @@ final class SnapshotTaker {
   }
 
   private void give(Promise<SnapshotStore.Reader> wish) {
-    Future<SnapshotStore.Reader> newest = NodeContext.safely(context.store()::newest)
+    Future<SnapshotStore.Reader> newest = context.watch("SnapshotStore.newest()", Guard.call(context.store()::newest))
       .map(found -> found.orElseThrow(() -> new IllegalStateException("the snapshot is gone")));
     // Not with the context, which drops answers once the node has stopped: the caller must close the file.
     newest.onComplete(found -> context.env().execute(() -> wish.handle(found)));
@@ -133,7 +135,7 @@ final class SnapshotTaker {
         copies.begun(appliedBytes);
       }
       SnapshotMeta meta = core.snapshots().next();
-      source = NodeContext.safely(this::capture);
+      source = capture();
       context.back(source, chunks -> {
         if (chunks.isEmpty()) {
           able = false;
@@ -151,7 +153,8 @@ final class SnapshotTaker {
   }
 
   private Future<Optional<ChunkSource>> capture() {
-    return context.machine().snapshot(core.lastApplied(), whole, skips, core.appliedState().commitIndex());
+    return context.watch((whole ? "snapshot()" : "sync()") + " of the state machine", Guard.call(() ->
+      context.machine().snapshot(core.lastApplied(), whole, skips, core.appliedState().commitIndex())));
   }
 
   private void refuse(long appliedBytes) {
@@ -193,11 +196,11 @@ final class SnapshotTaker {
 
   private void begin(SnapshotMeta meta, ChunkSource chunks) {
     SnapshotStore store = context.store();
-    Future<SnapshotStore.Writer> begun = NodeContext.safely(() -> replaces ? store.replace(meta) : store.create(meta));
-    context.back(begun, writer -> copy(meta, chunks, writer), cause -> {
-      close();
-      giveUp(cause);
-    });
+    context.ask("SnapshotStore.create()", () -> replaces ? store.replace(meta) : store.create(meta),
+      writer -> copy(meta, chunks, writer), cause -> {
+        close();
+        giveUp(cause);
+      });
   }
 
   private void copy(SnapshotMeta meta, ChunkSource chunks, SnapshotStore.Writer writer) {
@@ -206,18 +209,19 @@ final class SnapshotTaker {
       abort(writer, this::end);
       return;
     }
-    Future<Optional<Buffer>> next = NodeContext.safely(chunks::next);
+    Future<Optional<Buffer>> next = context.watch("ChunkSource.next()",
+      Guard.call(() -> chunks.next().map(chunk -> Objects.requireNonNull(chunk, "a chunk is null"))));
     reading = next;
     context.back(next, chunk -> {
       if (chunk.isPresent()) {
         size += chunk.get().length();
         // commands and heartbeats get their turn between two chunks
-        context.ask(() -> writer.write(chunk.get()),
+        context.ask("SnapshotStore.Writer.write()", () -> writer.write(chunk.get()),
           written -> context.later(() -> copy(meta, chunks, writer)),
           cause -> abort(writer, () -> giveUp(cause)));
       } else {
         close();
-        context.ask(writer::commit, durable -> {
+        context.ask("SnapshotStore.Writer.commit()", writer::commit, durable -> {
           stored(size, whole);
           core.appliedState().skipped().noted(skips);
           owner.taken(meta);
@@ -242,11 +246,8 @@ final class SnapshotTaker {
   }
 
   private void close(ChunkSource chunks) {
-    try {
-      chunks.close();
-    } catch (RuntimeException e) {
-      context.lines().trouble("the chunks of a snapshot could not be closed", e);
-    }
+    Guard.run(chunks::close)
+      .ifPresent(thrown -> context.lines().trouble("the chunks of a snapshot could not be closed", thrown));
   }
 
   private void giveUp(Throwable cause) {
@@ -265,7 +266,8 @@ final class SnapshotTaker {
 
   private void abort(SnapshotStore.Writer writer, Runnable then) {
     close();
-    context.demand(writer::abort, aborted -> then.run(), "a snapshot could not be taken");
+    context.demand("SnapshotStore.Writer.abort()", writer::abort, aborted -> then.run(),
+      "a snapshot could not be taken");
   }
 
   /** Runs {@code work}, which writes a leader's snapshot, once no other one is being written. */

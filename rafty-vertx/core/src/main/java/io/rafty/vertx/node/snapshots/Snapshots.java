@@ -3,6 +3,7 @@ package io.rafty.vertx.node.snapshots;
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.NodeVitals.SnapshotTransfer;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.node.Feature;
@@ -169,7 +170,7 @@ public final class Snapshots implements Feature {
   @Override
   public void abandon(String why) {
     failRequests(new RejectedException(RejectedException.Reason.STOPPED, why));
-    NodeContext.quietly(taker::close);
+    Guard.run(taker::close);
   }
 
   /** Snapshots that this server is sending or receiving. */

@@ -48,9 +48,16 @@ class SkippingTest {
     return new LogEntry(index, 1, EntryType.CONFIGURATION, SKIPPING.toBuffer());
   }
 
+  /** It fails at its next entry, which no leader can have acknowledged. */
+  private static void fails(CoreBench bench) {
+    long index = bench.core().lastApplied() + 1;
+    bench.core().appliedState().fail(bench.now(), index, index, "why");
+    bench.core().appliedState().examined(bench.core().term(), Optional.empty());
+  }
+
   private CoreBench leadsAndFails() {
     server.elected().followedBy("b", "c").core().appliedState().appliedTo(2);
-    server.core().appliedState().fail(server.now(), server.core().lastApplied() + 1, "why");
+    fails(server);
     return server.turn();
   }
 
@@ -74,10 +81,10 @@ class SkippingTest {
     server.leads(TIMEOUT - 100, "b", "c").pass(100);
     assertEquals(List.of(3L), server.core().state().configuration().skipped());
     assertFalse(server.isAnswered(call), "it is not committed");
-    assertEquals(List.of(), server.core().appliedState().passedOver());
+    assertEquals(List.of(), server.core().appliedState().decided());
     server.leads(TIMEOUT / 2, "b");
     assertEquals(new Ready.OperationReply(call, SKIPPING.toBuffer()), server.reply(call));
-    assertEquals(List.of(3L), server.core().appliedState().passedOver());
+    assertEquals(List.of(3L), server.core().appliedState().decided());
     assertInstanceOf(Ready.OperationReply.class, server.reply(skip(3)), "a repeated request gets the same answer");
   }
 
@@ -93,7 +100,7 @@ class SkippingTest {
   void onlyTheEntryAtWhichTheLeaderHasFailedIsSkipped() {
     server.elected().followedBy("b", "c").core().appliedState().appliedTo(2);
     assertTrue(refusal(skip(3)).getMessage().contains("has failed at no entry"));
-    server.core().appliedState().fail(server.now(), server.core().lastApplied() + 1, "why");
+    fails(server);
     assertTrue(refusal(skip(4)).getMessage().contains("has failed at entry 3"));
   }
 
@@ -108,7 +115,7 @@ class SkippingTest {
     CoreBench follower = CoreBench.with(UnaryOperator.identity(), List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1, 1);
     if (failed) {
-      follower.core().appliedState().fail(follower.now(), follower.core().lastApplied() + 1, "why");
+      fails(follower);
     }
     follower.core().receive(follower.now(), 7, new AppendEntries(CoreBench.CLUSTER, CoreBench.ME, 1,
       CoreBench.server(by), 2, 1, List.of(), 0, true, 1));
@@ -131,7 +138,7 @@ class SkippingTest {
     server.append(1, "b", 4, 1, 4, skipEntry(5));
     server.sync();
     assertEquals(2, server.core().applicable());
-    assertEquals(List.of(), server.core().appliedState().passedOver());
+    assertEquals(List.of(), server.core().appliedState().decided());
     server.append(2, "c", 4, 1, 4, CoreBench.entry(5, 2));
     assertEquals(4, server.core().applicable(), "the decision was replaced");
   }
@@ -141,13 +148,14 @@ class SkippingTest {
     server.append(1, "b", 4, 1, 5, skipEntry(5));
     server.sync();
     assertEquals(5, server.core().applicable());
-    assertEquals(List.of(3L), server.core().appliedState().passedOver());
+    assertEquals(List.of(3L), server.core().appliedState().decided());
+    server.core().appliedState().skipped().passedOver(3);
     server.core().appliedState().appliedTo(4);
     assertFalse(server.core().snapshots().possible(), "a snapshot up to 4 would not record the skip");
     server.core().appliedState().appliedTo(5);
     assertTrue(server.core().snapshots().possible());
     assertEquals(SKIPPING, server.core().snapshots().next().configuration());
-    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughPassedOver());
+    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughSkipped());
   }
 
   @Test
@@ -158,7 +166,7 @@ class SkippingTest {
     assertEquals(2, again.core().applicable());
     again.append(1, "b", 5, 1, 5);
     assertEquals(5, again.core().applicable());
-    assertEquals(List.of(3L), again.core().appliedState().passedOver());
+    assertEquals(List.of(3L), again.core().appliedState().decided());
   }
 
   @Test
@@ -168,9 +176,9 @@ class SkippingTest {
     server.append(1, "b", 4, 1, 4, skipEntry(5));
     server.sync();
     assertEquals(4, server.core().applicable(), "it cannot undo what it has applied");
-    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughPassedOver());
+    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughSkipped());
     server.append(1, "b", 5, 1, 5);
-    assertEquals(Optional.of(3L), server.core().appliedState().appliedThoughPassedOver());
+    assertEquals(Optional.of(3L), server.core().appliedState().appliedThoughSkipped());
     assertFalse(server.core().appliedState().restored(3));
     server.core().appliedState().appliedTo(5);
     assertFalse(server.core().snapshots().possible(), "a snapshot up to 5 would claim that entry 3 was skipped");
@@ -191,12 +199,12 @@ class SkippingTest {
   @Test
   void aSnapshotRecordsWhetherTheEntryWasApplied() {
     RaftCore without = restarted(new SnapshotMeta(5, 1, SKIPPING, 5));
-    assertEquals(Optional.empty(), without.appliedState().appliedThoughPassedOver());
+    assertEquals(Optional.empty(), without.appliedState().appliedThoughSkipped());
     RaftCore with = restarted(new SnapshotMeta(4, 1, MEMBERS, 1));
-    assertEquals(Optional.of(3L), with.appliedState().appliedThoughPassedOver());
+    assertEquals(Optional.of(3L), with.appliedState().appliedThoughSkipped());
     assertTrue(with.appliedState().restored(3));
     assertEquals(Optional.empty(),
-      restarted(new SnapshotMeta(2, 1, MEMBERS, 1)).appliedState().appliedThoughPassedOver());
+      restarted(new SnapshotMeta(2, 1, MEMBERS, 1)).appliedState().appliedThoughSkipped());
   }
 
   @Test
@@ -210,8 +218,9 @@ class SkippingTest {
   @Test
   void aBatchThatEndsWithTheSkippedEntryHasNotAppliedIt() {
     server.append(1, "b", 4, 1, 5, skipEntry(5));
-    server.sync().core().appliedState().appliedTo(3);
-    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughPassedOver());
+    server.sync().core().appliedState().skipped().passedOver(3);
+    server.core().appliedState().appliedTo(3);
+    assertEquals(Optional.empty(), server.core().appliedState().appliedThoughSkipped());
   }
 
   @Test
@@ -246,7 +255,7 @@ class SkippingTest {
     CoreBench leader = CoreBench.with(UnaryOperator.identity(), List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("w", MemberRole.WITNESS, 0)), 1, 1, 1, 1);
     leader.elected().followedBy("w").core().appliedState().appliedTo(2);
-    leader.core().appliedState().fail(leader.now(), leader.core().lastApplied() + 1, "why");
+    fails(leader);
     leader.request(Kind.CHANGE, MemberManager.skipRequest(3));
     assertEquals(List.of(), leader.leads(TIMEOUT, "w").core().state().configuration().skipped());
     assertEquals(List.of(3L), leader.leads(1, "w").core().state().configuration().skipped());
@@ -280,6 +289,9 @@ class SkippingTest {
     core.receive(follower.now(), 8,
       new AppendEntries("c1", CoreBench.ME, 2, CoreBench.server("c"), 9, 1, List.of(skip), 10));
     core.appliedState().appliedTo(9);
-    assertEquals(Optional.of(3L), core.appliedState().appliedThoughPassedOver());
+    assertEquals(Optional.empty(), core.appliedState().appliedThoughSkipped(), "the decision is not on its disk yet");
+    core.drain();
+    core.persisted(follower.now());
+    assertEquals(Optional.of(3L), core.appliedState().appliedThoughSkipped());
   }
 }

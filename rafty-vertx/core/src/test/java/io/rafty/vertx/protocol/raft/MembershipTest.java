@@ -77,10 +77,11 @@ class MembershipTest {
     Optional<SnapshotMeta> snapshot = Optional.of(new SnapshotMeta(9, 1, old, 4));
     Membership gap = new Membership("a", snapshot, List.of(entry(20, A, B), entry(30, A, B, C)));
     gap.applied(15);
-    assertFalse(gap.knownAt(15), "entry 12 may have changed the members");
-    assertTrue(gap.knownAt(20));
+    assertEquals(Configuration.NONE, gap.at(15), "entry 12 may have changed the members");
+    assertFalse(gap.at(20).members().isEmpty());
+    assertFalse(gap.inState(11).members().isEmpty(), "what is applied is known all the same");
     Membership whole = new Membership("a", snapshot, List.of(entry(20, A, B)));
-    assertTrue(whole.knownAt(15), "there was no other change");
+    assertFalse(whole.at(15).members().isEmpty(), "there was no other change");
     whole.truncatedFrom(20);
     assertEquals(old, whole.current());
   }

@@ -26,9 +26,9 @@ final class SnapshotMutations {
         "context.ask(() -> io.vertx.core.Future.<Void>succeededFuture(), restored -> {",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("A snapshot is said to contain what came after it", "Section 7", "node/snapshots/SnapshotTaker",
-        "SnapshotMeta meta = core.snapshots().next();\n      source = NodeContext.safely(this::capture);\n"
+        "SnapshotMeta meta = core.snapshots().next();\n      source = Guard.call(this::capture);\n"
           + "      context.back(source, chunks -> {",
-        "source = NodeContext.safely(this::capture);\n      context.back(source, chunks -> {\n"
+        "source = Guard.call(this::capture);\n      context.back(source, chunks -> {\n"
           + "      SnapshotMeta before = core.snapshots().next();\n"
           + "      SnapshotMeta meta ="
           + " new SnapshotMeta(before.lastIncludedIndex() + (core.applicable() > before.lastIncludedIndex() ? 1 : 0),"

@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.shared.RaftMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -39,11 +40,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private <T> Future<T> withKey(K key, Function<Buffer, Future<T>> work) {
-    try {
-      return work.apply(Serialization.encodeKey(key));
-    } catch (RuntimeException e) {
-      return Future.failedFuture(e);
-    }
+    return Guard.call(() -> work.apply(Serialization.encodeKey(key)));
   }
 
   private <T> Future<T> withEntry(K key, V value, BiFunction<Buffer, Buffer, Future<T>> work) {

@@ -1,0 +1,66 @@
+package io.rafty.vertx.guard;
+
+import io.vertx.core.Future;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Calls code that may throw anything: Kotlin and Lombok throw checked exceptions from any method. {@link OpenCalls}
+ * watches for calls that never end.
+ */
+public final class Guard {
+
+  /** A call for an entry of the log. */
+  public interface ForEntry<A, T> {
+    Future<T> call(A argument, long index);
+  }
+
+  private static final String NULL = "null was returned instead of a Future";
+
+  private Guard() {
+  }
+
+  /** Whatever is thrown, and null instead of a Future, becomes a failed Future. */
+  public static <T> Future<T> call(Supplier<Future<T>> call) {
+    try {
+      return Objects.requireNonNull(call.get(), NULL);
+    } catch (Throwable thrown) {
+      return Future.failedFuture(thrown);
+    }
+  }
+
+  /** The same without a new lambda for each command. */
+  public static <A, T> Future<T> call(ForEntry<A, T> call, A argument, long index) {
+    try {
+      return Objects.requireNonNull(call.call(argument, index), NULL);
+    } catch (Throwable thrown) {
+      return Future.failedFuture(thrown);
+    }
+  }
+
+  /** The result of a call, or {@code otherwise} if it throws or returns null. */
+  public static <T> T value(Supplier<T> call, T otherwise) {
+    try {
+      return Objects.requireNonNull(call.get());
+    } catch (Throwable thrown) {
+      return otherwise;
+    }
+  }
+
+  /** Passes a value to a listener or a check, and returns what that has thrown. */
+  public static <A> Optional<Throwable> pass(Consumer<A> call, A value) {
+    try {
+      call.accept(value);
+      return Optional.empty();
+    } catch (Throwable thrown) {
+      return Optional.of(thrown);
+    }
+  }
+
+  /** Runs a call without a result, and returns what it has thrown. */
+  public static Optional<Throwable> run(Runnable call) {
+    return pass(Runnable::run, call);
+  }
+}

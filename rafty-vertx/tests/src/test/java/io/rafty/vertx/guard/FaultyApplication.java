@@ -1,0 +1,129 @@
+package io.rafty.vertx.guard;
+
+import io.rafty.vertx.BatchStateMachine;
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.sim.Nodes;
+import io.rafty.vertx.sim.Plant;
+import io.rafty.vertx.sim.Sharing;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.RaftMeasurements;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+
+/** All code that an application gives to the node of one server. One method of it misbehaves while this is armed. */
+final class FaultyApplication implements Plant, Nodes {
+
+  static final String SERVER = "1";
+
+  /** The interfaces that applications implement, the more special ones first. */
+  static final List<Class<?>> TYPES = List.of(DiskStateMachine.class, BatchStateMachine.class, StateMachine.class,
+    ChunkSource.class, Codec.class, Handler.class, RaftMeasurements.class, Log.class, SnapshotStore.class,
+    SnapshotStore.Writer.class, SnapshotStore.Reader.class, PeersProvider.class, Peer.class);
+
+  private final Class<?> type;
+  private final String method;
+  private final Misbehaviour misbehaviour;
+  private boolean armed;
+  private int calls;
+
+  FaultyApplication(Class<?> type, String method, Misbehaviour misbehaviour) {
+    this.type = type;
+    this.method = method;
+    this.misbehaviour = misbehaviour;
+  }
+
+  void arm(boolean on) {
+    armed = on;
+  }
+
+  /** How often the method has misbehaved. */
+  int calls() {
+    return calls;
+  }
+
+  @SuppressWarnings("unchecked") // the forwarder has an interface of the object, and that is all that its users know
+  private <T> T wrapped(T part) {
+    if (part instanceof Future<?> future) {
+      return (T) future.map(this::wrapped);
+    }
+    if (part instanceof Optional<?> optional) {
+      return (T) optional.map(this::wrapped);
+    }
+    return TYPES.stream().filter(each -> each.isInstance(part)).findFirst()
+      .map(each -> (T) Forwarders.of(each, (proxy, called, arguments) -> call(each, part, called, arguments)))
+      .orElse(part);
+  }
+
+  private Object call(Class<?> of, Object target, Method called, Object[] arguments) throws Throwable {
+    if (armed && of == type && called.getName().equals(method)) {
+      calls++;
+      return misbehaviour.play();
+    }
+    if (called.getName().equals("commandCodec")) {
+      return Optional.of(wrapped(Codec.text()));
+    }
+    try {
+      return wrapped(called.invoke(target, arguments));
+    } catch (InvocationTargetException thrown) {
+      throw thrown.getCause();
+    }
+  }
+
+  @Override
+  public boolean excuses(SimServer server) {
+    return server.id().equals(SERVER) && calls > 0;
+  }
+
+  @Override
+  public Nodes nodes() {
+    return this;
+  }
+
+  @Override
+  public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
+                       PeersProvider peers) {
+    if (!options.getNodeId().equals(SERVER)) {
+      return PLAIN.node(env, options, log, snapshots, machine, peers);
+    }
+    RaftNode node = PLAIN.node(env, options, wrapped(log), wrapped(snapshots), wrapped(machine), wrapped(peers))
+      .onChange(wrapped(state -> { })).onEvent(wrapped(event -> { }));
+    node.measure(wrapped(RaftMeasurements.NONE));
+    return node;
+  }
+
+  @Override
+  public Log log(Disk disk, int segmentBytes) {
+    return PLAIN.log(disk, segmentBytes);
+  }
+
+  @Override
+  public SnapshotStore snapshots(Disk disk) {
+    return PLAIN.snapshots(disk);
+  }
+
+  @Override
+  public StateMachine shared() {
+    return PLAIN.shared();
+  }
+
+  @Override
+  public Sharing sharing(Env env, RaftNode node, SharedDataOptions options) {
+    return PLAIN.sharing(env, node, options);
+  }
+}
