@@ -12,6 +12,8 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first server of a cluster has no peers. When it loses its disk, it looks just as it did on its first day. */
 public class LoneStartTest extends Story {
@@ -106,6 +108,27 @@ public class LoneStartTest extends Story {
     other.run(5000);
 
     write(other, "of its own");
+  }
+
+  @ParameterizedTest(name = "the caller has led: {0}")
+  @ValueSource(booleans = {false, true})
+  public void itGoesOnServingIfTheCallerHasMissedItsRemoval(boolean led) {
+    SimCluster cluster = grown(newCluster(), "b", "c", "d", "e");
+    cluster.await(cluster.server("a").node().transferLeadership(led ? "e" : "b"));
+    cluster.server("e").pause();
+    cluster.run(5000);
+    cluster.await(cluster.server("a").node().leave(5000));
+    cluster.server("a").crash();
+    SimCluster second = cluster.addNeighbour();
+    SimServer lone = second.add("new", List.of());
+    lone.options(options -> options.setNodeId("a").setAddress("a"));
+    lone.start();
+    write(second, "its own");
+    List.of("b", "c", "d").forEach(other -> cluster.network().cut(other, "e"));
+    cluster.server("e").resume();
+    second.run(20_000);
+
+    write(second, "more");
   }
 
   @Test

@@ -7,6 +7,8 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -15,7 +17,8 @@ import java.util.stream.Stream;
 /**
  * An empty folder and no peers do not prove that there is no cluster: its first server has no peers, and may lose its
  * disk. So such a server listens before it founds one, and joins a cluster that calls it as a member. If the call comes
- * too late, the server stops serving. What it has acknowledged by then is for an operator to keep or to give up.
+ * too late, the server stops serving, unless that cluster has removed it and the caller has missed this. What the server
+ * has acknowledged by then is for an operator to keep or to give up.
  */
 final class LoneStart {
 
@@ -30,6 +33,8 @@ final class LoneStart {
   private final long began;
   private List<String> discovered = List.of();
   private List<String> learned = List.of();
+  /** The last cluster that has called this server by its id, and the first that is believed. */
+  private String calling = Configuration.NO_CLUSTER;
   private String claimant = Configuration.NO_CLUSTER;
   private long askedAt = Long.MIN_VALUE / 2;
   private boolean asking;
@@ -85,7 +90,10 @@ final class LoneStart {
   /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
   void called(String clusterId, ServerId to) {
     if (isForeign(clusterId) && to.name().equals(options.getNodeId())) {
-      claimedBy(clusterId);
+      calling = clusterId;
+      if (core.clusterId().isEmpty()) {
+        claimedBy(clusterId);
+      }
     }
   }
 
@@ -98,26 +106,54 @@ final class LoneStart {
     }
     askedAt = now;
     asking = true;
+    ask(request.address()).onComplete(answer -> {
+      asking = false;
+      if (answer.succeeded()) {
+        told(request.address(), answer.result());
+      } else if (request.clusterId().equals(calling) && isForeign(calling)) {
+        claimedBy(calling);
+      }
+    });
+  }
+
+  /** Asks a server for its configuration. The answer, or the timeout, comes on the node's thread. */
+  private Future<Configuration> ask(String address) {
     JoinRequest question = new JoinRequest(ClusterCheck.NO_SUCH_CLUSTER, new ServerId(options.getNodeId(), 0),
       options.getAddress(), List.of());
-    context.ask(() -> peerCache.at(request.address(), now).join(question), answer -> {
-      asking = false;
-      told(request.address(), answer.configuration());
-    }, failure -> asking = false);
+    Promise<Configuration> answer = Promise.promise();
+    context.after(options.getMaxElectionTimeout(), () -> answer.tryFail("no answer"));
+    context.ask(() -> peerCache.at(address, context.now()).join(question),
+      response -> answer.tryComplete(response.configuration()), answer::tryFail);
+    return answer.future();
   }
 
   private void told(String caller, Configuration theirs) {
-    boolean listed = theirs.member(options.getNodeId()).filter(member -> theirs.clusterId().equals(claimant)
-      || member.address().equalsIgnoreCase(options.getAddress())).isPresent();
-    if (listed && isForeign(theirs.clusterId())) {
-      claimedBy(theirs.clusterId());
-      if (core.clusterId().isEmpty()) {
-        learned = Stream.concat(Stream.of(caller), theirs.members().stream()
-          .filter(member -> member.role().votes() && !member.id().equals(options.getNodeId())).map(Member::address))
-          .toList();
-        discovered(discovered);
-      }
+    Optional<Member> listed = theirs.member(options.getNodeId()).filter(member -> theirs.clusterId().equals(calling)
+      || member.address().equalsIgnoreCase(options.getAddress()));
+    if (listed.isEmpty() || !isForeign(theirs.clusterId())) {
+      return;
     }
+    List<String> voters = theirs.members().stream()
+      .filter(member -> member.role().votes() && !member.id().equals(options.getNodeId())).map(Member::address)
+      .toList();
+    if (core.clusterId().isEmpty()) {
+      claimedBy(theirs.clusterId());
+      learned = Stream.concat(Stream.of(caller), voters.stream()).toList();
+      discovered(discovered);
+    } else if (claimant.isEmpty()) {
+      yieldUnlessRemoved(theirs.clusterId(), listed.get().serverId(), voters);
+    }
+  }
+
+  private void yieldUnlessRemoved(String clusterId, ServerId formerSelf, List<String> voters) {
+    List<Future<Boolean>> removals = voters.stream().map(address -> ask(address)
+      .map(theirs -> theirs.clusterId().equals(clusterId) && theirs.removed().contains(formerSelf))
+      .otherwise(false)).toList();
+    Future.join(removals).onComplete(all -> {
+      if (removals.stream().noneMatch(Future::result) && isForeign(clusterId)) {
+        claimedBy(clusterId);
+      }
+    });
   }
 
   private boolean isForeign(String clusterId) {
