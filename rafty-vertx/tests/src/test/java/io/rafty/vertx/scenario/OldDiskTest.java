@@ -85,6 +85,12 @@ public class OldDiskTest extends Story {
     assertTrue(old.state().note().contains("Do not restart"), old.state()::note);
 
     leader.start();
+    cluster.runUntil("it hears the restarted leader", 10_000, () -> old.state().leaderId().isPresent());
+    leader.crash();
+    cluster.run(20_000);
+    assertFalse(cluster.leader().isPresent(), "a leader that knows of no commit has made it forget them");
+
+    leader.start();
     cluster.runUntil("all have them", 10_000, () -> List.of(old, absent).stream()
       .allMatch(server -> cluster.journal(server.id()).size() == 40));
   }

@@ -26,7 +26,8 @@ public final class Hearsay {
     if (caughtUp) {
       return;
     }
-    committedIndex = request.leaderCommit();
+    // a leader that was restarted has forgotten what is committed
+    committedIndex = Math.max(committedIndex, request.leaderCommit());
     if (request.prevLogIndex() <= request.leaderCommit()) {
       committedTerm = Math.max(committedTerm, request.prevLogTerm());
     }
