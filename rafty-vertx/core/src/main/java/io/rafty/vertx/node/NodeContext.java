@@ -150,8 +150,8 @@ public final class NodeContext {
   /** Names the oldest call that is overdue, and logs it once; empty if there is none. */
   public String overdue(long now) {
     String found = openCalls.openSince(now - callTimeout()).map(method -> "the Future of " + method + " has not"
-      + " completed for more than " + callTimeout() + " ms, and this server waits for it: if it never completes, correct"
-      + " that code, and restart the server").orElse("");
+      + " completed for more than " + callTimeout() + " ms, and this server waits for it: if it never completes,"
+      + " correct that code, and restart the server").orElse("");
     if (!found.isEmpty() && !found.equals(overdue)) {
       lines.advise(found);
     }

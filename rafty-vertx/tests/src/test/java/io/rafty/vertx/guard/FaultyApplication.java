@@ -30,6 +30,8 @@ import java.util.Optional;
 final class FaultyApplication implements Plant, Nodes {
 
   static final String SERVER = "1";
+  /** The only command at which a faulty codec misbehaves. */
+  static final String GARBAGE = "garbage";
 
   /** The interfaces that applications implement, the more special ones first. */
   static final List<Class<?>> TYPES = List.of(DiskStateMachine.class, BatchStateMachine.class, StateMachine.class,
@@ -71,7 +73,10 @@ final class FaultyApplication implements Plant, Nodes {
   }
 
   private Object call(Class<?> of, Object target, Method called, Object[] arguments) throws Throwable {
-    if (armed && of == type && called.getName().equals(method)) {
+    // a leader whose codec fails at every command is right to refuse them all
+    boolean spared = called.getName().equals("command") && of == Codec.class
+      && !GARBAGE.equals(arguments[0].toString());
+    if (armed && of == type && called.getName().equals(method) && !spared) {
       calls++;
       return misbehaviour.play();
     }

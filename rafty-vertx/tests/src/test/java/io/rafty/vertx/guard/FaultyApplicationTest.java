@@ -9,6 +9,7 @@ import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -39,30 +40,30 @@ class FaultyApplicationTest {
   private final List<String> acknowledged = new ArrayList<>();
   private int written;
 
-  /** Every build tries one way for each method, and the long search all. */
+  /** The long search tries all faults, and every build a sample. */
   static Stream<Arguments> faults() {
     List<Arguments> faults = new ArrayList<>();
     for (Class<?> type : FaultyApplication.TYPES.stream().filter(each -> each != BatchStateMachine.class).toList()) {
       for (Method method : Forwarders.methodsOf(type)) {
-        List<Misbehaviour> ways = Stream.of(Misbehaviour.values()).filter(way -> way.fits(method)).toList();
-        int first = faults.size();
-        IntStream.range(0, Depth.of(1, ways.size())).mapToObj(i -> ways.get((first + i) % ways.size()))
-          .map(way -> List.of(type, method.getName(), way))
-          .filter(fault -> !UNCALLED.contains(type.getSimpleName() + "." + method.getName()))
-          .forEach(fault -> faults.add(Arguments.of(fault.toArray())));
+        if (!UNCALLED.contains(type.getSimpleName() + "." + method.getName())) {
+          Stream.of(Misbehaviour.values()).filter(way -> way.fits(method))
+            .forEach(way -> faults.add(Arguments.of(type, method.getName(), way)));
+        }
       }
     }
-    return faults.stream();
+    return IntStream.range(0, faults.size()).filter(i -> i % Depth.of(13, 1) == 0).mapToObj(faults::get);
   }
 
   @ParameterizedTest(name = "{1} of {0} {2}")
   @MethodSource("faults")
   void harmsOnlyItsOwnServer(Class<?> type, String method, Misbehaviour misbehaviour) {
     application = new FaultyApplication(type, method, misbehaviour);
+    // a snapshot is replaced if a copy of a database is needed just after its sync
+    boolean replaces = method.equals("replace");
     cluster = SimCluster.of(1).plant(application).limits(options -> options.setSessionTimeout(600_000).setTailBytes(0)
       .setMaxPendingRequests(8).setHeartbeatInterval(250)
-      .setSnapshots(new SnapshotOptions().setLogBytes(500).setChunkBytes(200)));
-    if (type == DiskStateMachine.class || method.equals("replace")) {
+      .setSnapshots(new SnapshotOptions().setLogBytes(replaces ? 1 : 500).setChunkBytes(200)));
+    if (type == DiskStateMachine.class || replaces) {
       cluster.onDatabases();
     }
     faulty = cluster.start("1", "2", "3", "4", "5").server(FaultyApplication.SERVER);
@@ -91,8 +92,9 @@ class FaultyApplicationTest {
     List<Future<?>> tooMany = Stream.<Future<?>>generate(() -> cluster.request(faulty.id(), "c" + written++)).limit(10)
       .toList();
     assertAllEnd(tooMany);
-    assertAllEnd(List.of(faulty.node().request(Buffer.buffer("own")), faulty.node().read(Buffer.buffer()),
-      faulty.node().vitals(), ClusterStatus.of(faulty.node())));
+    assertAllEnd(List.of(faulty.node().request(Buffer.buffer(FaultyApplication.GARBAGE)),
+      faulty.node().read(Buffer.buffer()), faulty.node().vitals(), ClusterStatus.of(faulty.node())));
+    faulty.node().snapshot().onSuccess(SnapshotStore.Reader::close);
     cluster.run(12_000);
   }
 

@@ -356,6 +356,7 @@ class PoisonTest {
     }
     cluster.machines(FAILS);
     cluster.await(leader().node().transferLeadership("3"));
+    cluster.run(1_000);
     appliedOnlyBy(healthy);
     cluster.run(10_000);
     skip();

@@ -25,6 +25,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -138,9 +139,9 @@ public final class Inspection {
     Promise<JsonObject> promise = env.promise();
     boolean measuring = snapshots.isComplete();
     if (measuring) {
-      snapshots = Guard.call(context.store()::usage).otherwise(Optional.empty());
+      snapshots = Guard.call(context.store()::usage).map(Objects::requireNonNull).otherwise(Optional.empty());
     }
-    Future<Optional<DiskUsage>> log = Guard.call(context.log()::usage);
+    Future<Optional<DiskUsage>> log = Guard.call(context.log()::usage).map(Objects::requireNonNull);
     Future<JsonArray> tail = tail(vitals.state().durableIndex());
     Runnable answer = () -> {
       if (!promise.future().isComplete()) {

@@ -135,7 +135,7 @@ public final class LocalNode implements RaftNode {
         started.tryComplete();
       }, failure -> {
         close();
-        announcer.ended(failure.getMessage());
+        announcer.ended(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString));
         release().onComplete(released -> {
           started.tryFail(failure);
           ended.tryFail(failure);

@@ -225,6 +225,8 @@ public final class Applier implements Feature {
       loaded(entries.get());
     } else {
       RaftOptions options = context.options();
+      // commands wait for a slow read as they do for a slow command
+      pace.begin();
       context.demand("Log.read()", () -> context.log().read(appliedTo + 1, options.getMaxEntriesPerAppend(),
         options.getMaxBytesPerAppend()), this::loaded, "the log cannot be read");
     }
@@ -237,6 +239,7 @@ public final class Applier implements Feature {
     }
     if (entries.isEmpty() ? appliedTo < core.snapshots().baseIndex() : appliedTo >= core.applicable()) {
       // a leader's snapshot has replaced these entries, or the state machine was stopped while they were read
+      pace.end(appliedCommands);
       busy = false;
       return;
     }
