@@ -16,7 +16,8 @@ public interface BatchStateMachine extends StateMachine {
    * not block. Batches are divided differently on each server, so nothing may depend on where one ends.
    *
    * @return completes on any thread, when all commands are applied and have their outcome. A failure is a bug, as in
-   *     {@link StateMachine}; the node reports it for the first command without an outcome
+   *     {@link StateMachine}. The node reports it for the whole batch, and after a restart passes these commands one
+   *     by one, to find the one that fails
    */
   Future<Void> apply(CommandBatch batch);
 

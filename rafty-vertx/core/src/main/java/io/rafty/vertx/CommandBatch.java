@@ -67,8 +67,7 @@ public final class CommandBatch implements Iterable<CommandBatch.Command> {
   }
 
   /**
-   * Gives each command the outcome of {@code step}. Any exception but a refusal ends the batch, and is passed on: the
-   * node then reports that command as the one at which the state machine has failed.
+   * Gives each command the outcome of {@code step}. Any exception but a refusal ends the batch, and is passed on.
    */
   public void applyEach(Step step) throws Exception {
     for (Command command : commands) {

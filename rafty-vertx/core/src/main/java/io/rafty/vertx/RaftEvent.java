@@ -83,6 +83,7 @@ public sealed interface RaftEvent {
    * The state machine has failed at a command, or its snapshot contains one that all other servers skip. The node
    * applies no more commands and answers no more requests, but votes and stores the log. Restart it with a version that
    * can apply the command, or after the command was skipped with {@link RaftNode#skip}, or with an empty data folder.
+   * If a batch has failed, {@code index} is its first command, which need not be the cause.
    */
   record StateMachineFailed(String nodeId, long index, Throwable cause) implements RaftEvent {
     @Override

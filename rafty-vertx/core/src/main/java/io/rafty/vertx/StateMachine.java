@@ -43,8 +43,8 @@ public interface StateMachine {
    *
    * @param clusterMillis the cluster time in milliseconds. It is stored in the log with the command, so it is the same
    *                      on every server and in every replay, and it never goes back. It starts at 0 and advances with
-   *                      the leader's clock, even between commands. A new leader continues from the last command in
-   *                      the log, so the time between that command and the change of leader is lost. Between two
+   *                      the leader's clock, even between commands. The time without a leader is lost; after a restart,
+   *                      or if a new leader inherits commands, more may be. Between two
    *                      commands it never advances by more than the time between their arrivals at the leader, as
    *                      measured by the leaders' clocks
    */

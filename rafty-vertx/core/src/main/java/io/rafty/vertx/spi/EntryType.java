@@ -9,7 +9,8 @@ public enum EntryType {
   /** A {@link Configuration}. Each server uses it as soon as it is in that server's log (dissertation, section 4.1). */
   CONFIGURATION,
   /**
-   * The empty entry with which a leader begins its term, so that it can commit older entries (Raft paper, section 8).
+   * The entry with which a leader begins its term, so that it can commit older entries (Raft paper, section 8), or
+   * records that its state machine has failed. A log must keep its data, which is often empty.
    */
   NO_OP
 }
