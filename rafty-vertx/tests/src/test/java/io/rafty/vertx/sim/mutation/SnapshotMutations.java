@@ -22,13 +22,12 @@ final class SnapshotMutations {
           + " != meta.lastIncludedTerm();", "return false;",
         "fail stop", "committed entries").by(SnapshotScript::crash),
       edit("The state machine is not restored from a leader's snapshot", "Figure 13, rule 8", "node/snapshots/Restore",
-        "context.ask(() -> context.machine().restore(index, chunks), restored -> {",
-        "context.ask(() -> io.vertx.core.Future.<Void>succeededFuture(), restored -> {",
+        "context.machine().restore(index, chunks)", "io.vertx.core.Future.<Void>succeededFuture()",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("A snapshot is said to contain what came after it", "Section 7", "node/snapshots/SnapshotTaker",
-        "SnapshotMeta meta = core.snapshots().next();\n      source = Guard.call(this::capture);\n"
+        "SnapshotMeta meta = core.snapshots().next();\n      source = capture();\n"
           + "      context.back(source, chunks -> {",
-        "source = Guard.call(this::capture);\n      context.back(source, chunks -> {\n"
+        "source = capture();\n      context.back(source, chunks -> {\n"
           + "      SnapshotMeta before = core.snapshots().next();\n"
           + "      SnapshotMeta meta ="
           + " new SnapshotMeta(before.lastIncludedIndex() + (core.applicable() > before.lastIncludedIndex() ? 1 : 0),"
@@ -46,7 +45,8 @@ final class SnapshotMutations {
         "checksum.unknown(index);", "", "equal replicas"),
       edit("A snapshot has the members of the latest entry, applied or not", "Dissertation 5.1",
         "protocol/raft/Membership",
-        "Placed inForce = placed.get(0);", "Placed inForce = latest();", "fail stop", "one change at a time"),
+        "Applied inForce = appliedAt(lastApplied);", "Placed inForce = latest();", "fail stop",
+        "one change at a time"),
       edit("A piece is kept wherever it belongs", "Figure 13, rule 3", "node/snapshots/SnapshotReceiver",
         "piece.offset() != position || (piece", "(piece", "fail stop", "equal replicas")
         .by(SnapshotScript::doubled),
