@@ -150,7 +150,7 @@ public interface RaftNode extends ReplicatedMachine {
    * @return the configuration, with the entry in its {@code skipped}, once it is committed. Fails with {@link
    *     RejectedException}: {@code INVALID_CHANGE} if the leader or a member that answers has applied the entry, which
    *     shows that the fault is in the failed server and not in the command, if the leader has not failed at this entry
-   *     alone, or if an earlier leader may have acknowledged it; the message says what to do instead.
+   *     or at its batch, or if an earlier leader may have acknowledged it; the message says what to do instead.
    *     {@code CHANGE_NOT_MADE} if there was no decision in time: call again. Fails with {@link
    *     UnknownOutcomeException} if there may still be a decision: call again
    */

@@ -31,15 +31,23 @@ public final class SnapshotProtocol {
   }
 
   /**
-   * True if a snapshot can begin now. It cannot while a leader's snapshot is about to replace the log; before the first
-   * configuration; between a skipped entry and the configuration that lists it; with an entry in the state that all
-   * others skip; or, after an interrupted recovery, while the configuration is that of the old cluster.
+   * True if a snapshot can begin now that another server could use. Besides {@link #possibleHere}, it cannot between a
+   * skipped entry and the configuration that lists it.
    */
   public boolean possible() {
+    return possibleHere() && replica.applied().listsSkipped();
+  }
+
+  /**
+   * True if a snapshot can begin now that stays on this server. It cannot while a leader's snapshot is about to replace
+   * the log; before the first configuration; with an entry in the state that all others skip; or, after an interrupted
+   * recovery, while the configuration is that of the old cluster.
+   */
+  public boolean possibleHere() {
     long index = replica.applied().lastApplied();
     String clusterId = replica.membership().inState(index).clusterId();
     return index >= replica.log().baseIndex() && !clusterId.isEmpty() && clusterId.equals(replica.clusterId())
-      && replica.applied().complete();
+      && replica.applied().appliedThoughSkipped().isEmpty();
   }
 
   /** Describes a snapshot that begins now and contains everything applied. */

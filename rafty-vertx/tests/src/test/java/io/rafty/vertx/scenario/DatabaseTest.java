@@ -126,9 +126,6 @@ class DatabaseTest {
     cluster.run(5_000);
     assertEquals("Stopped: the state machine has failed at one of the entries " + (before + 1) + " to " + (before + 3),
       tallies.status().headline());
-    Future<?> guess = tallies.leader().node().skip(before + 1);
-    cluster.runUntil("an answer", 5_000, guess::isComplete);
-    assertTrue(guess.cause().getMessage().contains("restart the servers"), guess::toString);
 
     List.of("a", "b", "c").forEach(id -> cluster.server(id).kill());
     List.of("a", "b", "c").forEach(id -> cluster.server(id).start());
@@ -140,6 +137,21 @@ class DatabaseTest {
     List.of("a", "b", "c").forEach(id -> cluster.server(id).kill());
     List.of("a", "b", "c").forEach(tallies::restart);
     assertEquals("3", tallies.read("a"));
+  }
+
+  @Test
+  void aWrongGuessInABatchCostsOnlyACommandThatWasNotAcknowledged() {
+    long before = tallies.add(10);
+    List.of(1, 666, 1).forEach(tallies::send);
+    cluster.run(5_000);
+    for (long index : List.of(before + 1, before + 2)) {
+      cluster.await(tallies.leader().node().skip(index));
+      cluster.run(2_000);
+      List.of("a", "b", "c").forEach(id -> cluster.server(id).kill());
+      List.of("a", "b", "c").forEach(id -> cluster.server(id).start());
+      cluster.run(8_000);
+    }
+    assertEquals("11", tallies.read("a"));
   }
 
   @Test

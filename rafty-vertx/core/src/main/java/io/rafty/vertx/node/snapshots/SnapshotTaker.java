@@ -123,15 +123,16 @@ final class SnapshotTaker {
       refuse(appliedBytes);
     } else if (!busy && (spacing.due(appliedBytes) || requested() || isNoteDue())) {
       busy = true;
-      skips = core.appliedState().decided().stream().filter(index -> index > core.lastApplied()).toList();
+      List<Long> listed = core.snapshots().next().configuration().skipped();
+      skips = core.appliedState().decided().stream().filter(index -> !listed.contains(index)).toList();
       begunAt = context.now();
-      whole = requested() || !context.machines().syncs()
-        || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty();
+      whole = core.snapshots().possible() && (requested() || !context.machines().syncs()
+        || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty());
       replaces = again;
       size = 0;
-      served.addAll(take(waiting));
       spacing.begun(appliedBytes);
       if (whole) {
+        served.addAll(take(waiting));
         copies.begun(appliedBytes);
       }
       SnapshotMeta meta = core.snapshots().next();

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * Lets an operator skip a command that the state machine cannot apply. All servers must skip it or none, so the
- * decision is made like a membership change, except that it takes effect only once it is committed. The command
- * must have failed alone, and on every leader that could have acknowledged it.
+ * decision is made like a membership change, except that it takes effect only once it is committed. The call with
+ * that command must have failed on every leader that could have acknowledged it.
  */
 final class Skipping {
 
@@ -69,11 +69,6 @@ final class Skipping {
     if (applied.cure() == AppliedState.Cure.UPGRADE) {
       throw replica.invalid("entry " + index + " comes from a newer version, which may have acknowledged it, so it must"
         + " not be skipped: upgrade the servers, or start one that has that version");
-    }
-    if (applied.failedAt() < applied.failedUpTo()) {
-      throw replica.invalid("the state machine has failed at " + applied.failed() + ", which it got in one batch, and"
-        + " the cause may be any of them: restart the servers. They then apply these entries one by one, and name the"
-        + " one that fails");
     }
     wish = Optional.of(new Wish(call, index, replica.term(), replica.operationDeadline(), false));
   }

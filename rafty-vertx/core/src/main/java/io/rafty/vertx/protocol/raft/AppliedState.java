@@ -144,9 +144,9 @@ public final class AppliedState {
     return skipped.applicable(lastApplied, Math.min(replica.commitIndex(), replica.log().durableIndex()));
   }
 
-  /** True if a snapshot taken now would list all skipped entries that its state lacks, and contain none of them. */
-  public boolean complete() {
-    return skipped.areListedAt(lastApplied) && appliedThoughSkipped().isEmpty();
+  /** True if a snapshot taken now would list all skipped entries that its state lacks. */
+  public boolean listsSkipped() {
+    return skipped.areListedAt(lastApplied);
   }
 
   public SkippedEntries skipped() {

@@ -57,7 +57,7 @@ public final class SkippedEntries {
     return !notesFirst ? List.of() : decided().stream().filter(index -> !passed.contains(index)).toList();
   }
 
-  /** A snapshot is durable that notes these entries, none of which the state had reached. */
+  /** A snapshot is durable that notes these entries, none of which the state contains. */
   public void noted(List<Long> indexes) {
     passed.addAll(indexes);
   }
