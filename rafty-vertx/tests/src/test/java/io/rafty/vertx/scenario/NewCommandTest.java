@@ -129,6 +129,22 @@ class NewCommandTest {
     assertEquals("Works; can lose 1 more", tallies.status().headline());
   }
 
+  @Test
+  void anOldServerThatLearnsOfItWhileItReadsItsLogGoesOnVoting() {
+    cluster.machines(() -> new Tally(2).withoutCodec()).limits(options -> options.setMaxEntriesPerAppend(2));
+    tallies.start();
+    tallies.add(10);
+    tallies.load(2_000);
+    cluster.server("c").kill();
+    cluster.server("c").disk().latency(() -> 20_000);
+    cluster.machines(() -> new Tally(1).withoutCodec());
+    cluster.server("c").start();
+    cluster.run(10_000);
+
+    assertTrue(cluster.server("c").running(), cluster::describe);
+    assertTrue(cluster.server("c").state().note().contains("needs a newer version"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"a", "c"})
   void withoutANamedCodecTheComparisonStopsTheOldServer(String leader) {
