@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 /**
  * An empty folder and no peers do not prove that there is no cluster: its first server has no peers, and may lose its
  * disk. So such a server listens before it founds one, and joins a cluster that calls it as a member. If the call comes
- * too late, the server stops serving, unless that cluster has removed it and the caller has missed this. What the server
- * has acknowledged by then is for an operator to keep or to give up.
+ * too late, the server stops serving, unless that cluster has removed it and the caller has missed this. What the
+ * server has acknowledged by then is for an operator to keep or to give up.
  */
 final class LoneStart {
 
