@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -90,7 +91,7 @@ final class FolderRestore {
 
   /** Each chunk begins a new task: a chain of Futures would grow with the snapshot. */
   private void copyNext(FolderWriter to) {
-    context.runOnContext(turn -> Future.succeededFuture().compose(nothing -> chunks.next())
+    context.runOnContext(turn -> Guard.call("ChunkSource.next()", chunks::next)
       .compose(chunk -> chunk.isEmpty() ? Future.succeededFuture(false)
         : onWorker(() -> to.write(chunk.get())).map(true))
       .onFailure(written::fail)

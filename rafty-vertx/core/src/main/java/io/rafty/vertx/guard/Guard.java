@@ -17,15 +17,21 @@ public final class Guard {
     Future<T> call(A argument, long index);
   }
 
-  private static final String NULL = "null was returned instead of a Future";
+  private static final String NULL = " has returned null instead of a Future";
 
   private Guard() {
   }
 
   /** Whatever is thrown, and null instead of a Future, becomes a failed Future. */
   public static <T> Future<T> call(Supplier<Future<T>> call) {
+    return call("a method", call);
+  }
+
+  /** The same for a method that the failure should name. Vert.x never completes a composition that yields null. */
+  public static <T> Future<T> call(String method, Supplier<Future<T>> call) {
     try {
-      return Objects.requireNonNull(call.get(), NULL);
+      Future<T> answer = call.get();
+      return answer == null ? Future.failedFuture(new NullPointerException(method + NULL)) : answer;
     } catch (Throwable thrown) {
       return Future.failedFuture(thrown);
     }
@@ -34,7 +40,7 @@ public final class Guard {
   /** The same without a new lambda for each command. */
   public static <A, T> Future<T> call(ForEntry<A, T> call, A argument, long index) {
     try {
-      return Objects.requireNonNull(call.call(argument, index), NULL);
+      return Objects.requireNonNull(call.call(argument, index), "apply()" + NULL);
     } catch (Throwable thrown) {
       return Future.failedFuture(thrown);
     }

@@ -124,7 +124,7 @@ public final class NodeContext {
 
   /** The same for a method for which the node must wait, however long it takes. */
   public <T> void ask(String method, Supplier<Future<T>> question, Consumer<T> success, Consumer<Throwable> failure) {
-    back(watch(method, Guard.call(question)), success, failure);
+    back(watch(method, Guard.call(method, question)), success, failure);
   }
 
   /** Calls code that the node cannot do without: a failure stops the node, with {@code failure} as the reason. */

@@ -134,6 +134,7 @@ final class Slot {
     }
     long needed = atStart ? notes.get(Notes.LAST_CHANGE + name).orElse(notes.index()) : notes.index();
     boolean current = startedWith > 0 && startedWith >= needed;
-    return synced.isPresent() || current ? Future.succeededFuture() : machine.restore(notes.index(), state);
+    return synced.isPresent() || current ? Future.succeededFuture()
+      : Guard.call("restore()", () -> machine.restore(notes.index(), state));
   }
 }

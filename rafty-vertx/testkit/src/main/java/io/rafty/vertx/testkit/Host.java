@@ -64,7 +64,7 @@ final class Host implements AutoCloseable {
     StateMachines machines;
     try {
       machines = Objects.requireNonNull(factory.apply(new TestServer(id, folder, vertx)), "it has returned null");
-    } catch (RuntimeException e) {
+    } catch (Exception e) {
       throw Finding.of("The factory cannot create the state machine of " + id + ": " + e, e);
     }
     if (!machines.byName().values().stream().allMatch(used::add)) {

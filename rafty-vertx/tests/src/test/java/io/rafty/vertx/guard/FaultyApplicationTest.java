@@ -39,6 +39,7 @@ class FaultyApplicationTest {
   private SimServer faulty;
   private final List<String> acknowledged = new ArrayList<>();
   private int written;
+  private boolean waitsRightly;
 
   /** The long search tries all faults, and every build a sample. */
   static Stream<Arguments> faults() {
@@ -58,6 +59,7 @@ class FaultyApplicationTest {
   @MethodSource("faults")
   void harmsOnlyItsOwnServer(Class<?> type, String method, Misbehaviour misbehaviour) {
     application = new FaultyApplication(type, method, misbehaviour);
+    waitsRightly = misbehaviour == Misbehaviour.NEVER_ENDS;
     // a snapshot is replaced if a copy of a database is needed just after its sync
     boolean replaces = method.equals("replace");
     cluster = SimCluster.of(1).plant(application).limits(options -> options.setSessionTimeout(600_000).setTailBytes(0)
@@ -101,13 +103,15 @@ class FaultyApplicationTest {
   private void returnsAndNeedsASnapshot() {
     cluster.run(1_500);
     write();
+    Future<Void> started = Future.succeededFuture();
     try {
-      faulty.start();
+      started = faulty.start();
     } catch (Throwable refusedAtOnce) {
       assertTrue(application.calls() > 0, refusedAtOnce::toString);
       faulty.kill();
     }
     cluster.run(12_000);
+    assertTrue(waitsRightly || started.isComplete(), "the start does not end");
     faulty.snapshotDisk().failNextForce(true);
     write();
     faulty.snapshotDisk().failNextForce(false);
@@ -130,6 +134,7 @@ class FaultyApplicationTest {
     long committed = cluster.server("2").state().lastApplied();
     cluster.runUntil("it keeps up, stops, or says why not", ENOUGH_MILLIS,
       () -> !faulty.running() || faulty.state().lastApplied() >= committed || !faulty.state().note().isEmpty());
+    assertTrue(waitsRightly || !faulty.state().note().contains("has not completed"), faulty.state()::note);
   }
 
   private void stop() {

@@ -93,8 +93,8 @@ public final class Events implements Feature {
   /** The protocol knows what a node waits for, but not why the last attempts have failed. */
   private NodeState explained(NodeState state) {
     String note = state.note().isEmpty() ? overdue.isEmpty() ? snapshotTrouble : overdue
-      : state.leaderId().isPresent() ? state.note()
-      : Stream.concat(Stream.of(state.note()), causes.get()).filter(part -> !part.isEmpty())
+      : state.leaderId().isPresent() ? overdue.isEmpty() ? state.note() : state.note() + "; " + overdue
+      : Stream.concat(Stream.of(state.note(), overdue), causes.get()).filter(part -> !part.isEmpty())
         .collect(Collectors.joining("; "));
     return note.equals(state.note()) ? state : new NodeState(state.id(), state.role(), state.term(), state.votedFor(),
       state.leaderId(), state.commitIndex(), state.lastApplied(), state.lastIndex(), state.durableIndex(),

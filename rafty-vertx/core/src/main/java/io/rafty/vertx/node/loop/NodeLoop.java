@@ -162,7 +162,7 @@ final class NodeLoop {
     Future<Void> written = Guard.call(() -> write.reset().isEmpty()
       ? log.append(write.hardState(), write.entries())
       : log.compact(write.reset().get().lastIncludedIndex(), write.reset().get().lastIncludedTerm())
-        .compose(replaced -> log.append(write.hardState(), write.entries())));
+        .compose(replaced -> Guard.call(() -> log.append(write.hardState(), write.entries()))));
     applier.writesTakeTime(!written.isComplete());
     context.back(written, (durable, failure) -> {
       if (failure != null) {

@@ -64,7 +64,7 @@ final class Start {
   }
 
   private <T> Future<T> step(String method, Supplier<Future<T>> work) {
-    return step(() -> context.watch(method, Guard.call(work)));
+    return step(() -> context.watch(method, Guard.call(method, work)));
   }
 
   /** What follows a step runs on the node's thread, and not at all if the node has stopped meanwhile. */

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 /** Restores the state machine from the newest snapshot, which it reads from beginning to end. */
 public final class Restore implements ChunkSource {
 
+  private static final String RESTORE = "restore() of the state machine (or of a query or snapshot before it)";
+
   private final SnapshotStore.Reader reader;
   private final int chunkBytes;
   private long offset;
@@ -34,7 +36,7 @@ public final class Restore implements ChunkSource {
       SnapshotStore.Reader reader = found.orElseThrow(() -> new IllegalStateException("the snapshot is gone"));
       Restore chunks = new Restore(reader, context.options().getSnapshots().getChunkBytes());
       long index = reader.meta().lastIncludedIndex();
-      context.ask("restore() of the state machine", () -> context.machine().restore(index, chunks), restored -> {
+      context.ask(RESTORE, () -> context.machine().restore(index, chunks), restored -> {
         context.machine().restored(reader.size());
         chunks.close();
         success.accept(index);
