@@ -17,7 +17,7 @@ import java.util.List;
  * @param leaderCommit       the highest commit index that the node knows of, its own or a leader's
  * @param diskStalled        true if a write to the log takes longer than {@link RaftOptions#getMaxElectionTimeout()}
  * @param failedAt           the index of the entry at which the state machine has failed, so that it applies no more;
- *                           otherwise 0
+ *                           of a batch that has failed, the first, which need not be the cause; otherwise 0
  * @param snapshotTrouble    why snapshots cannot be stored, or empty
  * @param openRequests       the number of requests to this node that have not ended
  * @param openBytes          the bytes of those requests

@@ -5,6 +5,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
@@ -91,12 +92,20 @@ public final class Machines {
   /** The last entry in the state of any state machine that stores its state itself. */
   Future<Long> lastApplied() {
     Map<String, Future<Long>> all = new HashMap<>();
-    byName.forEach((name, slot) -> all.put(name, slot.machine().lastApplied()));
+    byName.forEach((name, slot) -> all.put(name, Guard.call("lastApplied()", slot.machine()::lastApplied)));
     return Future.all(List.copyOf(all.values())).map(done -> {
       all.forEach((name, index) -> byName.get(name).startedWith(index.result()));
       furthest = byName.values().stream().mapToLong(Slot::startedWith).max().orElseThrow();
       return furthest;
     });
+  }
+
+  /** Whether a database ends with one of these entries. One that cannot tell is taken not to. */
+  public Future<Boolean> hasStored(long first, long last) {
+    List<Future<Boolean>> answers = byName.values().stream().map(Slot::machine)
+      .filter(DiskStateMachine.class::isInstance).map(DiskStateMachine.class::cast)
+      .map(disk -> Guard.call(disk::sync).map(stored -> stored >= first && stored <= last).otherwise(false)).toList();
+    return Future.all(answers).map(all -> answers.stream().anyMatch(Future::result));
   }
 
   /** True while a state machine contains more than was applied from the log: a snapshot would then contain it twice. */
@@ -122,10 +131,10 @@ public final class Machines {
     Map<String, Future<Long>> synced = new TreeMap<>();
     byName.forEach((name, slot) -> {
       if (!whole && slot.machine() instanceof DiskStateMachine disk) {
-        synced.put(name, Future.succeededFuture().compose(now -> slot.sync(disk)));
+        synced.put(name, Guard.call(() -> slot.sync(disk)));
         begun.put(name, synced.get(name).map(Optional.of(ChunkSource.of(Buffer.buffer()))));
       } else {
-        begun.put(name, Future.succeededFuture().compose(now -> slot.machine().snapshot()));
+        begun.put(name, Guard.call("snapshot()", slot.machine()::snapshot));
       }
     });
     return Future.join(List.copyOf(begun.values())).transform(end -> {

@@ -99,7 +99,8 @@ public final class RaftHealth {
       reasons.add("it has known no leader for " + vitals.leaderlessMillis() + " ms");
     }
     if (vitals.failedAt() > 0) {
-      reasons.add("its state machine has failed at entry " + vitals.failedAt());
+      boolean batch = state.note().startsWith("the state machine has failed at one of");
+      reasons.add("its state machine has failed at entry " + vitals.failedAt() + (batch ? " or a later one" : ""));
     } else if (!vitals.caughtUp()) {
       reasons.add("it is catching up: entry " + state.lastApplied() + " is applied, and "
         + Math.max(vitals.leaderCommit(), state.commitIndex()) + " known to be committed");

@@ -155,6 +155,22 @@ class DatabaseTest {
   }
 
   @Test
+  void aCommandThatFailsAfterItWasStoredIsNotSkippedAndARestartHeals() {
+    long before = tallies.add(1);
+    cluster.run(1_000);
+    List.of("a", "b", "c").forEach(id -> database(id).failAfterNextWrite());
+    tallies.send(2);
+    cluster.run(5_000);
+    Future<?> skip = tallies.leader().node().skip(before + 1);
+    cluster.runUntil("an answer", 5_000, skip::isComplete);
+    assertTrue(skip.cause().getMessage().contains("Restart the servers, and they continue"), skip::toString);
+
+    List.of("a", "b", "c").forEach(id -> cluster.server(id).kill());
+    List.of("a", "b", "c").forEach(tallies::restart);
+    assertEquals("3", tallies.read("a"));
+  }
+
+  @Test
   void aDatabaseThatWasDownDuringASkipNeverAppliesTheCommand() {
     while (database("c").syncs() == 0) {
       tallies.add(1);

@@ -308,6 +308,22 @@ class PoisonTest {
     assertEquals("a b", read(leader()));
   }
 
+  @Test
+  void soIsOneAtWhichTheLeaderFailsOnlyAfterItHasHandedOver() {
+    Promise<Void> work = Promise.promise();
+    cluster.machines(() -> (index, command) -> command.toString().equals(POISON)
+      ? work.future().mapEmpty() : Future.succeededFuture());
+    start();
+    SimServer first = leader();
+    first.node().request(Buffer.buffer(POISON));
+    cluster.run(50);
+    cluster.await(first.node().transferLeadership(follower().id()));
+    work.fail("who would write that?");
+    cluster.run(10_000);
+
+    skip();
+  }
+
   /** It was cut off when the others decided. */
   @Test
   void aServerThatHadAppliedTheSkippedCommandRestartsWithoutIt() {

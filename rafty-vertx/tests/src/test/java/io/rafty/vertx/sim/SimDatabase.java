@@ -22,6 +22,7 @@ public final class SimDatabase {
   private int syncs;
   private int copies;
   private int restores;
+  private boolean failsAfterWrite;
 
   /** The last entry in the database. */
   public long index() {
@@ -41,6 +42,11 @@ public final class SimDatabase {
   /** How often it was replaced by a snapshot. */
   public int restores() {
     return restores;
+  }
+
+  /** Lets the next batch fail after it has been stored. */
+  public void failAfterNextWrite() {
+    failsAfterWrite = true;
   }
 
   /** Deletes all files. */
@@ -63,6 +69,10 @@ public final class SimDatabase {
 
   void write(long index, Buffer image) {
     versions.add(new Version(index, Optional.of(image)));
+    if (failsAfterWrite) {
+      failsAfterWrite = false;
+      throw new IllegalStateException("a bug after the commit");
+    }
   }
 
   void sync() {

@@ -6,11 +6,14 @@ import io.rafty.vertx.node.machine.FailureRecords.Failure;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
+import io.rafty.vertx.protocol.raft.SkippedEntries;
 import io.rafty.vertx.session.OutdatedException;
+import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
@@ -32,7 +35,11 @@ final class FailedMachine {
   private final Deque<Long> termsLed = new ArrayDeque<>();
   private List<Failure> earlier = List.of();
   private Optional<Failure> own = Optional.empty();
+  /** Whether a database has the commands of the call that has failed. */
+  private Optional<Future<Boolean>> stored = Optional.empty();
   private long examinedTerm;
+  private long failedInTerm;
+  private boolean recalling;
   private boolean ending;
 
   /**
@@ -49,12 +56,23 @@ final class FailedMachine {
     this.stopped = stopped;
   }
 
-  /** Looks for batches that have failed before the start, so that their commands are applied one by one. */
+  /**
+   * Looks for failures before the start. The commands of a failed batch are then applied one by one. And a skip without
+   * a record was decided by a release that lets a database pass over the entry without a note.
+   */
   void recall(Runnable then) {
-    records.latest(core.lastApplied(), recovered, found -> {
-      earlier = found;
-      then.run();
-    });
+    SkippedEntries skipped = state.skipped();
+    List<Long> unnoted = skipped.storedWithoutNote().stream().filter(index -> !state.restored(index)).toList();
+    recalling = true;
+    records.within(unnoted.stream().min(Long::compare).orElse(0L) + 1,
+      unnoted.stream().mapToLong(skipped::decidedBy).max().orElse(0), recorded -> {
+        skipped.noted(unnoted.stream().filter(index -> recorded.stream().noneMatch(each -> each.has(index))).toList());
+        records.latest(core.lastApplied(), recovered, found -> {
+          earlier = found;
+          recalling = false;
+          then.run();
+        });
+      });
   }
 
   /** True if that entry must not share a batch with the one before it. */
@@ -76,6 +94,8 @@ final class FailedMachine {
       own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));
       state.fail(context.now(), first, last, cause.toString());
       core.recordFailure(FailureRecords.added(context.machine().commandCheck().opening(), own.get()));
+      failedInTerm = core.term();
+      state.owesRecord(!termsLed.isEmpty());
     }
     if (cause instanceof VirtualMachineError && first > recovered) {
       end(new NodeFailedException("the state machine has failed at " + state.failed() + " (" + cause
@@ -114,10 +134,15 @@ final class FailedMachine {
   /** Called once a turn. An operator's decision to skip an entry may require this node to stop. */
   void settle() {
     noteTerm();
-    if (own.isPresent() && core.isLeader() && examinedTerm != core.term()) {
-      examine(own.get(), core.term());
+    if (own.isPresent() && core.isLeader()) {
+      if (core.term() > failedInTerm || state.commitIndex() == core.lastIndex()) {
+        state.owesRecord(false);
+      }
+      if (examinedTerm != core.term()) {
+        examine(own.get(), core.term());
+      }
     }
-    if (ending || state.decided().isEmpty()) {
+    if (ending || recalling || state.decided().isEmpty()) {
       return;
     }
     state.appliedThoughSkipped().ifPresent(this::contains);
@@ -135,13 +160,30 @@ final class FailedMachine {
     }
   }
 
-  /** Finds out for the protocol whether the entry at which this leader has failed may have been acknowledged. */
+  /** Finds out for the protocol whether the entry at which this leader has failed may be skipped. */
   private void examine(Failure failure, long term) {
     examinedTerm = term;
-    records.termsInDoubt(failure, core.lastIndexBeforeTerm(), terms -> {
-      state.examined(term, terms.isEmpty() ? Optional.empty() : Optional.of(terms.first()));
-      context.wake();
-    });
+    if (stored.isEmpty()) {
+      stored = Optional.of(context.watch("sync() of the state machine",
+        context.machines().hasStored(failure.first(), failure.last())));
+    }
+    Future<Boolean> inDatabase = stored.get();
+    records.termsInDoubt(failure, core.lastIndexBeforeTerm(), terms -> context.back(inDatabase, (has, unknown) -> {
+      if (examinedTerm == term) {
+        state.examined(term, objection(Boolean.TRUE.equals(has), terms));
+        context.wake();
+      }
+    }));
+  }
+
+  private static Optional<String> objection(boolean inDatabase, SortedSet<Long> termsInDoubt) {
+    if (inDatabase) {
+      return Optional.of("cannot be skipped, because the leader's database has stored it: the state machine has failed"
+        + " only after that. Restart the servers, and they continue behind it");
+    }
+    return termsInDoubt.stream().findFirst().map(term -> "may have been acknowledged, so it must not be skipped: the"
+      + " leader of term " + term + " has not recorded that it failed at it. Restart the servers with a version that"
+      + " applies the command or, if it cannot have succeeded before, refuses it with a CommandFailedException");
   }
 
   /**
@@ -159,8 +201,8 @@ final class FailedMachine {
     ending = true;
     String why = applied + (state.restored(index) ? ". The entry is in its snapshot, too"
       : ". Its state machine has stored it, so a restart does not help") + ": only if 'rafty status' shows that the"
-      + " others have a leader, move the data folder and any database aside and restart the server with them as its"
-      + " peers. If several servers report this, do so one after the other";
+      + " cluster works, move the data folder and any database aside and restart the server with the others as its"
+      + " peers. If several servers report this, do so one after the other, each time the last one votes again";
     state.failAt(index, index, why, Cure.REPLACE);
     stopped.accept(new NodeFailedException(why));
   }

@@ -24,6 +24,10 @@ final class FailureRecords {
 
   /** The entries of a call that has failed, in a process that has led these terms besides that of the record. */
   record Failure(long first, long last, List<Long> terms) {
+
+    boolean has(long index) {
+      return index >= first && index <= last;
+    }
   }
 
   private static final String FAILED = "failed";
@@ -58,9 +62,13 @@ final class FailureRecords {
 
   /** Finds the failures at the end of the log, but none up to entry {@code applied}. */
   void latest(long applied, long lastIndex, Consumer<List<Failure>> found) {
+    within(Math.max(applied, lastIndex - TAIL_ENTRIES) + 1, lastIndex, found);
+  }
+
+  /** Finds the failures that these entries record. */
+  void within(long from, long to, Consumer<List<Failure>> found) {
     List<Failure> failures = new ArrayList<>();
-    read(Math.max(applied, lastIndex - TAIL_ENTRIES) + 1, lastIndex, entry -> in(entry).ifPresent(failures::add),
-      () -> found.accept(failures));
+    read(from, to, entry -> in(entry).ifPresent(failures::add), () -> found.accept(failures));
   }
 
   /**

@@ -93,11 +93,9 @@ final class Skipping {
   }
 
   private void decide(Wish pending, Leadership leadership) {
-    if (applied.termInDoubt().isPresent()) {
-      over(new Ready.Refusal(pending.call(), replica.invalid("entry " + pending.index() + " may have been acknowledged,"
-        + " so it must not be skipped: the leader of term " + applied.termInDoubt().get() + " has not recorded that it"
-        + " failed at it. Restart the servers with a version that applies the command or, if it cannot have succeeded"
-        + " before, refuses it with a CommandFailedException")));
+    if (applied.objection().isPresent()) {
+      over(new Ready.Refusal(pending.call(),
+        replica.invalid("entry " + pending.index() + " " + applied.objection().get())));
     } else {
       wish = Optional.of(new Wish(pending.call(), pending.index(), pending.term(), pending.deadline(), true));
       rules.change(leadership, replica.configuration().skipping(List.of(pending.index())));

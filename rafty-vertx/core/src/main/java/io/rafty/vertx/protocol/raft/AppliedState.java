@@ -32,9 +32,10 @@ public final class AppliedState {
   private long lastApplied;
   private long failedAt;
   private long failedUpTo;
-  /** The term for which {@link #termInDoubt} holds. */
+  /** The term for which {@link #objection} holds. */
   private long examinedTerm;
-  private Optional<Long> termInDoubt = Optional.empty();
+  private Optional<String> objection = Optional.empty();
+  private boolean owesRecord;
   private long delay;
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
@@ -206,20 +207,29 @@ public final class AppliedState {
     return failedUpTo;
   }
 
-  /** The log before that term was searched for a term whose leader may have acknowledged the entry that has failed. */
-  public void examined(long term, Optional<Long> inDoubt) {
+  /** The leader of that term has looked for a reason not to skip the entry that has failed. */
+  public void examined(long term, Optional<String> found) {
     examinedTerm = term;
-    termInDoubt = inDoubt;
+    objection = found;
   }
 
-  /** True if {@link #termInDoubt} is known for the current term. */
+  /** True if {@link #objection} is known for the current term. */
   public boolean isExamined() {
     return examinedTerm == replica.term();
   }
 
-  /** A term whose leader may have acknowledged the entry at which the state machine has failed. */
-  public Optional<Long> termInDoubt() {
-    return termInDoubt;
+  /** Why the entry at which the state machine has failed must not be skipped, and what to do instead. */
+  public Optional<String> objection() {
+    return objection;
+  }
+
+  /** Sets whether this server has led, and must lead once more to record that its state machine has failed. */
+  public void owesRecord(boolean owes) {
+    owesRecord = owes;
+  }
+
+  boolean owesRecord() {
+    return owesRecord;
   }
 
   /** The cure for the failure, if there is one. */

@@ -111,7 +111,7 @@ public final class Handover {
   /** True if the leader asks this server to take over, and this server has all entries that the leader had then. */
   public boolean takesOver(AppendEntries message) {
     return message.timeoutNow() && replica.mayCampaign() && !replica.options().isWitness()
-      && (!replica.applied().unavailable() || isWitness(message.leaderId().name()))
+      && (!replica.applied().unavailable() || replica.applied().owesRecord() || isWitness(message.leaderId().name()))
       && replica.log().contains(message.prevLogIndex(), message.prevLogTerm());
   }
 

@@ -47,6 +47,16 @@ public final class SkippedEntries {
       .forEach(passed::add);
   }
 
+  /** The skipped entries that a database is beyond, although nothing says that it has passed over them. */
+  public List<Long> storedWithoutNote() {
+    return wanted().stream().filter(index -> index < stored && !passed.contains(index)).toList();
+  }
+
+  /** The entry of the first configuration that is known to skip an entry. */
+  public long decidedBy(long index) {
+    return replica.membership().skippedBy(index);
+  }
+
   /** Sets whether an entry must be {@link #noted} before it is passed over. */
   public void notesFirst(boolean on) {
     notesFirst = on;
@@ -57,7 +67,7 @@ public final class SkippedEntries {
     return !notesFirst ? List.of() : decided().stream().filter(index -> !passed.contains(index)).toList();
   }
 
-  /** A snapshot is durable that notes these entries, none of which the state contains. */
+  /** The state contains none of these entries, and a restart will know that. */
   public void noted(List<Long> indexes) {
     passed.addAll(indexes);
   }
