@@ -197,6 +197,16 @@ public final class RaftCore {
     return members;
   }
 
+  /** Before the first tick: this server listens until that time, although it may be the only voter. */
+  public void campaignNotBefore(long time) {
+    electionTimer.waitUntil(time);
+  }
+
+  /** Until its restart, this server serves no more, for this reason. */
+  public void retire(String why) {
+    members.retire(why);
+  }
+
   /** Why this server serves no more, and what the operator can do; empty if it serves. */
   public String retirement() {
     return replica.retirement();

@@ -30,7 +30,10 @@ public record ClusterStatus(String server, Health health, String headline, Strin
   public enum Health {
     /** The cluster works, can lose a server, and needs nothing. */
     WELL,
-    /** The cluster works, but the next loss stops it, or a server needs attention, or replicas differ. */
+    /**
+     * The cluster works, but the next loss stops it, or a server needs attention, or replicas differ, or a peer belongs
+     * to a second cluster.
+     */
     AT_RISK,
     /** The cluster does not apply commands. */
     STOPPED,

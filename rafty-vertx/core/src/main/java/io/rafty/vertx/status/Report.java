@@ -6,6 +6,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The parts of a member's report that a verdict depends on.
@@ -19,6 +20,10 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
 
   /** What another member last told this one, {@code ago} milliseconds ago. */
   record Sighting(String id, long ago, boolean diskLow) {
+  }
+
+  /** Another cluster that was meant to be one with this. */
+  record Rival(String address, String clusterId, boolean led) {
   }
 
   private static final long LITTLE_BYTES = 64L << 20;
@@ -79,6 +84,15 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
   /** Whether that member lacks entries that it had acknowledged to this leader. */
   boolean seesSetBack(String member) {
     return json.getValue("setBack") instanceof JsonArray setBack && setBack.contains(member);
+  }
+
+  /** The other clusters that this member has met. */
+  Stream<Rival> rivals() {
+    return json.getValue("otherClusters") instanceof JsonArray others ? others.stream().flatMap(each ->
+      each instanceof JsonObject other && other.getValue("address") instanceof String address
+        && other.getValue("clusterId") instanceof String cluster
+        ? Stream.of(new Rival(address, cluster, Boolean.TRUE.equals(other.getValue("led")))) : Stream.empty())
+      : Stream.empty();
   }
 
   private static List<Sighting> sightings(JsonObject seen) {

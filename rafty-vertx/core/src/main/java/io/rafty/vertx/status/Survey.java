@@ -131,7 +131,17 @@ final class Survey {
     return detail(id).startsWith("this server has founded a second cluster");
   }
 
-  private String detail(String id) {
+  /** True if the server was restored or recovered, and has met a cluster to which it gives way. */
+  boolean gaveWay(String id) {
+    return detail(id).startsWith("this server was restored or recovered");
+  }
+
+  /** Another cluster that a member has met, if possible one with a leader. */
+  Optional<Report.Rival> rival() {
+    return reports.values().stream().flatMap(Report::rivals).max(Comparator.comparing(Report.Rival::led));
+  }
+
+  String detail(String id) {
     return reports.containsKey(id) ? reports.get(id).note() : errors.getOrDefault(id, "");
   }
 
@@ -265,9 +275,12 @@ final class Survey {
         : reports.get(id).needsUpgrade() ? "Upgrade %s: it cannot decode a command of a newer version."
         : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"
           + " correct that instead.";
-      case FOREIGN -> "If the cluster at the address of %s was recovered or restored from this one, stop the servers"
-        + " of this one: both could accept writes. Otherwise, ask that server alone for its status, and check its data"
-        + " folder and its peers.";
+      case FOREIGN -> canChangeMembers()
+        ? "This cluster works: keep its servers running. Ask the server at the address of %s alone for its status: if"
+          + " it was restored or recovered, it says what to do. Otherwise, check its data folder and its peers."
+        : "Keep all data folders. Only if the cluster at the address of %s has replaced this one on purpose, by a"
+          + " recovery or restore, stop the servers of this one. Otherwise, stop the server at that address, and bring"
+          + " back the other servers of this cluster.";
     };
   }
 

@@ -7,6 +7,7 @@ import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 
@@ -46,6 +47,10 @@ final class Verdict {
       return status(Health.STOPPED, "Stopped: " + self + " has founded a second cluster", "Choose the cluster to keep,"
         + " as the note of " + self + " says. Until then, keep all data folders.");
     }
+    if (survey.gaveWay(self)) {
+      return stopped(self + " was restored or recovered beside another cluster",
+        "T" + survey.detail(self).substring(1) + ".");
+    }
     if (survey.leader().isEmpty() && survey.removed(self)) {
       return unknown(self + " was removed from the cluster", stepFor(self::equals) + " " + ASK_ANOTHER);
     }
@@ -64,6 +69,10 @@ final class Verdict {
       return stopped(leader.id() + " leads, but cannot apply commands",
         "Wait for another server to take over. " + stepFor(leader.id()::equals));
     }
+    Optional<Report.Rival> rival = survey.rival();
+    if (rival.isPresent()) {
+      return beside(rival.get());
+    }
     List<String> diverged = servers.stream().filter(server -> server.condition() == ServerStatus.Condition.DIVERGED)
       .map(server -> server.member().id()).toList();
     if (!diverged.isEmpty()) {
@@ -80,6 +89,14 @@ final class Verdict {
     }
     return status(Health.AT_RISK, hoped > 0 ? "Works; the next loss may stop it" : "Works; the next loss stops it",
       next.isEmpty() ? growth() : next);
+  }
+
+  /** Which of two clusters has the data that counts is for a person to say. */
+  private ClusterStatus beside(Report.Rival rival) {
+    return status(Health.AT_RISK, "Two clusters: " + rival.address() + " belongs to cluster " + rival.clusterId()
+      + (rival.led() ? ", which has a leader too" : ", which has no leader now"),
+      "Keep this cluster's servers running, and all data folders. Ask " + rival.address() + " alone for its status."
+        + " If the two are meant to be separate, correct their peers. Otherwise, see 'Two clusters' in the manual.");
   }
 
   private String growth() {

@@ -31,8 +31,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     Table table = new Table("SERVER", "ADDRESS", "ROLE", "TERM", "LAG", "DISK", "FREE", "VERSION", "NOTE");
     servers.forEach(server -> addRow(table, server, leader));
     ExitCode code = switch (json.getString("health")) {
-      case "WELL", "AT_RISK" -> settled(servers, Cluster.configuration(leader.orElseThrow())) ? ExitCode.OK
-        : ExitCode.DEGRADED;
+      case "WELL", "AT_RISK" -> settled(servers, Cluster.configuration(leader.orElseThrow()))
+        && json.getString("headline").strip().startsWith("Works") ? ExitCode.OK : ExitCode.DEGRADED;
       case "STOPPED" -> ExitCode.STOPPED;
       default -> ExitCode.UNAVAILABLE;
     };
@@ -73,7 +73,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
 
   /** What {@code --wait} waits for. While the cluster works it gives no advice: a restart looks like a failure. */
   String pending() {
-    if (code != ExitCode.DEGRADED || json.containsKey("groups")) {
+    if (code != ExitCode.DEGRADED || json.containsKey("groups") || headline.startsWith("Two clusters")) {
       return headline + ". " + next;
     }
     List<String> facts = servers(json).stream().filter(server -> !is(server, ServerStatus.Condition.WELL))

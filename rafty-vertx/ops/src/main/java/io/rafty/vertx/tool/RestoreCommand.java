@@ -61,6 +61,8 @@ final class RestoreCommand implements Callable<Integer> {
           out.println(folder + ": server '" + id + "', the only member of the new cluster " + clusterId);
           out.println("Start it with nodeId '" + id + "' and the address " + address + ". Then start others,"
             + " with empty folders and " + address + " among their peers: they join.");
+          out.println("Restore no other server. This one does not serve if it meets the old cluster with a leader: a"
+            + " server that has lost its disk needs no backup, only an empty folder.");
           out.println("The files belong to user " + owner + ". If the server runs as another, hand them over with"
             + " 'chown -R'.");
         });

@@ -1,12 +1,14 @@
 package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -34,5 +36,39 @@ class ForeignClusterTest {
     cluster.run(1_000);
     assertEquals(last, leader.state().lastIndex(), "nothing was written");
     assertEquals(List.of("own"), cluster.journal(leader.id()));
+  }
+
+  /** Two clusters of one server each, x and y, which restart with these peers while the other is out of reach. */
+  private SimCluster meetingLate(List<String> peersOfX, List<String> peersOfY) {
+    SimCluster other = cluster.addNeighbour();
+    List<SimServer> both = List.of(cluster.add("x", List.of()), other.add("y", List.of()));
+    both.forEach(SimServer::start);
+    cluster.run(2_000);
+    both.forEach(SimServer::kill);
+    both.get(0).seeds(peersOfX);
+    both.get(1).seeds(peersOfY);
+    List.of(cluster, other).forEach(each -> each.partition(List.of("x"), List.of("y")));
+    both.forEach(SimServer::start);
+    cluster.run(60_000);
+    List.of(cluster, other).forEach(SimCluster::heal);
+    cluster.run(21_000);
+    return other;
+  }
+
+  private static String headline(SimCluster asked, String id) {
+    return asked.await(ClusterStatus.of(asked.server(id).node())).headline();
+  }
+
+  @Test
+  void serversThatNameEachOtherNoticeAtAnyTimeThatTheyAreTwoClusters() {
+    SimCluster other = meetingLate(List.of("y"), List.of("x"));
+    assertTrue(headline(cluster, "x").startsWith("Two clusters: y belongs to cluster"));
+    assertTrue(headline(other, "y").startsWith("Two clusters: x belongs to cluster"));
+  }
+
+  @Test
+  void oneWrongPeerIsNoSecondCluster() {
+    meetingLate(List.of("y"), List.of());
+    assertEquals("Works; the next loss stops it", headline(cluster, "x"));
   }
 }

@@ -33,6 +33,7 @@ public final class Judges {
   private final Map<String, NodeState> told = new TreeMap<>();
   private final TrueDepartures departures;
   private Observer observers;
+  private boolean oneLog = true;
   private Optional<Violation> violation = Optional.empty();
 
   Judges(SimCluster cluster) {
@@ -47,8 +48,16 @@ public final class Judges {
     observers = Observers.both(also, observers);
   }
 
+  /** An operator makes a second log beside the first. The paper's invariants speak of one, so others must judge now. */
+  void standDown() {
+    oneLog = false;
+  }
+
   /** Runs a check of a server. A violation ends the run after the current event. */
   public void observe(SimServer server, Runnable observation) {
+    if (!oneLog) {
+      return;
+    }
     try {
       observation.run();
     } catch (Violation broken) {

@@ -346,6 +346,13 @@ public final class SimServer {
     forget();
   }
 
+  /** A program has made its folder that of a new cluster, whose log the invariants of the paper do not know. */
+  public void changedCluster() {
+    cluster.tell(this, Kind.NOTE, "has the folder of a new cluster");
+    cluster.judges().standDown();
+    disks.kill();
+  }
+
   /** Takes an image of its disks. The result cuts the power, and puts the image back. */
   public Runnable image() {
     SimDisks files = new SimDisks(cluster, this, () -> 0);

@@ -76,6 +76,27 @@ class MistakesTest {
   }
 
   @Test
+  void aBackupThatIsRestoredOnOneServerDoesNotDisplaceTheOthers() {
+    Path backup = temp.resolve("night.backup");
+    Program.run("backup", servers.address("a"), backup).ends(ExitCode.OK);
+    servers.put("a", 5);
+    servers.stop("c");
+    Program.run("restore", backup, servers.data("spare"), "--id", "c", "--address", servers.address("c"))
+      .ends(ExitCode.OK);
+    servers.adjust(options -> options.setDataFolder(servers.data("spare").toString()));
+    servers.start("c", List.of());
+    servers.adjust(options -> { });
+    once("c was restored or recovered beside another cluster", "c", "status").ends(ExitCode.STOPPED);
+    once("This cluster works: keep its servers running", "a", "status");
+
+    servers.stop("a");
+    servers.stop("b");
+    servers.start("a", List.of("b", "c"));
+    servers.start("b", List.of("a", "c"));
+    servers.has("b", servers.acknowledged());
+  }
+
+  @Test
   void anEmptyFolderDoesNotBringTheMajorityBack() {
     servers.stop("b");
     servers.stop("c");

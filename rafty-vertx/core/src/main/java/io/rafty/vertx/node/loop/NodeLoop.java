@@ -86,7 +86,7 @@ final class NodeLoop {
     this.features = new Feature[] {peers, this::store, snapshots, replies, applier, commands, reads, events, farewell};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
       .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())
-      .put("failedUpTo", core.appliedState().failedUpTo()));
+      .put("failedUpTo", core.appliedState().failedUpTo()).put("otherClusters", peers.otherClusters()));
     context.onWake(this::turn);
   }
 
@@ -187,7 +187,7 @@ final class NodeLoop {
   }
 
   Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    peers.called(request.clusterId(), request.to());
+    peers.calledByLeader(request.clusterId(), request.to());
     Future<AppendEntriesResponse> answer = replies.append(request);
     events.heard(request);
     return answer;

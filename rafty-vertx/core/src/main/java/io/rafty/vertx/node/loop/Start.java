@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.WrittenText;
@@ -129,7 +130,16 @@ final class Start {
     context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
       unknown -> addresses.tryComplete(List.of()));
     return step(() -> addresses.future().onComplete(known -> patience.cancel()))
-      .compose(known -> step(() -> ClusterCheck.run(context, peerCache, recovered.hardState(), known)));
+      .compose(known -> step(() -> ClusterCheck.run(context, peerCache, recovered.hardState(),
+        members(recovered, snapshot), known)));
+  }
+
+  /** The latest members on the disk. */
+  private static Configuration members(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
+    long known = snapshot.map(SnapshotMeta::configurationIndex).orElse(0L);
+    return log.configurations().stream().filter(entry -> entry.index() > known).reduce((earlier, later) -> later)
+      .map(entry -> Configuration.fromBuffer(entry.data())).or(() -> snapshot.map(SnapshotMeta::configuration))
+      .orElse(Configuration.NONE);
   }
 
   /**

@@ -5,9 +5,10 @@ import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Asks the provider for the addresses of servers: often while this server has no cluster, rarely afterwards. */
+/** Asks the provider for the addresses of servers: often while the cluster is in question, rarely otherwise. */
 final class Discovery {
 
   private static final int SELDOM = 20;
@@ -29,13 +30,13 @@ final class Discovery {
     this.found = found;
   }
 
-  void tick(long now, boolean fresh) {
+  void tick(long now, BooleanSupplier often) {
     if (now < deadline()) {
       return;
     }
     long timeout = context.options().getMaxElectionTimeout();
     patience = Beat.of(context.options()).atOrBefore(now + timeout * SELDOM, timeout);
-    next = fresh ? now + timeout : patience;
+    next = often.getAsBoolean() ? now + timeout : patience;
     long question = ++asked;
     context.ask(() -> provider.addresses().map(List::copyOf), addresses -> {
       if (question > answered) {
@@ -50,6 +51,13 @@ final class Discovery {
         trouble = "discovery fails: " + Objects.requireNonNullElse(failure.getMessage(), failure);
       }
     });
+  }
+
+  /** The cluster has come into question: does not wait for the next rare occasion. */
+  void hurry(long now) {
+    long soon = Math.min(next, now + context.options().getMaxElectionTimeout());
+    patience = patience == next ? soon : patience;
+    next = soon;
   }
 
   /** Why the last question has failed; empty if it was answered. */

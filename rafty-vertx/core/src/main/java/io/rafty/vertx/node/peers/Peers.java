@@ -10,6 +10,7 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
@@ -20,6 +21,7 @@ import io.rafty.vertx.protocol.raft.Ready;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +50,9 @@ public final class Peers implements Feature {
   private final Calls messages;
   private final Calls commands;
   private final LoneStart lone;
+  private final ClusterWatch watch;
   private final Discovery discovery;
+  private final BooleanSupplier often;
   private final Set<String> invited = new HashSet<>();
   private long invitedSince;
 
@@ -71,8 +75,11 @@ public final class Peers implements Feature {
     this.commands = new Calls(options.getRequestTimeout());
     this.invitedSince = env.now();
     this.lone = new LoneStart(context, core, peerCache, idleLeaders);
+    this.watch = new ClusterWatch(context, core, idleLeaders.isPresent(), this::ask);
+    this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
     this.discovery = new Discovery(context, peerCache.provider(), addresses -> {
       lone.discovered(addresses);
+      watch.discovered(addresses);
       peerCache.closeUnusedSince(env.now() - UNUSED_TIMEOUTS * options.getMaxElectionTimeout());
       discovered.run();
     });
@@ -82,6 +89,7 @@ public final class Peers implements Feature {
   public void begin() {
     core.members().greet();
     lone.begin();
+    watch.begin();
   }
 
   /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
@@ -91,9 +99,23 @@ public final class Peers implements Feature {
     }
   }
 
-  /** A server introduces itself. */
+  /** A leader has sent entries, or a heartbeat. */
+  public void calledByLeader(String clusterId, ServerId to) {
+    if (!clusterId.equals(core.clusterId())) {
+      watch.calledByLeaderOf(clusterId);
+      called(clusterId, to);
+    }
+  }
+
+  /** The other clusters that were meant to be one with this, for the report of this server. */
+  public JsonArray otherClusters() {
+    return watch.toJson();
+  }
+
+  /** A server introduces itself. Throws if it gets no answer. */
   public void introduced(JoinRequest request) {
     peerCache.heardFrom(request.address());
+    watch.introduced(request);
     lone.introduced(request);
   }
 
@@ -116,10 +138,31 @@ public final class Peers implements Feature {
       call(() -> peerCache.at(vote.address(), env.now()).requestVote(vote.message()),
         response -> core.answered(env.now(), vote, response), () -> { });
     } else if (message instanceof Ready.SendJoin join) {
-      call(() -> peerCache.at(join.address(), env.now()).join(join.message().withApplication(application)),
-        response -> core.answered(env.now(), join, response), () -> core.lost(env.now(), join));
+      introduce(join);
     } else if (message instanceof Ready.WarmUp way) {
       Guard.run(() -> peerCache.at(way.address(), env.now()).warmUp());
+    }
+  }
+
+  private void introduce(Ready.SendJoin join) {
+    call(() -> peerCache.at(join.address(), env.now()).join(join.message().withApplication(application)), response -> {
+      core.answered(env.now(), join, response);
+      heard(join.address(), response);
+    }, () -> {
+      core.lost(env.now(), join);
+      watch.silent(join.address());
+    });
+  }
+
+  private void ask(String address, JoinRequest question) {
+    call(() -> peerCache.at(address, env.now()).join(question), response -> heard(address, response),
+      () -> watch.silent(address));
+  }
+
+  private void heard(String address, JoinResponse response) {
+    watch.answered(address, response);
+    if (watch.isAlert()) {
+      discovery.hurry(env.now());
     }
   }
 
@@ -259,7 +302,7 @@ public final class Peers implements Feature {
 
   @Override
   public void tick(long now) {
-    discovery.tick(now, core.clusterId().isEmpty());
+    discovery.tick(now, often);
     messages.expire(now);
     commands.expire(now);
     peerCache.closeStrangers(now, core.state().configuration(), options);

@@ -77,6 +77,11 @@ public final class MemberManager {
     return Buffer.buffer(Skipping.SKIP + index);
   }
 
+  /** True if both addresses lead to the same place, as far as their text shows. */
+  public static boolean samePlace(String one, String other) {
+    return Addresses.same(one, other);
+  }
+
   /** The server can be reached from now on, and tells the others. */
   public void greet() {
     restingIn = null;
@@ -108,6 +113,12 @@ public final class MemberManager {
   public void claimedBy(String clusterId) {
     restingIn = null;
     founding.claimedBy(clusterId);
+  }
+
+  /** Until its restart, this server neither leads nor campaigns, and has this reason as its note. */
+  public void retire(String why) {
+    restingIn = null;
+    replica.retire(why);
   }
 
   /** From now on, this server asks to be removed. */

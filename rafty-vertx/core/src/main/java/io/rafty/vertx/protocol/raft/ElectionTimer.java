@@ -160,6 +160,11 @@ public final class ElectionTimer {
     electionDeadline += 2 * replica.options().getMaxElectionTimeout();
   }
 
+  /** Prolongs the wait until that time. */
+  public void waitUntil(long time) {
+    electionDeadline = Math.max(electionDeadline, time);
+  }
+
   /** The leader is idle, and sends heartbeats {@code factor} times less often. Called right after it was heard from. */
   public void stretch(int factor) {
     if (factor > 1) {

@@ -1,10 +1,13 @@
 package io.rafty.vertx.node.peers;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.AppendEntries;
@@ -32,6 +35,8 @@ import org.junit.jupiter.api.Test;
 class ClusterCheckTest {
 
   private static final List<String> PEERS = List.of("here", "p", "q", "r");
+  private static final Configuration MEMBERS =
+    new Configuration("own", List.of(voter("a", "here"), voter("p", "p"), voter("q", "q"), voter("r", "r")));
 
   private final PassingTime clock = new PassingTime();
   private final InProcessPeers peers = InProcessPeers.create();
@@ -40,8 +45,20 @@ class ClusterCheckTest {
     (index, command) -> Future.succeededFuture(), broken::add);
 
   private Future<Void> started() {
+    return started(PEERS);
+  }
+
+  private Future<Void> started(List<String> addresses) {
     return ClusterCheck.run(context, new PeerCache(peers, (address, why) -> { }),
-      new HardState(new ServerId("a", 1), "own", 3, ServerId.NONE), PEERS);
+      new HardState(new ServerId("a", 1), "own", 3, ServerId.NONE), MEMBERS, addresses);
+  }
+
+  private static Member voter(String id, String address) {
+    return new Member(id, address, MemberRole.VOTER).in(1);
+  }
+
+  private static JoinResponse member(String id) {
+    return new JoinResponse(new ServerId(id, 1), JoinResponse.Standing.FOREIGN, MEMBERS, 3, "", List.of());
   }
 
   private Promise<JoinResponse> at(String address) {
@@ -87,18 +104,50 @@ class ClusterCheckTest {
   }
 
   @Test
-  void oneServerOfTheSuccessorPreventsTheStart() {
+  void oneServerOfTheSuccessorPreventsTheStartOfAMinority() {
     at("p").complete(of("new" + HardState.successorSuffix("own")));
     assertTrue(started().failed());
   }
 
   @Test
-  void aServerOfTheSuccessorThatAnswersLateStopsTheNode() {
+  void aServerOfTheSuccessorThatAnswersLateStopsAMinority() {
     at("p").complete(of("own"));
     Promise<JoinResponse> late = at("q");
     assertTrue(started().succeeded());
     late.complete(of("new" + HardState.successorSuffix("own")));
     assertTrue(broken.toString().contains("has replaced it"), broken::toString);
+  }
+
+  @Test
+  void aMajorityStartsBesideTheSuccessorEvenIfThatIsTheOnlyPeer() {
+    at("p").complete(of("new" + HardState.successorSuffix("own")));
+    at("q").complete(member("q"));
+    Promise<JoinResponse> slow = at("r");
+    Future<Void> started = started(List.of("p"));
+    clock.pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
+    assertFalse(started.isComplete(), "two of four are no majority");
+    slow.complete(member("r"));
+    assertTrue(started.succeeded());
+  }
+
+  @Test
+  void aServerOfTheSuccessorThatAnswersLateDoesNotStopAMajority() {
+    Promise<JoinResponse> late = at("p");
+    at("q").complete(member("q"));
+    at("r").complete(member("r"));
+    assertTrue(started().succeeded());
+    late.complete(of("new" + HardState.successorSuffix("own")));
+    clock.pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT * 100);
+    assertEquals(List.of(), broken);
+  }
+
+  @Test
+  void aMemberThatNeverAnswersDoesNotHoldTheStartForEver() {
+    at("p").complete(of("new" + HardState.successorSuffix("own")));
+    at("q");
+    Future<Void> started = started();
+    clock.pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT * 100);
+    assertTrue(started.cause().getMessage().contains("Keep this data folder"), started::toString);
   }
 
   @Test

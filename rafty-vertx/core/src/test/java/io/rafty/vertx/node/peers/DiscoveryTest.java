@@ -37,7 +37,7 @@ class DiscoveryTest implements PeersProvider {
     int asked = questions.size();
     for (int tick = 0; tick < 100 && questions.size() == asked; tick++) {
       time.pass(RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
-      discovery.tick(time.now(), true);
+      discovery.tick(time.now(), () -> true);
     }
     assertEquals(asked + 1, questions.size());
   }

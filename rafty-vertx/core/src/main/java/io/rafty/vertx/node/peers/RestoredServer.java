@@ -1,0 +1,61 @@
+package io.rafty.vertx.node.peers;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.protocol.members.MemberManager;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The only voter of a cluster that a restore or a recovery has made. That may have been a mistake, so it gives way to a
+ * working majority. Once others have joined it, it is part of a majority itself, and only a person can choose.
+ *
+ * @param untouched true if it has never led, and so has acknowledged nothing
+ */
+record RestoredServer(String clusterId, String address, Stage stage, boolean untouched) {
+
+  /** How far a server has got. Of several that were restored, the one that has got furthest stays. */
+  enum Stage { STARTING, LISTENING, LEADING }
+
+  /** Empty for any other server. The only voter votes for itself before it leads. */
+  static Optional<RestoredServer> of(String id, String address, Configuration own, Stage stage, boolean hasVoted) {
+    return Descent.isRestored(own.clusterId()) && isAlone(own) && own.isVoter(id)
+      ? Optional.of(new RestoredServer(own.clusterId(), address, stage, !hasVoted && own.removed().isEmpty()))
+      : Optional.empty();
+  }
+
+  static boolean isAlone(Configuration members) {
+    return !members.joint() && members.voters().size() == 1;
+  }
+
+  /** Why it must not serve, given this answer of another cluster at that address; empty if it may. */
+  Optional<String> givesWayTo(String at, JoinResponse answer) {
+    Configuration theirs = answer.configuration();
+    boolean led = !answer.leaderAddress().isEmpty();
+    String found = at + " belongs to cluster " + theirs.clusterId();
+    Descent descent = Descent.of(theirs.clusterId(), clusterId);
+    if (descent == Descent.SIBLING && isAlone(theirs)) {
+      int order = (led ? Stage.LEADING : Stage.LISTENING).compareTo(stage);
+      return order > 0 || (order == 0 && theirs.clusterId().compareTo(clusterId) < 0)
+        ? Optional.of(refusal(found + ", which was made from the same cluster. Restore or recover only one server,"
+          + " and let the others join it")) : Optional.empty();
+    }
+    boolean concerned = descent == Descent.PREDECESSOR || descent == Descent.SIBLING
+      || theirs.everybody().stream().anyMatch(member -> MemberManager.samePlace(member.address(), address));
+    return led && concerned ? Optional.of(refusal(found + ", which has a leader")) : Optional.empty();
+  }
+
+  /** The same for a message of a leader, which does not say where that is. */
+  Optional<String> givesWayToLeaderOf(String other) {
+    return List.of(Descent.PREDECESSOR, Descent.SIBLING).contains(Descent.of(other, clusterId))
+      ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member")) : Optional.empty();
+  }
+
+  private String refusal(String why) {
+    return "this server was restored or recovered, and does not serve: " + why + (untouched
+      ? ". To join that cluster, move this data folder and any database aside, and start this server with that"
+        + " cluster's servers as its peers"
+      : ". This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other one"
+        + " lacks: keep all data folders, and choose a cluster as 'Two clusters' in the manual says");
+  }
+}
