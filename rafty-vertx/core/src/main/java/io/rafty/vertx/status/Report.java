@@ -71,6 +71,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     return Boolean.TRUE.equals(json.getValue("newLeader"));
   }
 
+  /** Whether a snapshot is on its way. */
+  boolean sendsSnapshot() {
+    return json.getValue("transfers") instanceof JsonArray transfers && !transfers.isEmpty();
+  }
+
   /** Whether the data folder was deleted or moved under the running server. */
   boolean folderLost() {
     return json.getValue("disk") instanceof JsonObject disk && disk.containsKey("lost");

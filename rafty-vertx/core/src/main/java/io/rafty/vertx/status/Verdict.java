@@ -153,6 +153,13 @@ final class Verdict {
     if (missing.stream().anyMatch(survey::foreign)) {
       return stopped(answering() + ANOTHER_CLUSTER, stepFor(survey::foreign));
     }
+    Optional<Report> uncopied = survey.leader().filter(leader -> leader.failedAt() > 0 && !leader.sendsSnapshot()
+      && Quorum.of(configuration, counts.or(id -> survey.lags(id) && survey.heard(id))));
+    if (uncopied.isPresent()) {
+      return stopped(uncopied.get().id() + " has failed at " + uncopied.get().failed() + ", and the majority needs a"
+        + " server that is behind", "If this lasts, restart " + uncopied.get().id() + ": a state machine that has"
+        + " failed cannot be copied. If that does not help, restart it with a version that can apply the command.");
+    }
     if (missing.stream().anyMatch(id -> survey.running(id).isPresent())) {
       return stopped((voters.size() - missing.size()) + " of " + voters.size() + " voters can store commands; repair "
         + choice(missing), stepFor(missing::contains));

@@ -90,6 +90,17 @@ class ClusterStatusTest {
   }
 
   @Test
+  void aLeaderThatHasFailedIsRestartedForTheCopyThatTheMajorityNeeds() {
+    cluster("abc");
+    kill("c");
+    report("a").put("failedAt", 7).put("lagging", new JsonArray().add("b"));
+    assertEquals("If this lasts, restart a", says("Stopped: a has failed at entry 7, and the majority needs a server"
+      + " that is behind").next().split(":")[0]);
+    report("a").put("transfers", new JsonArray().add(new JsonObject()));
+    says("Stopped: 1 of 3 voters can store commands; repair b or c");
+  }
+
+  @Test
   void witnessesCannotReplaceTheLastStateMachine() {
     cluster("abw");
     says("Works; can lose 1 more");
