@@ -56,7 +56,7 @@ final class SimPeer implements Peer {
     boolean overtakes = overtaking.sends(requestKind, request, response.future());
     send(requestKind, to.id(), bytes.length(), overtakes, () -> {
       if (!to.running() || !to.address().equals(address)) {
-        sendBack(to, caller, 0, overtakes, () -> response.tryFail("connection refused by " + address));
+        sendBack(to, caller, 0, overtakes, () -> response.tryFail("Connection refused by " + address));
         return;
       }
       Q arrived;

@@ -1,0 +1,96 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.BatchStateMachine;
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.CommandBatch;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/** A {@link Journal} with bugs: it fails at each poisonous command, until a version that refuses it is deployed. */
+final class Application {
+
+  /** Makes a command fill the log, but not the state. */
+  static final String PADDING = " ".repeat(100);
+
+  private static final String POISON = "poison-";
+
+  private int bugs;
+  private int fixed;
+
+  /** A command at which all versions so far fail. */
+  String poison() {
+    return POISON + ++bugs;
+  }
+
+  /** Processes that start from now on refuse all poison that is known. */
+  void fix() {
+    fixed = bugs;
+  }
+
+  /** The state machine of a process that starts now. */
+  StateMachine machine() {
+    return new Version(new Journal(), fixed);
+  }
+
+  /** The same machine with a transaction for each batch: after a failure, no command has an outcome. */
+  StateMachine inTransactions(StateMachine machine) {
+    return new Transactions(machine, fixed);
+  }
+
+  private static boolean breaks(Buffer command, int fixed) {
+    String text = command.toString();
+    return text.startsWith(POISON) && Integer.parseInt(text.substring(POISON.length())) > fixed;
+  }
+
+  private interface Around extends StateMachine {
+
+    StateMachine inner();
+
+    @Override
+    default Future<Buffer> query(Buffer query) {
+      return inner().query(query);
+    }
+
+    @Override
+    default Future<Optional<ChunkSource>> snapshot() {
+      return inner().snapshot();
+    }
+
+    @Override
+    default Future<Void> restore(long index, ChunkSource chunks) {
+      return inner().restore(index, chunks);
+    }
+  }
+
+  private record Version(StateMachine inner, int fixed) implements Around {
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      if (breaks(command, fixed)) {
+        throw new IllegalStateException("a bug");
+      }
+      return command.toString().startsWith(POISON) ? Future.failedFuture(new CommandFailedException("refused"))
+        : inner.apply(index, Buffer.buffer(command.toString().strip()));
+    }
+  }
+
+  private record Transactions(StateMachine inner, int fixed) implements Around, BatchStateMachine {
+
+    @Override
+    public Future<Void> apply(CommandBatch batch) {
+      for (CommandBatch.Command command : batch) {
+        if (breaks(command.bytes(), fixed)) {
+          return Future.failedFuture(new IllegalStateException("a bug has rolled the transaction back"));
+        }
+      }
+      for (CommandBatch.Command command : batch) {
+        inner.apply(command.index(), command.bytes())
+          .onComplete(command::succeed, refusal -> command.refuse((CommandFailedException) refusal));
+      }
+      return Future.succeededFuture();
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.rafty.vertx.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.Depth;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@code -Drafty.sim.operator.seeds=N} seeds of {@link OperatorRun}. */
+class FollowedAdviceTest {
+
+  private static final List<String> EXPECTED = List.of("entries skipped", "skips repeated", "fixes deployed",
+    "folders moved aside", "old folders started", "clusters made by mistake", "restores", "restores on all servers",
+    "recoveries", "copies of a database");
+
+  @Test
+  void whoeverFollowsTheAdviceLosesNothingAndGetsAWorkingCluster() {
+    Set<String> seen = ConcurrentHashMap.newKeySet();
+    Seeds.check("FollowedAdviceTest", Depth.of("rafty.sim.operator.seeds", 16, 100),
+      seed -> seen.addAll(OperatorRun.run(seed, Plant.NONE).names()));
+    if (Long.getLong("rafty.sim.seed") == null) {
+      assertEquals(List.of(), EXPECTED.stream().filter(event -> !seen.contains(event)).toList(), "never happened");
+    }
+  }
+}
