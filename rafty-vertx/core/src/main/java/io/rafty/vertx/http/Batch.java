@@ -22,6 +22,9 @@ final class Batch {
 
   static final String ROUTE = "/batch";
 
+  /** Each batch may reach a server of another release. All that have the route know this version, and its checksum. */
+  private static final int VERSION = 2;
+
   /**
    * How a batch has ended.
    *
@@ -44,12 +47,11 @@ final class Batch {
     this.limits = limits;
   }
 
-  /** Adds a request, in the oldest version: each batch may reach a server of another release. */
   void add(PendingCall<?, ?> call) {
     Buffer frame = Buffer.buffer(call.weight());
     long id = open.size() + 1L;
     try {
-      int size = call.appendTo(frame, WireCodec.OLDEST, id);
+      int size = call.appendTo(frame, VERSION, id);
       if (size > limits.wire().message()) {
         call.notSent(Reason.TOO_LARGE,
           "the message has " + size + " bytes, but servers accept only " + limits.wire().message());
@@ -88,7 +90,7 @@ final class Batch {
         request.reset();
       }
     });
-    request.putHeader(WireVersion.HEADER, Integer.toString(WireCodec.OLDEST)).send(body)
+    request.putHeader(WireVersion.HEADER, Integer.toString(VERSION)).send(body)
       .onComplete(this::read, this::broken);
   }
 

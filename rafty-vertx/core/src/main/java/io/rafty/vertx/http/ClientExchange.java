@@ -16,7 +16,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * The client's end of one exchange, from the attempt to connect to its end; it is never opened again. It sends nothing
- * before the server has agreed with a 200, so it always knows which requests were certainly not sent.
+ * before the server has agreed with a 200, so it always knows which requests were certainly not sent. Nor does it
+ * encode anything until then: the agreement names the version, and so decides whether frames have checksums.
  *
  * <p>All small frames of one turn of the event loop are written at once. All state belongs to one context.
  */
@@ -95,6 +96,7 @@ final class ClientExchange {
   private int version = WireCodec.OLDEST;
   private Buffer out = NOTHING;
   private long lastId = Frames.FAREWELL;
+  private long lastEncoded = Frames.FAREWELL;
   private long lastWritten = Frames.FAREWELL;
   private HttpClientRequest request;
   /** Waits for the server's agreement, and from then on for silence. */
@@ -178,6 +180,10 @@ final class ClientExchange {
       return;
     }
     vertx.cancelTimer(timer);
+    encodeWaiting();
+    if (over) {
+      return;
+    }
     open = true;
     timer = vertx.setPeriodic(Math.max(1, idleTimeout / SILENT_TICKS), tick -> listen());
     response.endHandler(end -> {
@@ -190,6 +196,14 @@ final class ClientExchange {
     response.handler(this::received);
     owner.agreed(this);
     flush();
+    endIfRetired();
+  }
+
+  /** Encodes the requests that have waited for the agreement. The caller of one that fails may add more. */
+  private void encodeWaiting() {
+    for (long id = lastEncoded + 1; id <= lastId && !over; id++) {
+      encode(id, outstanding.get(id));
+    }
   }
 
   /** Detects silence. The idle timeout of Vert.x does not suit a stream, because each arriving piece shortens it. */
@@ -202,38 +216,50 @@ final class ClientExchange {
   }
 
   void send(Request call) {
-    makeRoom(call.weight());
-    int start = out.length();
-    long id = lastId + 1;
-    int size;
-    try {
-      size = call.appendTo(out, version, id);
-    } catch (RuntimeException e) {
-      out = out.getBuffer(0, start);
-      call.unwritable(e);
-      return;
-    }
-    if (size > maxRequest) {
-      out = out.getBuffer(0, start);
-      call.notSent(Reason.TOO_LARGE,
-        "the message has " + size + " bytes, but servers accept only " + maxRequest);
-      return;
-    }
-    lastId = id;
     if (outstanding.isEmpty()) {
       // the server had nothing to say until now
       silentTicks = 0;
     }
-    outstanding.put(id, call);
-    if (size > SMALL || call.travelsAlone()) {
+    outstanding.put(++lastId, call);
+    if (!open) {
+      return;
+    }
+    if (encode(lastId, call) > SMALL || call.travelsAlone()) {
       flush();
-    } else if (open && !flushScheduled) {
+    } else if (!flushScheduled) {
       flushScheduled = true;
       context.runOnContext(turn -> {
         flushScheduled = false;
         flush();
       });
     }
+  }
+
+  /** Appends the frame of a request, and returns the size of its message. Or fails the request, and returns 0. */
+  private int encode(long id, Request call) {
+    makeRoom(call.weight());
+    int start = out.length();
+    int size;
+    try {
+      size = call.appendTo(out, version, id);
+    } catch (RuntimeException e) {
+      withdraw(id, start);
+      call.unwritable(e);
+      return 0;
+    }
+    if (size > maxRequest) {
+      withdraw(id, start);
+      call.notSent(Reason.TOO_LARGE,
+        "the message has " + size + " bytes, but servers accept only " + maxRequest);
+      return 0;
+    }
+    lastEncoded = id;
+    return size;
+  }
+
+  private void withdraw(long id, int start) {
+    out = out.getBuffer(0, start);
+    outstanding.remove(id);
   }
 
   /** Avoids that a large buffer grows, because it would be copied several times. */
@@ -250,7 +276,7 @@ final class ClientExchange {
     if (open && !over && out.length() > 0 && !request.writeQueueFull()) {
       Buffer turn = out;
       out = NOTHING;
-      lastWritten = lastId;
+      lastWritten = lastEncoded;
       request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn));
     }
   }

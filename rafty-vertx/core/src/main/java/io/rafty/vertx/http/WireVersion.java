@@ -3,9 +3,9 @@ package io.rafty.vertx.http;
 
 /**
  * Agrees on the {@link WireCodec} version that two servers write to each other. Each message contains its version, and
- * a server reads all versions that it knows. It writes the oldest one until both ends of an exchange have named their
- * newest version in this header, and then the newest version that both know. So servers of two releases understand each
- * other, whichever of them opens the exchange.
+ * a server reads all versions that it knows. It writes nothing until both ends of an exchange have named their newest
+ * version in this header, and then the newest version that both know. So servers of two releases understand each other,
+ * whichever of them opens the exchange.
  */
 final class WireVersion {
 

@@ -15,12 +15,15 @@ import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.ext.web.Router;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +40,7 @@ class HeldBackTest {
   private final HttpWorld world = new HttpWorld();
   private final StubNode node = new StubNode();
   private final List<String> reasons = new CopyOnWriteArrayList<>();
+  private final Set<Integer> versions = ConcurrentHashMap.newKeySet();
   private volatile boolean streaming;
 
   @BeforeEach
@@ -64,11 +68,20 @@ class HeldBackTest {
           return;
         }
         upstream.request(HttpMethod.POST, port, HttpWorld.LOOPBACK, request.uri())
-          .compose(on -> on.putHeader("content-type", request.getHeader("content-type")).send(body))
-          .compose(answer -> answer.body().compose(whole -> request.response().setStatusCode(answer.statusCode())
-            .putHeader("content-type", answer.getHeader("content-type")).end(whole)));
+          .compose(on -> on.putHeader("content-type", request.getHeader("content-type"))
+            .putHeader(WireVersion.HEADER, request.getHeader(WireVersion.HEADER)).send(noted(body)))
+          .compose(answer -> answer.body().map(this::noted).compose(whole -> request.response()
+            .setStatusCode(answer.statusCode()).putHeader("content-type", answer.getHeader("content-type"))
+            .end(whole)));
       });
     }).actualPort());
+  }
+
+  private Buffer noted(Buffer frames) {
+    if (frames.length() > 0) {
+      versions.add((int) frames.getByte(Frames.LENGTH_BYTES + Frames.ID_BYTES));
+    }
+    return frames;
   }
 
   private Peer reached(Peer peer) {
@@ -94,6 +107,12 @@ class HeldBackTest {
     for (int number = 0; number < answers.size(); number++) {
       assertEquals(number + "x".repeat(5000), await(answers.get(number)).result().toString());
     }
+  }
+
+  @Test
+  void requestsAndAnswersHaveChecksums() {
+    peer();
+    assertEquals(Set.of(WireVersion.NEWEST), versions);
   }
 
   @Test

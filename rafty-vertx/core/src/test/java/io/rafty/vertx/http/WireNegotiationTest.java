@@ -78,6 +78,12 @@ class WireNegotiationTest {
   }
 
   @Test
+  void theMessageThatOpensAnExchangeHasAChecksum() {
+    world.peer(serverThatWants(WireVersion.NEWEST).actualPort()).requestVote(HttpWorld.vote(1));
+    assertTrue(Frames.hasChecksum(await(firstMessage.future()).getByte(0)));
+  }
+
+  @Test
   void aPeerSendsNothingToAServerThatInsistsOnALaterVersion() {
     Throwable failure = HttpWorld.awaitFailure(world.peer(serverThatWants(LATER).actualPort())
       .requestVote(HttpWorld.vote(1)));
