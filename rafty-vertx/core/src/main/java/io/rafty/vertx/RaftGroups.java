@@ -9,6 +9,7 @@ import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.Routers;
@@ -45,7 +46,7 @@ public final class RaftGroups extends VerticleBase {
   private static final int LONGEST_WORK_MINUTES = 10;
 
   /** The limit of the journal, whose entries are also in memory. The larger it is, the rarer are checkpoints. */
-  private static final int JOURNAL_BYTES = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+  private static final int JOURNAL_BYTES = (int) Math.min(HeapShare.AMPLE, HeapShare.JOURNAL.bytes());
 
   private static final long CHECKPOINT_MILLIS = 30_000;
 

@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 
 /**
  * Reads the body of a request up to a limit, whatever its content type. All bodies that are arriving also share a limit
- * on memory; above it, requests are answered 503. {@code BodyHandler} is no substitute: it has no shared limit, and it
- * parses {@code application/x-www-form-urlencoded}, which {@code curl -d} sends with any body, as a form, and fails if
- * the body is not one.
+ * on memory; above it, requests are answered 503. A body that announces its length is admitted whole, or refused before
+ * it is read. {@code BodyHandler} is no substitute: it has no shared limit, and it parses {@code
+ * application/x-www-form-urlencoded}, which {@code curl -d} sends with any body, as a form, and fails if the body is
+ * not one.
  */
 public final class Bodies {
 
@@ -34,6 +35,7 @@ public final class Bodies {
   private final Handler<Buffer> then;
   private final MemoryLimit.Share share;
   private Buffer body = Buffer.buffer();
+  private long announced;
   private long received;
   private boolean refused;
 
@@ -53,7 +55,7 @@ public final class Bodies {
     new Bodies(context, limit, false, then).begin();
   }
 
-  /** The same for a message of another server, for which memory is reserved when clients have used up their share. */
+  /** The same for another server or an operator, for whom memory is reserved when clients have used up theirs. */
   static void readMessage(RoutingContext context, int limit, Handler<Buffer> then) {
     new Bodies(context, limit, true, then).begin();
   }
@@ -90,6 +92,12 @@ public final class Bodies {
   private void begin() {
     HttpServerRequest request = context.request();
     context.addEndHandler(end -> share.close());
+    // the end of a refusal may be delayed
+    context.addHeadersEndHandler(head -> {
+      if (context.response().getStatusCode() == 503) {
+        share.close();
+      }
+    });
     if (request.isEnded()) {
       share.whole();
       Buffer whole = context.body().buffer();
@@ -99,18 +107,20 @@ public final class Bodies {
       }
       return;
     }
-    received = announced(request);
-    if (!refusedAsTooLarge() && "100-continue".equalsIgnoreCase(request.getHeader(HttpHeaderNames.EXPECT))
+    announced = announced(request);
+    if (admitted(0) && "100-continue".equalsIgnoreCase(request.getHeader(HttpHeaderNames.EXPECT))
       && request.version() != HttpVersion.HTTP_1_0) {
       context.response().writeContinue();
     }
-    received = 0;
     request.exceptionHandler(lost -> letGo());
     request.handler(this::piece);
     request.endHandler(end -> {
       share.whole();
       if (!refused) {
-        hand(body);
+        // the request refers to this object, and may be kept long after its answer
+        Buffer whole = body;
+        body = Buffer.buffer();
+        hand(whole);
       }
     });
     request.resume();
@@ -119,6 +129,11 @@ public final class Bodies {
   /** Vert.x does not handle exceptions that are thrown after the body has arrived, so they are answered here. */
   private void hand(Buffer whole) {
     Guard.pass(then::handle, whole).ifPresent(thrown -> Statuses.fail(context, thrown));
+  }
+
+  /** The bytes of a request's body, as far as they are known. */
+  static long size(HttpServerRequest request) {
+    return Math.max(announced(request), request.bytesRead());
   }
 
   private static long announced(HttpServerRequest request) {
@@ -136,13 +151,21 @@ public final class Bodies {
       if (received > limit + PATIENCE) {
         context.request().connection().close();
       }
-    } else if (!refusedAsTooLarge()) {
-      if (share.hold(piece.length(), received)) {
-        body.appendBuffer(piece);
-      } else {
-        overloaded("incoming requests have reached their memory limit");
+    } else if (admitted(piece.length())) {
+      if (body.length() == 0) {
+        // a buffer that grows would take up to twice what is counted
+        body = Buffer.buffer((int) Math.max(announced, received));
       }
+      body.appendBuffer(piece);
     }
+  }
+
+  /** Takes room for all that is announced, or refuses the request: many half bodies could otherwise fill the limit. */
+  private boolean admitted(int came) {
+    if (!refusedAsTooLarge() && !share.hold(came, Math.max(announced, received))) {
+      overloaded("incoming requests have reached their memory limit");
+    }
+    return !refused;
   }
 
   private void letGo() {
@@ -162,7 +185,7 @@ public final class Bodies {
   }
 
   private boolean refusedAsTooLarge() {
-    if (received > limit) {
+    if (Math.max(announced, received) > limit) {
       letGo();
       Statuses.fail(context, new HttpException(413, "the body is larger than the allowed " + limit + " bytes"));
     }

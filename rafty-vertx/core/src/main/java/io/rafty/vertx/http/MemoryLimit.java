@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Context;
 import java.util.Optional;
 import java.util.Set;
@@ -13,35 +14,38 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory of request bodies and server messages, from their arrival until they are answered, for all
- * connections and groups of the process, which share one heap. Clients may use an eighth of the heap, and servers a
- * further eighth, so that messages which could end an overload still get through. A single body or message is always
+ * connections and groups of the process, which share one heap. Clients may use one {@link HeapShare}, and servers a
+ * further one, so that messages which could end an overload still get through. A single body or message is always
  * accepted, whatever its size.
  *
  * <p>When the limit is reached, those that arrive too slowly are rejected to make room. May be called from any thread.
  */
 final class MemoryLimit {
 
-  private static final int SHARE = 8;
   /** So many connections of clients must stop reading before others are affected. */
   private static final int CONNECTIONS = 4;
 
   /** The limit of this process. */
-  static final MemoryLimit SHARED = new MemoryLimit(Runtime.getRuntime().maxMemory() / SHARE);
+  static final MemoryLimit SHARED = new MemoryLimit(HeapShare.BODIES.bytes(), HeapShare.MESSAGES.bytes());
 
   /** The same for answers that their receivers have not taken yet: slow readers do not block commands. */
-  static final MemoryLimit UNREAD = new MemoryLimit(Runtime.getRuntime().maxMemory() / SHARE);
+  static final MemoryLimit UNREAD = new MemoryLimit(HeapShare.ANSWERS.bytes(), HeapShare.ANSWERS_TO_SERVERS.bytes());
 
   /** During an overload, a body or message that receives fewer bytes than this per second is too slow. */
   private static final int LEAST_BYTES = 4 << 10;
+  /** So is a body that would need more seconds than these: its room is reserved, whether it arrives or not. */
+  private static final int MOST_SECONDS = 16;
   private static final Executor SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
   private final long most;
+  private final long mostWithServers;
   private final AtomicLong held = new AtomicLong();
   private final Set<Share> unfinished = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean judging = new AtomicBoolean();
 
-  MemoryLimit(long most) {
-    this.most = most;
+  MemoryLimit(long ofClients, long ofServers) {
+    this.most = ofClients;
+    this.mostWithServers = ofClients + ofServers;
   }
 
   /**
@@ -52,7 +56,7 @@ final class MemoryLimit {
    * @param end     called if it is too slow while others need the memory
    */
   Share open(Context context, boolean server, Runnable end) {
-    Share share = new Share(context, server ? 2 * most : most, Optional.empty(), end);
+    Share share = new Share(context, server ? mostWithServers : most, Optional.empty(), end);
     unfinished.add(share);
     return share;
   }
@@ -95,7 +99,7 @@ final class MemoryLimit {
     }
 
     /**
-     * Records that {@code came} bytes have arrived, and that {@code now} bytes are in use.
+     * Records that {@code came} bytes have arrived, and that {@code now} bytes are in use or reserved.
      *
      * @return whether there was room; if not, the caller must release the memory
      */
@@ -148,7 +152,8 @@ final class MemoryLimit {
     }
 
     private void judge() {
-      if (bytes > 0 && arrived - noted < LEAST_BYTES && arrived >= noted) {
+      long least = limit == most ? Math.max(LEAST_BYTES, bytes / MOST_SECONDS) : LEAST_BYTES;
+      if (bytes > 0 && arrived - noted < least && arrived >= noted) {
         try {
           context.runOnContext(hop -> {
             if (unfinished.contains(this)) {

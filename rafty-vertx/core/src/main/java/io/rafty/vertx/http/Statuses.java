@@ -39,7 +39,8 @@ import java.util.Optional;
  * </ul>
  *
  * <p>The body is JSON: {@code error} for programs, {@code reason} for people, and {@code leader} and {@code
- * leaderAddress} if they are known.
+ * leaderAddress} if they are known. If large requests are rejected as {@code OVERLOADED} faster than the server can
+ * afford to receive them, the status is sent at once, and this body follows within 30 seconds.
  */
 public final class Statuses {
 
@@ -154,9 +155,21 @@ public final class Statuses {
       response.putHeader(HttpHeaderNames.RETRY_AFTER, RETRY_AFTER);
     }
     leader(failure, state).filter(Statuses::isHeaderValue).ifPresent(id -> response.putHeader(LEADER_HEADER, id));
-    response.setStatusCode(answer.status)
-      .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
-      .end(body(failure, state));
+    response.setStatusCode(answer.status).putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+    boolean overloaded = failure instanceof RejectedException rejected && rejected.reason() == Reason.OVERLOADED;
+    end(context, body(failure, state), overloaded ? Refusals.ALL.delay(context.request()) : 0);
+  }
+
+  /** Sends the status at once, and the body after so many milliseconds. */
+  private static void end(RoutingContext context, Buffer body, long delay) {
+    HttpServerResponse response = context.response();
+    if (delay == 0) {
+      response.end(body);
+      return;
+    }
+    response.putHeader(HttpHeaderNames.CONTENT_LENGTH, Integer.toString(body.length())).writeHead();
+    long timer = context.vertx().setTimer(delay, due -> response.end(body));
+    context.addEndHandler(closed -> context.vertx().cancelTimer(timer));
   }
 
   static Buffer body(Throwable failure, Optional<NodeState> state) {

@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.options.HeapShare;
 
 /**
  * The limits of one connection. Heartbeats and votes have reserved room next to the commands: a busy server must not
@@ -21,8 +22,8 @@ record WireLimits(int message, int accepted, int command, int commands, long com
 
   private static final int RESERVED = 1024;
 
-  /** What any server accepts, if its heap allows it: an eighth of the heap, the {@link MemoryLimit} of all. */
-  private static final int ACCEPTED = (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 8);
+  /** What any server accepts, if its heap allows it. */
+  private static final int ACCEPTED = HeapShare.largestMessage(HeapShare.heap());
 
   private static final int RESERVED_FOR_GROUPS = 64 * RESERVED;
 
@@ -30,9 +31,10 @@ record WireLimits(int message, int accepted, int command, int commands, long com
     // an append is full after maxBytesPerAppend, and its last entry may be as large as a command
     int append = options.getMaxBytesPerAppend() + options.getMaxCommandBytes();
     int message = Math.max(append, options.getSnapshots().getChunkBytes()) + SLACK;
+    long pending = HeapShare.REQUESTS.limit(HeapShare.heap(), options.getMaxPendingBytes(),
+      RaftOptions.DEFAULT_MAX_PENDING_BYTES);
     return new WireLimits(message, Math.max(message, ACCEPTED), options.getMaxCommandBytes(),
-      options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS, Math.max(message, options.getMaxPendingBytes()),
-      RESERVED);
+      options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS, Math.max(message, pending), RESERVED);
   }
 
   /**

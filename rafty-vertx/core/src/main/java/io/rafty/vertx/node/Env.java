@@ -31,6 +31,11 @@ public interface Env {
     return now() * 1_000_000;
   }
 
+  /** The bytes of the heap that default limits must fit. A simulation has no limit, so it is the same everywhere. */
+  default long heap() {
+    return Long.MAX_VALUE;
+  }
+
   /** True if called on the node's thread. */
   boolean inContext();
 

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
+import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -50,6 +51,11 @@ final class VertxEnv implements Env {
   VertxEnv(Vertx vertx) {
     this.vertx = vertx;
     this.context = (ContextInternal) vertx.getOrCreateContext();
+  }
+
+  @Override
+  public long heap() {
+    return HeapShare.heap();
   }
 
   @Override

@@ -3,15 +3,21 @@ package io.rafty.vertx.server;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -34,7 +40,13 @@ final class Connections {
   /** The open requests of one connection, and for how many ticks it was idle. */
   private final class ConnectionState {
 
-    private final List<HttpServerRequest> requests = new ArrayList<>();
+    /**
+     * Weak, since a request keeps its handlers and their bodies in memory, and nothing tells this class of its end. Its
+     * connection refers to it for as long as it is open.
+     */
+    private final List<Reference<HttpServerRequest>> requests = new ArrayList<>();
+    /** The connection forgets a request that it has upgraded. */
+    private Optional<HttpServerResponse> upgrade = Optional.empty();
     private boolean overLimit;
     private boolean waits;
     private int idleTicks;
@@ -46,16 +58,20 @@ final class Connections {
      * follow.
      */
     private boolean isBusy() {
-      requests.removeIf(request -> request.response().getStatusCode() != SWITCHED
-        && (request.response().ended() || request.response().closed()));
-      return requests.stream().anyMatch(request -> request.isEnded() || request.response().headWritten());
+      return upgrade.filter(response -> response.getStatusCode() == SWITCHED).isPresent()
+        || open().stream().anyMatch(request -> request.isEnded() || request.response().headWritten());
+    }
+
+    private List<HttpServerRequest> open() {
+      requests.removeIf(Connections::isOver);
+      return requests.stream().map(Reference::get).filter(Objects::nonNull).toList();
     }
 
     /** True if an exchange between servers, or a response that its client does not read, has not moved for too long. */
     private boolean isStuck() {
       long now = 0;
       boolean waited = false;
-      for (HttpServerRequest request : requests) {
+      for (HttpServerRequest request : open()) {
         now += request.bytesRead() + request.response().bytesWritten();
         waited |= request.response().headWritten() && (servers.test(request) || request.response().writeQueueFull());
       }
@@ -65,10 +81,8 @@ final class Connections {
     }
   }
 
-  /**
-   * The most connections that may wait until their client reads: each may take 256 KiB, all a sixteenth of the heap.
-   */
-  private static final long MAX_WAITING = Math.max(2, Runtime.getRuntime().maxMemory() / 16 >> 18);
+  /** The most connections that may wait until their client reads: each may take 256 KiB. */
+  private static final long MAX_WAITING = Math.max(2, HeapShare.WAITING_CONNECTIONS.bytes() >> 18);
 
   private final int limit;
   private final int room;
@@ -162,9 +176,17 @@ final class Connections {
       return false;
     }
     state.idleTicks = 0;
-    state.requests.removeIf(earlier -> earlier.response().ended());
-    state.requests.add(request);
+    state.requests.removeIf(Connections::isOver);
+    state.requests.add(new WeakReference<>(request));
+    if (request.method().equals(HttpMethod.GET) && request.headers().contains(HttpHeaderNames.UPGRADE)) {
+      state.upgrade = Optional.of(request.response());
+    }
     return true;
+  }
+
+  private static boolean isOver(Reference<HttpServerRequest> known) {
+    HttpServerRequest request = known.get();
+    return request == null || request.response().ended() || request.response().closed();
   }
 
   /**

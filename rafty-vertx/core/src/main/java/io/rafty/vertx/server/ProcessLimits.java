@@ -3,6 +3,8 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.MemoryBudget;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.node.loop.HeapLimits;
+import io.rafty.vertx.options.HeapShare;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -30,14 +32,11 @@ record ProcessLimits(long files, long heap) {
   /** The limit where open files cannot be counted, as on Windows. */
   private static final long UNKNOWN = Integer.MAX_VALUE;
 
-  /** The memory that a node needs besides its budget. */
-  private static final long OWN_BYTES = 10 << 20;
-
   static ProcessLimits now() {
     // loads the time zones: the first log line could not open their file when no files are left
     ZoneId.systemDefault();
     return new ProcessLimits(Math.max(0, filesByLinux().orElseGet(ProcessLimits::filesByJmx)),
-      Runtime.getRuntime().maxMemory());
+      HeapShare.heap());
   }
 
   /** The kernel answers from memory. JMX knows the same, but loads some 300 classes first. */
@@ -87,10 +86,13 @@ record ProcessLimits(long files, long heap) {
         + " connections: set ulimit -n to " + (2L * allowed * ports(options.getSecurity()))
         + " or more, or security.maxConnections to " + possible);
     }
-    long needed = MemoryBudget.of(options) + OWN_BYTES;
-    if (needed > heap) {
+    long needed = MemoryBudget.of(HeapLimits.of(options, heap));
+    // the other half is for bodies and answers, the state and the garbage collector
+    if (needed > heap / 2) {
+      // defaults grow with the heap, and some collectors use a tenth less than -Xmx
+      long enough = MemoryBudget.of(options) * 9 / 4;
       all.add("the options allow this node to use " + (needed >> 20) + " MiB, but the heap has only "
-        + (heap >> 20) + " MiB: set -Xmx" + (needed * 2 >> 20) + "m or more, or memoryBudget to " + (heap / 2 >> 20)
+        + (heap >> 20) + " MiB: set -Xmx" + (enough >> 20) + "m or more, or memoryBudget to " + (heap / 2 >> 20)
         + "MB");
     }
     return all.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", all));

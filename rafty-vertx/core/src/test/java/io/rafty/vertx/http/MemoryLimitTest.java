@@ -6,15 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.ext.web.Router;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +32,7 @@ class MemoryLimitTest {
 
   private final Vertx vertx = Vertx.vertx();
   private final Context context = vertx.getOrCreateContext();
-  private final MemoryLimit inflow = new MemoryLimit(100);
+  private final MemoryLimit inflow = new MemoryLimit(100, 100);
 
   /**
    * With a small buffer, or the system would receive a whole answer. A field, since Vert.x closes the connections of a
@@ -88,12 +93,12 @@ class MemoryLimitTest {
     await(silent.write("GET /large HTTP/1.1\r\nHost: h\r\n\r\n"));
     until("the answer is held", () -> MemoryLimit.UNREAD.held() == large.length());
     MemoryLimit.Share others = MemoryLimit.UNREAD.open(context, false, () -> { });
-    others.hold(0, Runtime.getRuntime().maxMemory() / 8 - large.length());
+    others.hold(0, HeapShare.ANSWERS.bytes() - large.length());
     var client = vertx.createHttpClient();
     assertEquals(503, await(client.request(HttpMethod.GET, port, "127.0.0.1", "/large")
       .compose(request -> request.send())).statusCode());
     await(silent.close());
-    until("it is released", () -> MemoryLimit.UNREAD.held() == Runtime.getRuntime().maxMemory() / 8 - large.length());
+    until("it is released", () -> MemoryLimit.UNREAD.held() == HeapShare.ANSWERS.bytes() - large.length());
     others.close();
     assertEquals(200, await(client.request(HttpMethod.GET, port, "127.0.0.1", "/large")
       .compose(request -> request.send())).statusCode());
@@ -123,8 +128,48 @@ class MemoryLimitTest {
   }
 
   @Test
+  void aBodyIsAdmittedWholeOrRefusedBeforeItIsSent() {
+    Router router = Router.router(vertx);
+    router.post("/body").handler(request -> Bodies.read(request, LIMIT, body -> request.end()));
+    int port = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
+    MemoryLimit.Share others = MemoryLimit.SHARED.open(context, false, () -> { });
+    others.whole();
+    others.hold(0, HeapShare.BODIES.bytes() - LIMIT * 3 / 2);
+    try {
+      for (String status : List.of("100", "503")) {
+        NetSocket socket = await(reader.connect(port, "127.0.0.1"));
+        Promise<Buffer> answer = Promise.promise();
+        socket.handler(answer::tryComplete);
+        await(socket.write("POST /body HTTP/1.1\r\nHost: h\r\nExpect: 100-continue\r\nContent-Length: " + LIMIT
+          + "\r\n\r\n"));
+        assertEquals("HTTP/1.1 " + status, await(answer.future()).getString(0, 12));
+      }
+    } finally {
+      others.close();
+    }
+    await(reader.close());
+    until("nothing is held any more", () -> MemoryLimit.SHARED.held() == 0);
+  }
+
+  @Test
+  void aRefusalThatWaitsForItsTurnArrivesWholeAndKeepsItsConnection() {
+    Router router = Router.router(vertx);
+    router.post("/body").handler(request -> Bodies.read(request, LIMIT,
+      body -> Statuses.fail(request, new RejectedException(RejectedException.Reason.OVERLOADED, "full"))));
+    int port = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
+    var client = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(1));
+    Refusals.ALL.received(26_000_000, 0);
+    for (int i = 0; i < 2; i++) {
+      Buffer answer = await(client.request(HttpMethod.POST, port, "127.0.0.1", "/body")
+        .compose(request -> request.send(Buffer.buffer(new byte[LIMIT])).compose(HttpClientResponse::body)));
+      assertEquals("OVERLOADED", answer.toJsonObject().getString("error"));
+    }
+    until("nothing is held any more", () -> MemoryLimit.SHARED.held() == 0);
+  }
+
+  @Test
   void oneConnectionGetsAQuarterOrASingleAnswer() {
-    MemoryLimit unread = new MemoryLimit(100);
+    MemoryLimit unread = new MemoryLimit(100, 100);
     ConnectionLoad connection = new ConnectionLoad(new AtomicInteger(), new AtomicLong());
     MemoryLimit.Share first = unread.open(context, connection);
     MemoryLimit.Share second = unread.open(context, connection);

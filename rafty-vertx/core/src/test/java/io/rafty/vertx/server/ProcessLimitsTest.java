@@ -34,9 +34,14 @@ class ProcessLimitsTest {
   @Test
   void aSmallHeapNeedsTheSmallBudgetThatIsAdvised() {
     ProcessLimits small = new ProcessLimits(20_000, 64 << 20);
-    String advice = small.advice(new RaftOptions()).orElseThrow();
+    String advice = small.advice(new RaftOptions().setMemoryBudget(48 << 20)).orElseThrow();
     assertTrue(advice.contains("memoryBudget to 32MB"), advice);
     assertEquals("", small.advice(new RaftOptions().setMemoryBudget(32 << 20)).orElse(""));
+  }
+
+  @Test
+  void theDefaultsFitASmallHeap() {
+    assertEquals("", new ProcessLimits(20_000, 64 << 20).advice(new RaftOptions()).orElse(""));
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.SharedReply.Status;
 import io.vertx.core.Future;
@@ -46,7 +47,7 @@ final class StateAccess {
     this.env = env;
     this.machine = machine;
     this.options = options;
-    this.room = new Room(options, Runtime.getRuntime().maxMemory());
+    this.room = new Room(options, HeapShare.heap());
     this.tooLarge = new Refusals(env);
     this.full = new Refusals(env);
     this.listings = new Listings(this);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -28,6 +29,11 @@ class RoomTest {
 
   private static SharedDataOptions smallHeap() {
     return options().setMaxHeapShare((double) SHARE_BYTES / Runtime.getRuntime().maxMemory());
+  }
+
+  @Test
+  void theDefaultIsTheShareThatIsAddedUpWithTheOthers() {
+    assertEquals(HeapShare.SHARED_DATA.of(1024), 1024 * SharedDataOptions.DEFAULT_MAX_HEAP_SHARE);
   }
 
   private static RaftMap<String, String> map(StateAccess access, String name) {

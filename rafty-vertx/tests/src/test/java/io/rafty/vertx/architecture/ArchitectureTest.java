@@ -87,6 +87,7 @@ class ArchitectureTest {
   void everyEffectIsFound() throws IOException {
     assertFound(Effects.CLOCK, ".log", "System.nanoTime()", "System.currentTimeMillis()", "Instant.now()",
       "LocalDateTime.now()", "ZonedDateTime.now()", "Clock.systemUTC()", "(Callable<Long>) System::nanoTime");
+    assertFound(Effects.HEAP, ".log", "Runtime.getRuntime().maxMemory()");
     assertFound(Effects.RANDOMNESS, ".log", "new Random()", "new SplittableRandom()", "Math.random()",
       "ThreadLocalRandom.current()", "UUID.randomUUID()", "java.util.random.RandomGenerator.getDefault()",
       "new java.security.SecureRandom()", "(Runnable) () -> Collections.shuffle(List.of())");

@@ -27,6 +27,10 @@ final class Effects {
       + "|java.time.Clock.system.*"))
     .as("only the environment reads a clock");
 
+  static final ArchRule HEAP = noClasses().that(not(named(".options.HeapShare")))
+    .should().accessTargetWhere(member("java.lang.Runtime.maxMemory.*"))
+    .as("the heap is divided in one place");
+
   static final ArchRule RANDOMNESS = noClasses().that(not(named(ENVIRONMENT + " " + SECRETS)))
     .should().accessTargetWhere(member("java.util.(Splittable)?Random.<init>\\(\\)|java.lang.Math.random.*"
       + "|.*\\.randomUUID\\(.*|java.util.random.RandomGenerator.(getDefault|of)\\(.*"
@@ -64,6 +68,6 @@ final class Effects {
   }
 
   static Stream<ArchRule> rules() {
-    return Stream.of(CLOCK, RANDOMNESS, TIMERS, ORDER, LOGGERS, REFLECTION, SERIALIZATION);
+    return Stream.of(CLOCK, HEAP, RANDOMNESS, TIMERS, ORDER, LOGGERS, REFLECTION, SERIALIZATION);
   }
 }

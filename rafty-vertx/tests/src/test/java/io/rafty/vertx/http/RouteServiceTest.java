@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -230,7 +231,7 @@ class RouteServiceTest {
 
   private void whileFull(MemoryLimit limit, Runnable story) {
     MemoryLimit.Share others = limit.open(world.vertx.getOrCreateContext(), false, () -> { });
-    others.hold(0, Runtime.getRuntime().maxMemory() / 8);
+    others.hold(0, (limit == MemoryLimit.SHARED ? HeapShare.BODIES : HeapShare.ANSWERS).bytes());
     try {
       story.run();
     } finally {
@@ -268,7 +269,7 @@ class RouteServiceTest {
   void aConnectionWithItsShareOfUnreadAnswersGetsNoMoreButOthersDo() {
     Hostile deaf = new Hostile(LOCAL);
     assertEquals(200, deaf.status(first("x")));
-    ConnectionLoad.of(world.exchanges.get(0)).unread().addAndGet(Runtime.getRuntime().maxMemory() / 32);
+    ConnectionLoad.of(world.exchanges.get(0)).unread().addAndGet(HeapShare.ANSWERS.bytes() / 4);
     deaf.send(1, MessageKind.ROUTE_REQUEST, first("x"));
     assertTrue(deaf.farewell().contains("memory limit"), deaf::farewell);
     assertEquals(200, new Hostile(LOCAL).status(first("x")));

@@ -61,10 +61,6 @@ public final class HttpHost implements Host {
   private static final int MOST_RELAYED = 64;
   private static final int MOST_REPORTED = 100;
 
-  /** The default of a Raft node is too much for the heap of a small container. */
-  private static final long PENDING_BYTES =
-    Math.min(RaftOptions.DEFAULT_MAX_PENDING_BYTES, Runtime.getRuntime().maxMemory() / 8);
-
   private final Vertx vertx;
   private final Env env;
   private final RaftClusterOptions options;
@@ -113,7 +109,7 @@ public final class HttpHost implements Host {
     Future<Integer> free = binding.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
       : Future.succeededFuture(from);
     return free.compose(port -> {
-      Ports ports = new Ports(binding.serverOptions(nodeId).setPort(port).setMaxPendingBytes(PENDING_BYTES));
+      Ports ports = new Ports(binding.serverOptions(nodeId).setPort(port));
       return ports.open(vertx).map(bound -> new HttpHost(vertx, options, bound, ports, resolver))
         .recover(failure -> ports.close().transform(closed -> binding.onLoopback() && failure instanceof BindException
           ? open(vertx, nodeId, options, resolver, port + 1) : Future.failedFuture(failure)));
@@ -289,8 +285,7 @@ public final class HttpHost implements Host {
   public RaftNode serve(String group, RaftOptions nodeOptions, Storage storage, StateMachines machines,
                         Supplier<List<String>> seeds) {
     PeersProvider connections = peers(group).group(group, List.of());
-    RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity())
-      .setMaxPendingBytes(PENDING_BYTES);
+    RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity());
     LocalNode node = LocalNode.create(env, secured, storage.log(), storage.snapshots(), machines, new PeersProvider() {
       @Override
       public Future<List<String>> addresses() {

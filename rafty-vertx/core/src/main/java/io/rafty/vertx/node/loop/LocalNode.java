@@ -91,7 +91,8 @@ public final class LocalNode implements RaftNode {
   /** Creates a node. Every node is made here, whoever serves it. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                                  PeersProvider peers, Hosting hosting) {
-    return new LocalNode(env, new RaftOptions(options).validate(), log, snapshots, machines, peers, hosting);
+    return new LocalNode(env, HeapLimits.of(new RaftOptions(options).validate(), env.heap()), log, snapshots, machines,
+      peers, hosting);
   }
 
   private LocalNode(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,

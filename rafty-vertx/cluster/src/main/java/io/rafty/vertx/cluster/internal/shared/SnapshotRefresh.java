@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster.internal.shared;
 
 import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.shared.SharedStateMachine;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -16,7 +17,7 @@ final class SnapshotRefresh {
 
   /** The bytes of commands between two snapshots. Each snapshot visits all entries, so more of them call for fewer. */
   static long logBytes(SharedDataOptions options) {
-    return Math.min(options.getMaxBytes(), (long) (Runtime.getRuntime().maxMemory() * options.getMaxHeapShare())) / 8;
+    return Math.min(options.getMaxBytes(), (long) (HeapShare.heap() * options.getMaxHeapShare())) / 8;
   }
 
   /** Called at each tick for a replica in memory. After a failure, the next tick tries again. */

@@ -5,6 +5,7 @@ import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.group.Failures;
 import io.rafty.vertx.cluster.internal.vertx.Intake.Weight;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftMap;
 import io.rafty.vertx.shared.RaftSharedData;
@@ -31,7 +32,8 @@ public final class ClusterData {
 
   private static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
 
-  private static final long WAITING_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+  private static final long WAITING_BYTES =
+    Math.min(HeapShare.AMPLE, Math.min(HeapShare.CLUSTER_CALLS.bytes(), HeapShare.CLUSTER_ANSWERS.bytes()));
 
   private final Vertx application;
   private final Intake intake;

@@ -1,0 +1,30 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.options.HeapShare;
+
+/** The limits that are in force in a heap: those that have their defaults give way to their {@link HeapShare}. */
+public final class HeapLimits {
+
+  /** Of five servers, so many can lag while commands are committed. The others are sent what is in memory anyway. */
+  private static final int LAGGING = 2;
+  /** With one message in flight, a leader would wait for each answer. */
+  private static final int FEWEST_APPENDS = 2;
+
+  private HeapLimits() {
+  }
+
+  /** A copy of the options, with the limits for a heap of so many bytes. */
+  public static RaftOptions of(RaftOptions options, long heap) {
+    RaftOptions fitted = new RaftOptions(options)
+      .setMaxPendingBytes(HeapShare.REQUESTS.limit(heap, options.getMaxPendingBytes(),
+        RaftOptions.DEFAULT_MAX_PENDING_BYTES))
+      .setTailBytes(HeapShare.TAIL.limit(heap, options.getTailBytes(), RaftOptions.DEFAULT_TAIL_BYTES));
+    if (options.getMaxAppendsInFlight() == RaftOptions.DEFAULT_MAX_APPENDS_IN_FLIGHT
+      && options.getMaxBytesPerAppend() == RaftOptions.DEFAULT_MAX_BYTES_PER_APPEND) {
+      long fitting = HeapShare.IN_FLIGHT.of(heap) / LAGGING / options.getMaxBytesPerAppend();
+      fitted.setMaxAppendsInFlight((int) Math.max(FEWEST_APPENDS, Math.min(options.getMaxAppendsInFlight(), fitting)));
+    }
+    return fitted;
+  }
+}

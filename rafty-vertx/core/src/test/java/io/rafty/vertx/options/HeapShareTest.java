@@ -1,0 +1,63 @@
+package io.rafty.vertx.options;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.node.loop.HeapLimits;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The shares of the heap add up, and the defaults keep within them. */
+class HeapShareTest {
+
+  private static final long HEAP = 256 << 20;
+
+  private static long allBut(HeapShare first, HeapShare... others) {
+    Set<HeapShare> shares = EnumSet.complementOf(EnumSet.of(first, others));
+    return shares.stream().mapToLong(share -> share.of(HEAP)).sum();
+  }
+
+  @Test
+  void aServerLeavesThreeEighthsOfItsHeap() {
+    assertEquals(HEAP * 5 / 8, allBut(HeapShare.SHARED_DATA, HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
+  }
+
+  @Test
+  void aServerWithSharedDataLeavesAnEighth() {
+    assertEquals(HEAP * 7 / 8, allBut(HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
+  }
+
+  /** It serves no clients, keeps no journal, and passes its own calls on when they have had their turn. */
+  @Test
+  void theClusterManagerLeavesMoreThanAnEighth() {
+    assertEquals(HEAP * 27 / 32, allBut(HeapShare.BODIES, HeapShare.ANSWERS, HeapShare.WAITING_CONNECTIONS,
+      HeapShare.JOURNAL, HeapShare.INBOX));
+  }
+
+  @Test
+  void theDefaultsKeepWithinTheirShares() {
+    for (long heap = 64 << 20; heap <= 8L << 30; heap *= 2) {
+      RaftOptions limits = HeapLimits.of(new RaftOptions(), heap);
+      for (HeapShare share : EnumSet.of(HeapShare.REQUESTS, HeapShare.INBOX, HeapShare.UNCOMMITTED)) {
+        assertTrue(limits.getMaxPendingBytes() <= share.of(heap), share + " of " + heap);
+      }
+      assertTrue(limits.getTailBytes() <= HeapShare.TAIL.of(heap), "the tail of " + heap);
+      assertTrue(2L * limits.getMaxAppendsInFlight() * limits.getMaxBytesPerAppend() <= HeapShare.IN_FLIGHT.of(heap),
+        "messages of " + heap);
+    }
+  }
+
+  @Test
+  void aHeapOfOneGibibyteHasRoomForTheDefaults() {
+    assertEquals(new RaftOptions().toJson(), HeapLimits.of(new RaftOptions(), 1 << 30).toJson());
+  }
+
+  @Test
+  void aLimitThatWasChosenHoldsInAnyHeap() {
+    RaftOptions chosen = new RaftOptions().setMaxPendingBytes(100 << 20).setTailBytes(20 << 20)
+      .setMaxAppendsInFlight(9);
+    assertEquals(chosen.toJson(), HeapLimits.of(chosen, 64 << 20).toJson());
+  }
+}
