@@ -343,7 +343,7 @@ public final class SecurityOptions {
 
   /**
    * Most connections to one port, including those in the TLS handshake; fewer if the process may not open enough files.
-   * Beyond that limit, only other servers can connect.
+   * Beyond that limit, only other servers and operators can connect.
    */
   public int getMaxConnections() {
     return maxConnections;

@@ -38,8 +38,10 @@ final class OpenRequests {
   boolean full(PendingCall<?, ?> call) {
     boolean shared = !call.group().equals(PendingCall.NO_GROUP);
     Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
-    boolean command = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
-    int calls = command ? limits.commands() : limits.calls();
+    boolean forwarded = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
+    boolean command = forwarded && Backlog.isCommand(call);
+    // operators and read indexes may use half of the room for heartbeats
+    int calls = command ? limits.commands() : limits.calls() - (forwarded ? limits.reserved() / 2 : 0);
     long bytes = command ? limits.commandBytes() : limits.bytes();
     return all.calls + own.calls >= calls
       || call.weight() > LIGHT && all.bytes + own.bytes + counted(call) > bytes;

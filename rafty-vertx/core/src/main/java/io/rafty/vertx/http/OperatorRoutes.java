@@ -5,6 +5,7 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.internal.RepeatedField;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -56,7 +57,8 @@ final class OperatorRoutes {
   }
 
   private void post(Router router, String path, SecretGate operators, Function<Buffer, Future<Buffer>> operation) {
-    router.post(path).handler(operators).handler(context -> Bodies.read(context, limits.command(),
+    router.post(path).handler(operators).handler(context -> Bodies.readMessage(context,
+      Math.max(limits.command(), FixedLimits.OPERATION_BYTES),
       body -> answer(context, () -> operation.apply(json(context, path, body)))));
   }
 

@@ -10,11 +10,12 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Limits the number and the bytes of the requests that are open at this server; a request beyond them is rejected at
  * once. A leader also limits the uncommitted bytes in its log, and a connection the bytes on their way to another
- * server.
+ * server. Urgent commands, operators and the reads of other servers each have a reserve of their own.
  */
 public final class RequestLimits {
 
@@ -27,6 +28,8 @@ public final class RequestLimits {
   private final IntSupplier lingering;
   private int open;
   private long bytes;
+  private int operations;
+  private int readIndexes;
 
   /** {@code lingering} counts the requests that are still open, although their callers may have given up. */
   public RequestLimits(NodeContext context, RaftCore core, IntSupplier lingering) {
@@ -45,13 +48,38 @@ public final class RequestLimits {
 
   /** Admits a request that needs a working state machine. */
   public void admit(String name, Buffer body, BooleanSupplier urgent) {
+    admitToMachine(name);
+    admit(body, 0, urgent);
+  }
+
+  /** Rejects a request if its state machine is missing or has failed. */
+  public void admitToMachine(String name) {
     if (!machines.has(name)) {
       throw unknownMachine(name);
     }
     if (core.appliedState().failedAt() > 0) {
       throw core.appliedState().refusal();
     }
-    admit(body, 0, urgent);
+  }
+
+  /** Begins the request of an operator, who must be able to act on a server that is full. */
+  public <T> Future<T> operate(Buffer body, Supplier<Future<T>> operation) {
+    if (operations >= FixedLimits.RESERVED_REQUESTS || body.length() > FixedLimits.OPERATION_BYTES) {
+      admit(body, 0, () -> false);
+    }
+    Future<T> outcome = operation.get();
+    operations++;
+    return outcome.onComplete(over -> operations--);
+  }
+
+  /** Begins another server's request for the read index, which stands for all its reads of one turn. */
+  public Future<Buffer> confirmReads(Buffer body, Supplier<Future<Buffer>> readIndex) {
+    if (readIndexes >= FixedLimits.RESERVED_REQUESTS || body.length() > URGENT_BYTES) {
+      admit(body, 0, () -> false);
+    }
+    Future<Buffer> outcome = readIndex.get();
+    readIndexes++;
+    return outcome.onComplete(over -> readIndexes--);
   }
 
   public RejectedException unknownMachine(String name) {

@@ -18,6 +18,15 @@ public final class FixedLimits {
   /** How many urgent requests a node admits beyond {@code maxPendingRequests}. Connections leave room for them. */
   public static final int URGENT_REQUESTS = 1024;
 
+  /** How many requests of operators, and as many for read indexes, a node admits however full it is. */
+  public static final int RESERVED_REQUESTS = 256;
+
+  /** The bytes that the request of an operator may have, even if commands must be smaller. */
+  public static final int OPERATION_BYTES = 32 << 10;
+
+  /** The {@code User-Agent} of the program {@code rafty}, whose questions a port answers beyond its limit. */
+  public static final String TOOL_AGENT = "rafty";
+
   private FixedLimits() {
   }
 

@@ -3,6 +3,7 @@ package io.rafty.vertx.server;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -21,21 +22,25 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Limits the connections to one port, including those in the TLS handshake. It closes a connection that sends no
  * complete request for too long, or whose exchange or response makes no progress. Bytes that trickle in do not keep a
  * connection open, as they would with the idle timeout of Vert.x. Runs on one context.
  *
- * <p>A port for servers has some extra room above the limit. A connection in that room may stay only if its request
- * comes from another server. If the extra room is full, the oldest connection in it without an open request is closed.
- * Clients that use up the limit, or stay silent, therefore cannot keep members out.
+ * <p>A port has some extra room above the limit. A connection in that room may stay only if its request comes from
+ * another server or an operator. If the extra room is full, the oldest connection in it without an open request is
+ * closed. Clients that use up the limit, or stay silent, therefore cannot keep members or operators out.
  */
 final class Connections {
 
   private static final int TICKS = 2;
   private static final int SWITCHED = 101;
   private static final int ROOM_FOR_SERVERS = 64;
+  /** Not {@code /status}, which clients ask too, nor {@code /backup}, which could keep the room for minutes. */
+  private static final Pattern OF_OPERATORS =
+    Pattern.compile("(/groups/[^/]+)?/(status/cluster|members(/[^/]+)?|leader|skip|snapshot)");
 
   /** The open requests of one connection, and for how many ticks it was idle. */
   private final class ConnectionState {
@@ -104,7 +109,7 @@ final class Connections {
    */
   Connections(int limit, long idleTimeout, long silence, Optional<Predicate<HttpServerRequest>> servers) {
     this.limit = limit;
-    this.room = servers.isPresent() ? Math.min(ROOM_FOR_SERVERS, Math.max(2, limit / 4)) : 0;
+    this.room = Math.min(ROOM_FOR_SERVERS, Math.max(2, limit / 4));
     this.idleTimeout = idleTimeout;
     this.maxSilentTicks = idleTimeout == 0 ? 0 : (int) Math.max(TICKS, silence * TICKS / idleTimeout + 1);
     this.servers = servers.orElse(request -> false);
@@ -167,7 +172,7 @@ final class Connections {
       return false;
     }
     state.overLimit &= connections.size() > limit;
-    if (state.overLimit && !servers.test(request)) {
+    if (state.overLimit && !servers.test(request) && !isOfOperator(request)) {
       request.response().setStatusCode(503).putHeader(HttpHeaderNames.RETRY_AFTER, "1")
         .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
         .end(new JsonObject().put("error", RejectedException.Reason.OVERLOADED.name())
@@ -182,6 +187,13 @@ final class Connections {
       state.upgrade = Optional.of(request.response());
     }
     return true;
+  }
+
+  /** This decides only on room. Whether the sender may do what it asks is checked by the routes. */
+  private static boolean isOfOperator(HttpServerRequest request) {
+    String path = Objects.requireNonNullElse(request.path(), "");
+    return OF_OPERATORS.matcher(path).matches()
+      || (path.endsWith("/status") && FixedLimits.TOOL_AGENT.equals(request.getHeader(HttpHeaderNames.USER_AGENT)));
   }
 
   private static boolean isOver(Reference<HttpServerRequest> known) {

@@ -2,6 +2,7 @@ package io.rafty.vertx.tool;
 
 import io.rafty.vertx.http.KeyFile;
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.KeyStores;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -74,6 +75,7 @@ final class Credentials {
     Map<String, String> sent = headers();
     Optional<SSLSocketFactory> sockets = tls() ? Optional.of(sockets()) : Optional.empty();
     return connection -> {
+      connection.setRequestProperty("User-Agent", FixedLimits.TOOL_AGENT);
       sent.forEach(connection::setRequestProperty);
       if (connection instanceof HttpsURLConnection secure) {
         sockets.ifPresent(secure::setSSLSocketFactory);

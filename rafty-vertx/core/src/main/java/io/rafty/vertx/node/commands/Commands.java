@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,8 +86,7 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   /** A request of an operator. */
   public Future<Buffer> operate(Kind kind, Buffer body) {
-    limits.admit(body, 0, () -> false);
-    return operations.request(kind, body);
+    return limits.operate(body, () -> operations.request(kind, body));
   }
 
   /** This leader hands over of its own accord, however many requests are open. */
@@ -106,11 +106,14 @@ public final class Commands implements Feature, RequestTable.Performer {
       limits.admit(request.body(), Envelope.MAX_OVERHEAD, new Urgency().of(envelope));
       gather(context.now(), envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
-    } else {
-      limits.admit(request.body(), 0, () -> false);
-      operate(context.now(), request.kind(), request.body(), request.hops(), outcome);
+      return limits.hold(request.body(), outcome.future());
     }
-    return limits.hold(request.body(), outcome.future());
+    Supplier<Future<Buffer>> begin = () -> {
+      operate(context.now(), request.kind(), request.body(), request.hops(), outcome);
+      return limits.hold(request.body(), outcome.future());
+    };
+    return request.kind() == Kind.READ_INDEX ? limits.confirmReads(request.body(), begin)
+      : limits.operate(request.body(), begin);
   }
 
   @Override

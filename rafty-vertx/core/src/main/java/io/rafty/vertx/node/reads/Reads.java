@@ -120,12 +120,16 @@ public final class Reads implements Feature {
 
   /** Rejects a query that this server cannot answer, or returns its state machine. */
   private StateMachine admit(String name, Buffer query) {
+    refuseAsWitness();
+    limits.admit(name, query, () -> false);
+    return context.machines().named(name);
+  }
+
+  private void refuseAsWitness() {
     if (context.options().isWitness()) {
       throw new RejectedException(Reason.NOT_CONFIRMED, "server '" + context.options().getNodeId()
         + "' is a witness and keeps no state: ask another server", core.leaderId());
     }
-    limits.admit(name, query, () -> false);
-    return context.machines().named(name);
   }
 
   /** The number of reads that are not answered yet. */
@@ -133,13 +137,14 @@ public final class Reads implements Feature {
     return calls.size();
   }
 
-  /** Runs {@code work} once the state machine contains everything that was acknowledged before this call. */
+  /** Runs an operator's {@code work} once the state machine contains all that was acknowledged before this call. */
   public Future<Buffer> barrier(Runnable work) {
-    admit(StateMachines.UNNAMED, Buffer.buffer());
-    return linearizable(Buffer.buffer(), () -> {
+    refuseAsWitness();
+    limits.admitToMachine(StateMachines.UNNAMED);
+    return limits.operate(Buffer.buffer(), () -> linearizable(Buffer.buffer(), () -> {
       work.run();
       return Future.succeededFuture(Buffer.buffer());
-    }, true);
+    }, true));
   }
 
   private Future<Buffer> linearizable(Buffer query, Supplier<Future<Buffer>> answer, boolean waits) {
