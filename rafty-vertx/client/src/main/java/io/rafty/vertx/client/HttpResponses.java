@@ -9,6 +9,7 @@ import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.AttemptResult.Refused;
 import io.rafty.vertx.http.RouteAnswer;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -99,8 +100,8 @@ final class HttpResponses {
     if (status >= 400 && status < 500 && !GIVEN_UP.contains(status)) {
       return refused("answered " + status + ", but not as a rafty-vertx server does: is the path right?", pause);
     }
-    return new Failed(new UnknownOutcomeException(error.isEmpty() ? "answered " + status : what), false, false,
-      Optional.empty(), pause);
+    return new Failed(new UnknownOutcomeException(error.isEmpty() ? "answered " + status : what), false,
+      text(json, "reason").startsWith(FixedLimits.RESULT_TOO_LARGE), Optional.empty(), pause);
   }
 
   /** The outcome is unknown. */

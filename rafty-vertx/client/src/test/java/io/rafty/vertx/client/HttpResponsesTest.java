@@ -12,6 +12,7 @@ import io.rafty.vertx.client.AttemptResult.Answered;
 import io.rafty.vertx.client.AttemptResult.Failed;
 import io.rafty.vertx.client.HttpResponses.Head;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -60,6 +61,13 @@ class HttpResponsesTest {
       assertInstanceOf(UnknownOutcomeException.class, reply.failure());
       assertFalse(reply.notApplied() || reply.permanent(), reply::toString);
     }
+  }
+
+  @Test
+  void aCommandWhoseResultIsTooLargeIsNotSentAgain() {
+    Failed reply = failed(COMMAND, 504, "", new JsonObject().put("error", "UNKNOWN_OUTCOME")
+      .put("reason", FixedLimits.RESULT_TOO_LARGE + ": it has 5 bytes").encode());
+    assertTrue(reply.permanent() && !reply.notApplied(), reply::toString);
   }
 
   @Test

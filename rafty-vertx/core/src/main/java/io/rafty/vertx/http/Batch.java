@@ -102,7 +102,7 @@ final class Batch {
         + (status == 401 ? ": client and server do not share a cluster secret" : ""));
       return;
     }
-    FrameReader frames = new FrameReader(limits.wire().accepted());
+    FrameReader frames = new FrameReader(limits.wire().answer());
     response.endHandler(whole -> end(open.isEmpty() ? "" : "ended by the server"));
     response.handler(piece -> {
       try {

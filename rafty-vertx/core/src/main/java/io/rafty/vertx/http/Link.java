@@ -306,7 +306,7 @@ final class Link implements ClientExchange.Owner {
   }
 
   private ClientExchange create(PeerAddress to) {
-    return new ClientExchange(vertx, context, post(to, "/exchange"), limits.wire().message(), limits.wire().accepted(),
+    return new ClientExchange(vertx, context, post(to, "/exchange"), limits.wire().message(), limits.wire().answer(),
       limits.idleTimeout(), this);
   }
 

@@ -54,9 +54,12 @@ record WireLimits(int message, int accepted, int command, int commands, long com
       commandBytes, reserved);
   }
 
-  /** The largest answer in bytes that this server sends. No option limits a result, so it may be any size. */
+  /**
+   * The largest answer in bytes that this server sends or accepts. It holds any result that a leader allows, whatever
+   * the heaps are: the leader alone decides, so a command ends alike on all servers.
+   */
   int answer() {
-    return Math.max(message, accepted);
+    return Math.max(message, HeapShare.AMPLE + SLACK);
   }
 
   /** The most requests of any type without an answer. */

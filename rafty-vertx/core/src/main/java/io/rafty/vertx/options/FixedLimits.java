@@ -27,6 +27,9 @@ public final class FixedLimits {
   /** The {@code User-Agent} of the program {@code rafty}, whose questions a port answers beyond its limit. */
   public static final String TOOL_AGENT = "rafty";
 
+  /** Begins the message for a result beyond its limit. Clients do not send such a command again. */
+  public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
+
   private FixedLimits() {
   }
 

@@ -69,6 +69,11 @@ public final class Answer {
     return read(of(Kind.FAILED).toBuffer().appendString(why.substring(0, Math.min(why.length(), MAX_REASON))));
   }
 
+  /** Stands in for a result that its caller does not get. Servers of earlier releases ignore the reason. */
+  public static Answer withheld(String why) {
+    return read(FORGOTTEN.toBuffer().appendString(why));
+  }
+
   static Answer expired(long index) {
     return read(of(Kind.EXPIRED).toBuffer().appendLong(index));
   }

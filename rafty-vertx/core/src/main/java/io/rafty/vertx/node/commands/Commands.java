@@ -13,6 +13,7 @@ import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -52,7 +53,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   private final Peers peers;
   private final Overload overload;
   private final Gathering gathering;
-  private final Proposals proposals = new Proposals();
+  private final Proposals proposals;
   private final ClusterTime clusterTime = new ClusterTime();
   private final Map<String, RequestTable> tables = new HashMap<>();
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
@@ -70,6 +71,8 @@ public final class Commands implements Feature, RequestTable.Performer {
     this.limits = limits;
     this.replies = replies;
     this.peers = peers;
+    this.proposals =
+      new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.overload = new Overload(options, pace);
     this.gathering = new Gathering(busyLeaders, options);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.Answer;
 import io.vertx.core.Completable;
 import java.util.ArrayDeque;
@@ -26,7 +27,13 @@ public final class Proposals {
 
   private final Deque<Pending> waiting = new ArrayDeque<>();
   private final PriorityQueue<Pending> displaced = new PriorityQueue<>(Comparator.comparingLong(Pending::index));
+  private final int largestResult;
   private long displacedDeadline = Long.MAX_VALUE;
+
+  /** A result of more bytes could not be sent to another server, so the callers of this one do not get it either. */
+  Proposals(int largestResult) {
+    this.largestResult = largestResult;
+  }
 
   public int size() {
     return waiting.size() + displaced.size();
@@ -63,13 +70,19 @@ public final class Proposals {
       pending.handler().fail(new UnknownOutcomeException("this server fell behind and received a snapshot; entry "
         + pending.index() + " of term " + pending.term() + " may be part of it"));
     } else if (pending.index() == index && pending.term() == term) {
-      pending.handler().succeed(result);
+      pending.handler().succeed(withinLimit(result));
     } else if (pending.index() == index) {
       pending.handler().fail(new RejectedException(RejectedException.Reason.NOT_LEADER,
         "leadership was lost, and another leader's entry has replaced the command"));
     } else {
       pending.handler().fail(new UnknownOutcomeException("the result of entry " + pending.index() + " was missed"));
     }
+  }
+
+  private Answer withinLimit(Answer answer) {
+    int bytes = answer.length() - 1;
+    return bytes <= largestResult ? answer : Answer.withheld(FixedLimits.RESULT_TOO_LARGE + ": it has " + bytes
+      + " bytes, and the leader allows " + largestResult + ". Do not send it again: fetch the data with queries");
   }
 
   /** Ends requests whose deadline is over. */

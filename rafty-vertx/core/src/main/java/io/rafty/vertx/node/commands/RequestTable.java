@@ -194,8 +194,8 @@ public final class RequestTable {
       case RESULT -> request.end(answer.result());
       case FAILED -> request.end(answer.failure());
       case EXPIRED -> expired(request, answer.index());
-      case FORGOTTEN -> request.end(new UnknownOutcomeException("the command was already applied or given up, and its"
-        + " answer is no longer known"));
+      case FORGOTTEN -> request.end(new UnknownOutcomeException(answer.length() > 1 ? answer.result().toString()
+        : "the command was already applied or given up, and its answer is no longer known"));
       case REUSED -> request.end(new RejectedException(Reason.KEY_REUSED,
         "the idempotency key was used before, for another command: use a key for one command only"));
       case MALFORMED -> request.end(new RejectedException(Reason.MALFORMED,

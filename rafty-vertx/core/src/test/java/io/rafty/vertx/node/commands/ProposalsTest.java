@@ -17,7 +17,7 @@ class ProposalsTest {
 
   private static final Answer RESULT = Answer.read(Buffer.buffer("done"));
 
-  private final Proposals proposals = new Proposals();
+  private final Proposals proposals = new Proposals(Integer.MAX_VALUE);
 
   private Future<Answer> add(long index, long term) {
     Promise<Answer> asked = Promise.promise();

@@ -24,8 +24,8 @@ final class TransportMutations {
         "return 0;", STEADY_LEADER).by(ExtremeRun::run),
       edit("An exchange was silent while it owed nothing", SOURCE, "http/ClientExchange",
         "if (outstanding.isEmpty()) {", "if (false) {", SAME_OUTCOME).by(ExtremeRun::run),
-      edit("A result is no larger than an append", SOURCE, "http/WireLimits", "return Math.max(message, accepted);",
-        "return message;", SAME_OUTCOME).by(ExtremeRun::run),
+      edit("A result is no larger than an append", SOURCE, "http/WireLimits",
+        "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
       edit("Nothing is written after a full queue has drained", SOURCE, "http/ServerExchange",
         "response.drainHandler(drained -> flush());", "response.drainHandler(drained -> over = true);", SAME_OUTCOME)
         .by(ExtremeRun::run),
