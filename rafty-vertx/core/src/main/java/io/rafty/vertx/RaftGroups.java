@@ -7,6 +7,7 @@ import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.HeapShare;
@@ -62,6 +63,7 @@ public final class RaftGroups extends VerticleBase {
   private final RaftOptions options;
   private final Ports ports;
   private final AtomicInteger busyLeaders = new AtomicInteger();
+  private final GroupMemory memory = new GroupMemory();
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
   private volatile LongSupplier uptime = () -> 0;
@@ -219,7 +221,14 @@ public final class RaftGroups extends VerticleBase {
         () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
         () -> FileSnapshots.create(server.disks, bound.getDataFolder() + "/snapshots"),
         () -> server.peers.group(name, groupOptions.getPeers()),
-        Hosting.among(busyLeaders, () -> mayBeCalled(server)), node -> serve(server, routers, node)));
+        hosting(server), node -> serve(server, routers, node)));
+    }
+
+    /** A limit that was chosen holds as it is, so only the groups with the default share one. */
+    private Hosting hosting(Shared server) {
+      Hosting among = Hosting.among(busyLeaders, () -> mayBeCalled(server));
+      return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
+        ? among.sharing(memory.join(HeapShare.heap())) : among;
     }
 
     private RaftOptions bound(RaftOptions server) {

@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.Machines;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -25,6 +26,7 @@ public final class RequestLimits {
   private final RaftOptions options;
   private final Machines machines;
   private final RaftCore core;
+  private final GroupMemory.Parts shared;
   private final IntSupplier lingering;
   private int open;
   private long bytes;
@@ -32,7 +34,8 @@ public final class RequestLimits {
   private int readIndexes;
 
   /** {@code lingering} counts the requests that are still open, although their callers may have given up. */
-  public RequestLimits(NodeContext context, RaftCore core, IntSupplier lingering) {
+  public RequestLimits(NodeContext context, RaftCore core, GroupMemory.Parts shared, IntSupplier lingering) {
+    this.shared = shared;
     this.options = context.options();
     this.machines = context.machines();
     this.core = core;
@@ -112,6 +115,9 @@ public final class RequestLimits {
         + " requests are open; option maxPendingRequests allows " + options.getMaxPendingRequests()
         + ". Retry a little later", core.leaderId());
     }
+    if (hasOwnBytes(body)) {
+      throw shared.requests().refusal(core.leaderId());
+    }
     throw new RejectedException(Reason.OVERLOADED, "requests of " + bytes + " bytes are open, and this one has "
       + body.length() + "; option maxPendingBytes allows " + options.getMaxPendingBytes()
       + ". Retry a little later", core.leaderId());
@@ -119,8 +125,32 @@ public final class RequestLimits {
 
   /** True if a request need not be urgent to be admitted. */
   public boolean hasRoom(Buffer body) {
-    return open() < options.getMaxPendingRequests()
-      && (bytes == 0 || bytes + body.length() <= options.getMaxPendingBytes());
+    return open() < options.getMaxPendingRequests() && hasOwnBytes(body) && !shared.requests().lacks(body.length());
+  }
+
+  private boolean hasOwnBytes(Buffer body) {
+    return bytes == 0 || bytes + body.length() <= options.getMaxPendingBytes();
+  }
+
+  /** Counts an entry that a leader is about to append, or rejects it if the groups of this server hold too many. */
+  public void admitEntry(int length, BooleanSupplier urgent) {
+    if (shared.entries().lacks(length) && !(length <= URGENT_BYTES + Envelope.MAX_OVERHEAD && urgent.getAsBoolean())) {
+      throw shared.entries().refusal(core.leaderId());
+    }
+    shared.entries().add(0, length);
+  }
+
+  /** Tells the other groups what this one's entries take. Those that the log has too give way to new ones. */
+  public void countEntries() {
+    if (shared.entries().isTight()) {
+      core.releaseEntries();
+    }
+    shared.entries().set(core.entryBytes());
+  }
+
+  /** The node is about to stop. */
+  public void forgetEntries() {
+    shared.entries().set(0);
   }
 
   public int open() {
@@ -135,12 +165,14 @@ public final class RequestLimits {
   public void enter(Buffer body) {
     open++;
     bytes += body.length();
+    shared.requests().add(1, body.length());
   }
 
   /** A request has ended. */
   public void leave(Buffer body) {
     open--;
     bytes -= body.length();
+    shared.requests().add(-1, -body.length());
   }
 
   /** Counts a request as open until its outcome is known. */

@@ -363,6 +363,16 @@ public final class RaftCore {
     return leader().firstIndexOfTerm() - 1;
   }
 
+  /** The bytes of all entries in memory. */
+  public long entryBytes() {
+    return replica.log().bytesInMemory();
+  }
+
+  /** Removes the entries from memory that can be read from the log again. */
+  public void releaseEntries() {
+    replica.log().release(replica.commitIndex());
+  }
+
   /** The bytes of the entries that this leader has appended and not committed yet. */
   public long uncommittedBytes() {
     return leadership.isPresent() ? leadership.get().uncommittedBytes() : 0;

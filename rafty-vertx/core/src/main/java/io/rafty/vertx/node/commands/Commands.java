@@ -267,6 +267,7 @@ public final class Commands implements Feature, RequestTable.Performer {
       most += (long) FixedLimits.URGENT_REQUESTS * RequestLimits.URGENT_BYTES;
     }
     core.admit(waiting, most);
+    limits.admitEntry(envelope.length(), urgent);
   }
 
   /** The commands that are gathered, or wait in the log. */
@@ -294,6 +295,7 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   @Override
   public void turn(Ready ready) {
+    limits.countEntries();
     if (gathering.size() > 0) {
       // they may have come while this turn began, or its end may have changed the role
       wakeWhenDue(context.now());
@@ -324,6 +326,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     gathering.busy(false);
     gathering.release().forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
     proposals.abandon(why);
+    limits.forgetEntries();
   }
 
   /** A copy, since a caller that gets its answer may make the first command for another state machine. */

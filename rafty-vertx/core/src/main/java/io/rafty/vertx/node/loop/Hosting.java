@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -13,8 +14,10 @@ import java.util.function.BooleanSupplier;
  * @param idleLeaders whether an idle leader may have yet to call a node without peers, asked on the node's thread;
  *                    empty if the node may found a cluster at once
  * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
+ * @param memory      what the node holds of the memory that it shares with other groups
  */
-public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet) {
+public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
+                      GroupMemory.Parts memory) {
 
   /** The only node of its server. */
   public static Hosting alone() {
@@ -23,16 +26,21 @@ public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleL
 
   /** One of the groups of a server. */
   public static Hosting among(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
-    return new Hosting(busyLeaders, Optional.of(idleLeaders), false);
+    return new Hosting(busyLeaders, Optional.of(idleLeaders), false, GroupMemory.Parts.ALONE);
   }
 
   /** A node whose owner decides when to found a cluster, and what happens when two of them meet. */
   public static Hosting managed() {
-    return new Hosting(new AtomicInteger(), Optional.empty(), true);
+    return new Hosting(new AtomicInteger(), Optional.empty(), true, GroupMemory.Parts.ALONE);
+  }
+
+  /** The same for a group that shares its memory with others. */
+  public Hosting sharing(GroupMemory.Parts parts) {
+    return new Hosting(busyLeaders, idleLeaders, quiet, parts);
   }
 
   /** No cluster outside this process can know a node whose peers are all within it. */
   Hosting reaching(PeersProvider peers) {
-    return peers instanceof InProcessPeers ? new Hosting(busyLeaders, Optional.empty(), quiet) : this;
+    return peers instanceof InProcessPeers ? new Hosting(busyLeaders, Optional.empty(), quiet, memory) : this;
   }
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -32,13 +33,15 @@ final class Inbox {
   }
 
   private final Env env;
+  private final GroupMemory.Part shared;
   private final Receiver receiver;
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
   /** The bytes that were copied for requests which have not begun: the node's own limits do not count them yet. */
   private final AtomicLong waiting = new AtomicLong();
 
-  Inbox(Env env, Receiver receiver) {
+  Inbox(Env env, GroupMemory.Part shared, Receiver receiver) {
+    this.shared = shared;
     this.env = env;
     this.receiver = receiver;
   }
@@ -55,6 +58,7 @@ final class Inbox {
       return request.promise.future();
     }
     waiting.addAndGet(copied);
+    shared.add(0, copied);
     Request request = new Request(kind, copied, work, env.promiseForCaller(), Vertx.currentContext());
     Task task = last;
     return task != null && task.takes(request) ? request.promise.future() : schedule(request);
@@ -118,6 +122,7 @@ final class Inbox {
         receiver.begin(now, request.kind, request.work, request);
       }
       waiting.addAndGet(-begun);
+      shared.add(0, -begun);
     }
   }
 

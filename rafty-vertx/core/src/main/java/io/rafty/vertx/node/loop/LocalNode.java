@@ -16,6 +16,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Announcer;
@@ -111,7 +112,7 @@ public final class LocalNode implements RaftNode {
       (address, why) -> context.later(() -> announcer.report(new RaftEvent.ConnectionFailing(id, address, why))));
     this.instrumentation = new Instrumentation(env, lines, id, group());
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation);
-    this.inbox = new Inbox(env, this::begin);
+    this.inbox = new Inbox(env, hosting.memory().inbox(), this::begin);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inspection);
     onChange(lines::changed).onEvent(lines::happened).onEvent(inspection::told);
@@ -401,6 +402,11 @@ public final class LocalNode implements RaftNode {
   /** The bytes that were copied for requests on their way to the node's thread. */
   long waitingBytes() {
     return inbox.waitingBytes();
+  }
+
+  /** The same, as a part of what all groups of the server have waiting. */
+  GroupMemory.Part sharedInbox() {
+    return hosting.memory().inbox();
   }
 
   /** The options themselves, which must not be changed. */

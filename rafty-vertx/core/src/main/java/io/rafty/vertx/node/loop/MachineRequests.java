@@ -76,8 +76,13 @@ record MachineRequests(String name, LocalNode node) implements ReplicatedMachine
       return node.observe(kind, 0, work.apply(body));
     }
     long waiting = node.waitingBytes();
-    if (waiting >= node.limits().getMaxPendingBytes() + (length <= RequestLimits.URGENT_BYTES ? URGENT_ROOM : 0)) {
+    long reserve = length <= RequestLimits.URGENT_BYTES ? URGENT_ROOM : 0;
+    if (waiting >= node.limits().getMaxPendingBytes() + reserve) {
       return node.observe(kind, 0, (loop, now, caller) -> caller.fail(overloaded(waiting)));
+    }
+    if (node.sharedInbox().lacks(length - reserve)) {
+      RejectedException full = node.sharedInbox().refusal(node.state().leaderId().orElse(Member.NO_ID));
+      return node.observe(kind, 0, (loop, now, caller) -> caller.fail(full));
     }
     return node.observe(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
   }

@@ -74,7 +74,7 @@ final class NodeLoop {
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().opening());
     Pace pace = new Pace(env, context.options());
-    this.limits = new RequestLimits(context, core, this::lingering);
+    this.limits = new RequestLimits(context, core, hosting.memory(), this::lingering);
     this.replies = new PendingReplies(context, core);
     this.peers = new Peers(context, core, peerCache, instrumentation, hosting.idleLeaders(), this::tick);
     this.events = new Events(context, core, announcer, peers::troubles);

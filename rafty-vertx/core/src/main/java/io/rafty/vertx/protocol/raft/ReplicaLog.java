@@ -149,6 +149,15 @@ public final class ReplicaLog {
     tail.trim(Math.min(durableIndex, settled), 0);
   }
 
+  /** Removes all entries from memory that are durable and committed. */
+  public void release(long commitIndex) {
+    trim(commitIndex, commitIndex);
+  }
+
+  public long bytesInMemory() {
+    return tail.bytes();
+  }
+
   /** The bytes of the entries after {@code index}, which are all in memory if none of them is committed. */
   long bytesAfter(long index) {
     return tail.bytesAfter(index);

@@ -10,6 +10,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
@@ -43,7 +44,8 @@ class RequestTableTest implements Env {
   private final RandomGenerator random = new SplittableRandom(1);
   private final NodeContext context = NodeBench.context(this, options);
   private final RequestTable table = new RequestTable("", context,
-    new RequestLimits(context, CoreBench.of(List.of("a"), 1, 1).core(), () -> 0), new Leader());
+    new RequestLimits(context, CoreBench.of(List.of("a"), 1, 1).core(), GroupMemory.Parts.ALONE, () -> 0),
+    new Leader());
   private long now;
   private long index;
   private boolean losing;

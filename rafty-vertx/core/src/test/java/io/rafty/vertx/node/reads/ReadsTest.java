@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
@@ -49,7 +50,7 @@ class ReadsTest {
     NodeContext context = NodeBench.context(turns, options, machine, cause -> {
       throw new AssertionError(cause);
     });
-    limits = new RequestLimits(context, core, () -> 0);
+    limits = new RequestLimits(context, core, GroupMemory.Parts.ALONE, () -> 0);
     return new Reads(context, core, limits, new PendingReplies(context, core), null);
   }
 
