@@ -57,7 +57,7 @@ public final class StoreServer {
     router.route("/values/*").handler(Routes::requireUtf8);
     router.get("/values/:key").handler(context -> node.read(Buffer.buffer(key(context))).map(Store.ANSWER::decode)
       .map(value -> value.orElseThrow(() -> new HttpException(404, "there is no such key")))
-      .onSuccess(context::end).onFailure(context::fail));
+      .onSuccess(value -> Bodies.answer(context, Buffer.buffer(value))).onFailure(context::fail));
     router.put("/values/:key").handler(context -> Bodies.read(context, MAX_VALUE_BYTES, body ->
       send(context, node, () -> new Command.Put(key(context), body.toString(), number(context, "ttl", 0)))));
     router.post("/values/:key").handler(context ->
