@@ -10,8 +10,10 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Queue;
 import javax.net.ssl.SSLException;
 
 /**
@@ -93,6 +95,8 @@ final class ClientExchange {
   private final Owner owner;
   private final FrameReader frames;
   private final Map<Long, Request> outstanding = new LinkedHashMap<>();
+  /** The newest of them, which are not encoded yet. */
+  private final Queue<Request> waiting = new ArrayDeque<>(1);
   private int version = WireCodec.OLDEST;
   private Buffer out = NOTHING;
   private long lastId = Frames.FAREWELL;
@@ -105,6 +109,7 @@ final class ClientExchange {
   private long heard;
   private boolean unreached;
   private boolean open;
+  private boolean encoding;
   private boolean flushScheduled;
   private boolean retired;
   private boolean finished;
@@ -151,7 +156,7 @@ final class ClientExchange {
     timer = vertx.setTimer(post.getConnectTimeout(),
       late -> end("the server did not answer the exchange within " + post.getConnectTimeout() + " ms"));
     request.exceptionHandler(lost -> end(lost.getMessage()));
-    request.drainHandler(drained -> flush());
+    request.drainHandler(drained -> writeWaiting());
     request.response().onComplete((response, failure) -> {
       if (failure != null) {
         end(failure.getMessage());
@@ -180,10 +185,6 @@ final class ClientExchange {
       return;
     }
     vertx.cancelTimer(timer);
-    encodeWaiting();
-    if (over) {
-      return;
-    }
     open = true;
     timer = vertx.setPeriodic(Math.max(1, idleTimeout / SILENT_TICKS), tick -> listen());
     response.endHandler(end -> {
@@ -195,15 +196,7 @@ final class ClientExchange {
     });
     response.handler(this::received);
     owner.agreed(this);
-    flush();
-    endIfRetired();
-  }
-
-  /** Encodes the requests that have waited for the agreement. The caller of one that fails may add more. */
-  private void encodeWaiting() {
-    for (long id = lastEncoded + 1; id <= lastId && !over; id++) {
-      encode(id, outstanding.get(id));
-    }
+    writeWaiting();
   }
 
   /** Detects silence. The idle timeout of Vert.x does not suit a stream, because each arriving piece shortens it. */
@@ -221,17 +214,43 @@ final class ClientExchange {
       silentTicks = 0;
     }
     outstanding.put(++lastId, call);
-    if (!open) {
-      return;
-    }
-    if (encode(lastId, call) > SMALL || call.travelsAlone()) {
+    waiting.add(call);
+    encodeWaiting();
+    if (call.travelsAlone()) {
       flush();
-    } else if (!flushScheduled) {
+    } else if (open && out.length() > 0 && !flushScheduled) {
       flushScheduled = true;
       context.runOnContext(turn -> {
         flushScheduled = false;
         flush();
       });
+    }
+  }
+
+  private void writeWaiting() {
+    encodeWaiting();
+    flush();
+    endIfRetired();
+  }
+
+  /**
+   * Encodes requests while the connection takes them. A frame is a copy, which no limit counts, so the others wait as
+   * they are. The caller of one that fails may add more.
+   */
+  private void encodeWaiting() {
+    if (encoding || !open || over) {
+      return;
+    }
+    encoding = true;
+    try {
+      while (!waiting.isEmpty() && (out.length() <= LARGE || !request.writeQueueFull())) {
+        long id = lastId - waiting.size() + 1;
+        if (encode(id, waiting.remove()) > SMALL) {
+          flush();
+        }
+      }
+    } finally {
+      encoding = false;
     }
   }
 
@@ -373,6 +392,7 @@ final class ClientExchange {
       return;
     }
     over = true;
+    waiting.clear();
     vertx.cancelTimer(timer);
     if (request != null) {
       request.reset();
