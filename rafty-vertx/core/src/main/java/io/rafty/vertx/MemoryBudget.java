@@ -18,8 +18,11 @@ import io.rafty.vertx.options.OptionBounds;
  * <p>In addition, a node needs about 10 MiB for itself, up to 16 MiB for the answers of sessions, and the memory of the
  * state machine. Make the heap twice as large as all that, for the garbage collector. Not included are the largest
  * command, once for each share, and requests and messages that are still arriving, for which all nodes of a process
- * share a quarter of its heap. While the node's thread is busy, requests from other threads can take another
- * {@code maxPendingBytes}.
+ * share an eighth of its heap, and as much for unread answers. While the node's thread is busy, requests from other
+ * threads can take another {@code maxPendingBytes}.
+ *
+ * <p>No budget is needed for a small heap: a node lowers the limits that have their defaults to fit it. The methods
+ * here calculate with the options as they are given.
  */
 public final class MemoryBudget {
 

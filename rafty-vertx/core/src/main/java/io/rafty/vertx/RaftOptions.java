@@ -335,7 +335,8 @@ public final class RaftOptions {
 
   /**
    * Most full messages with entries that a leader sends to one follower without waiting for an answer. Up to 256
-   * smaller ones share the room of these while no queue builds, unless this is 1.
+   * smaller ones share the room of these while no queue builds, unless this is 1. The default is lowered in a heap
+   * below 256 MiB.
    */
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;
@@ -366,7 +367,10 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Most bytes of open requests; also of entries not yet committed (leader) or not yet on disk (follower). */
+  /**
+   * Most bytes of open requests; also of entries not yet committed (leader) or not yet on disk (follower). The default
+   * is lowered to a sixteenth of the heap.
+   */
   public long getMaxPendingBytes() {
     return maxPendingBytes;
   }
@@ -381,7 +385,10 @@ public final class RaftOptions {
     return MemoryBudget.share(bytes, this);
   }
 
-  /** Most bytes of durable entries kept in memory until they are applied and the followers have them. */
+  /**
+   * Most bytes of durable entries kept in memory until they are applied and the followers have them. The default is
+   * lowered to a thirty-second of the heap.
+   */
   public long getTailBytes() {
     return tailBytes;
   }
