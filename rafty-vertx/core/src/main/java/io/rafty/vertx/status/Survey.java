@@ -271,7 +271,10 @@ final class Survey {
         comparison.hasMajority() ? "Then replace the disk of %s, so that it gets the state of the others."
           : "No majority agrees: choose the state to keep, move the leadership there with rafty lead, and replace the"
             + " disks of the other servers, one at a time.");
-      case MACHINE_FAILED -> reports.get(id).needsNewDisk() ? "Replace the disk of %s. A restart is no cure."
+      case MACHINE_FAILED -> reports.get(id).needsNewDisk()
+        ? leader().filter(leader -> leader.failedAt() == 0).isPresent()
+          ? "Replace the disk of %s. A restart is no cure."
+          : "Keep the disk of %s until the cluster works: there is no state that could replace it."
         : reports.get(id).needsUpgrade() ? "Upgrade %s: it cannot decode a command of a newer version."
         : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"
           + " correct that instead.";

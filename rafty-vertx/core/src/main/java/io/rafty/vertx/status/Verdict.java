@@ -126,9 +126,12 @@ final class Verdict {
         "Wait for the election. If it takes more than a few seconds, read the servers' notes, and check the"
           + " network between them.");
     }
-    return voters.stream().filter(survey::machineFailed).findFirst().flatMap(survey::running)
+    return voters.stream().filter(survey::machineFailed).flatMap(id -> survey.running(id).stream())
+      .min(Comparator.comparing(Report::needsNewDisk))
       .map(report -> stopped("the state machine has failed at " + report.failed(),
         report.needsUpgrade() ? "Upgrade the servers, or start one that has the newer version."
+          : report.needsNewDisk() ? "Replace no disk now: every voter that answers contains this skipped entry. Start"
+            + " the other servers. If none of them can continue either, restore a backup."
           : report.failedAtBatch() ? "Correct any local cause that the servers' notes name, such as a full disk, and"
             + " restart them: they then apply these entries one by one."
           : "If the servers' notes name a local cause, such as a full disk, correct it and restart them. Otherwise,"

@@ -101,6 +101,15 @@ class ClusterStatusTest {
   }
 
   @Test
+  void noDiskIsReplacedWhileEveryStateContainsTheSkippedEntry() {
+    cluster("abc");
+    List.of("a", "b", "c").forEach(id -> report(id).put("failedAt", 7).put("cure", "REPLACE"));
+    ClusterStatus status = says("Stopped: the state machine has failed at entry 7");
+    assertEquals("Replace no disk now", status.next().split(":")[0]);
+    assertEquals(-1, status.toJson().encode().indexOf("Replace the disk"));
+  }
+
+  @Test
   void witnessesCannotReplaceTheLastStateMachine() {
     cluster("abw");
     says("Works; can lose 1 more");
