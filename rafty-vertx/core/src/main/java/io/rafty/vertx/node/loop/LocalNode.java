@@ -189,7 +189,7 @@ public final class LocalNode implements RaftNode {
       close();
       try {
         end("failed: " + cause.getMessage(), cause);
-        lines.failed(cause);
+        Guard.run(() -> lines.failed(cause));
       } finally {
         // neither a disk that does not answer nor a lack of memory may prevent the server from being restarted
         ended.tryFail(Printable.of(cause));
@@ -221,8 +221,8 @@ public final class LocalNode implements RaftNode {
       // a process that does not end is not restarted
       Env.Timer timeout = Guard.value(() -> env.schedule(context.callTimeout(), () -> {
         closing.values().removeIf(Future::isComplete);
-        lines.advise("the node ends, although " + String.join(" and ", closing.keySet()) + " has not completed within "
-          + context.callTimeout() + " ms");
+        Guard.run(() -> lines.advise("the node ends, although " + String.join(" and ", closing.keySet())
+          + " has not completed within " + context.callTimeout() + " ms"));
         over.tryComplete();
       }), () -> { });
       over.future().onComplete(done -> timeout.cancel());
