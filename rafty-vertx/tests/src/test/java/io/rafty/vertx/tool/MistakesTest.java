@@ -89,10 +89,12 @@ class MistakesTest {
     once("c was restored or recovered beside another cluster", "c", "status").ends(ExitCode.STOPPED);
     once("This cluster works: keep its servers running", "a", "status");
 
+    long written = servers.server("a").node().state().lastIndex();
     servers.stop("a");
     servers.stop("b");
     servers.start("a", List.of("b", "c"));
     servers.start("b", List.of("a", "c"));
+    until("the two commit again", () -> servers.server("b").node().state().lastApplied() > written);
     servers.has("b", servers.acknowledged());
   }
 
