@@ -60,14 +60,14 @@ class OnlyApiTest {
 
   @Test
   void internalTypesOnAPageAreFound() throws IOException {
-    List<String> named = typesNamedIn("Ask `OptionTable`, `Hosts.address` or `RequestLimits`, not the header `Host`.");
+    List<String> named = typesNamedIn("Ask `OptionTable`, `Hosts.address` or `LogLines`, not the header `Host`.");
 
     String objections = String.join("\n", objectionsTo(List.of(importing(named))));
 
-    assertEquals(Stream.of("node.RequestLimits", "options.Hosts", "options.OptionTable")
+    assertEquals(Stream.of("node.LogLines", "options.Hosts", "options.OptionTable")
       .map("io.rafty.vertx."::concat).toList(), named);
     assertTrue(objections.contains("package io.rafty.vertx.options is not visible"), objections);
-    assertTrue(objections.contains("io.rafty.vertx.node.RequestLimits is internal"), objections);
+    assertTrue(objections.contains("io.rafty.vertx.node.LogLines is internal"), objections);
   }
 
   private static List<Path> examples() throws IOException {
