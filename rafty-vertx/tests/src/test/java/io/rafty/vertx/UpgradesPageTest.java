@@ -22,7 +22,7 @@ class UpgradesPageTest {
 
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.of(
-    "messages between servers", List.of("http/WireVersion"),
+    "messages between servers", List.of("http/WireVersion", "http/Batch"),
     "`hard-state` and its copy", List.of("log/StateRecord"),
     "`*.log`", List.of("log/SegmentHeader"),
     "the journal of groups", List.of("log/JournalRecord"),

@@ -12,8 +12,8 @@ import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
@@ -176,7 +176,7 @@ final class FailedMachine {
     }));
   }
 
-  private static Optional<String> objection(boolean inDatabase, SortedSet<Long> termsInDoubt) {
+  private static Optional<String> objection(boolean inDatabase, NavigableSet<Long> termsInDoubt) {
     if (inDatabase) {
       return Optional.of("cannot be skipped, because the leader's database has stored it: the state machine has failed"
         + " only after that. Restart the servers, and they continue behind it");

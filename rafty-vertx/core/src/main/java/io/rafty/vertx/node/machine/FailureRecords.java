@@ -10,8 +10,8 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -78,8 +78,8 @@ final class FailureRecords {
    * @param own       the failure of this server, at that entry
    * @param lastIndex the last entry before the current term
    */
-  void termsInDoubt(Failure own, long lastIndex, Consumer<SortedSet<Long>> found) {
-    SortedSet<Long> withCommands = new TreeSet<>();
+  void termsInDoubt(Failure own, long lastIndex, Consumer<NavigableSet<Long>> found) {
+    NavigableSet<Long> withCommands = new TreeSet<>();
     List<Long> cleared = new ArrayList<>(own.terms());
     read(own.first(), lastIndex, entry -> {
       if (entry.type() == EntryType.COMMAND) {

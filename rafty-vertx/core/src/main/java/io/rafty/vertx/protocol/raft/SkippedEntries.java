@@ -2,8 +2,8 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -20,7 +20,7 @@ public final class SkippedEntries {
 
   private final Replica replica;
   /** The skipped entries that this state lacks, or will lack when it has come that far. */
-  private final SortedSet<Long> passed = new TreeSet<>();
+  private final NavigableSet<Long> passed = new TreeSet<>();
   /** The last entry that a database had when the server started, unless the state has been replaced since. */
   private long stored;
   private boolean notesFirst;

@@ -18,7 +18,7 @@ final class AdviceMutations {
     return List.of(
       bug("The advised skip takes the first command of a batch", OperatorRun.SAFE_ADVICE,
         new Edit("node/machine/Applier", "together.lastCommand()", "together.firstCommand()"),
-        new Edit("protocol/members/Skipping", "applied.termInDoubt().isPresent()", "false")),
+        new Edit("protocol/members/Skipping", "applied.objection().isPresent()", "false")),
       bug("A majority is advised to yield to a restored server", OperatorRun.SAFE_ADVICE, NO_WATCH, NOBODY_GIVES_WAY,
         new Edit("node/peers/ClusterCheck", "askMembers(address, answered);",
           "var old = new LogUnavailableException(\"it was replaced: move this data folder aside\");"
