@@ -132,7 +132,9 @@ public final class ExtremeRun {
     boolean reads = random.nextInt(3) == 0;
     for (SimServer server : cluster.servers()) {
       Future<Buffer> outcome = reads ? server.node().read(request) : server.node().request(request);
-      long deadline = cluster.world().millis() + RaftOptions.DEFAULT_REQUEST_TIMEOUT + ENOUGH_MILLIS;
+      // a connection that a fault has left half open fails the first attempt, and the next follows within two heartbeats
+      long deadline = cluster.world().millis() + ENOUGH_MILLIS
+        + Math.max(RaftOptions.DEFAULT_REQUEST_TIMEOUT, 2 * options.getHeartbeatInterval());
       cluster.runUntil("the request ends", Integer.MAX_VALUE,
         () -> outcome.isComplete() || cluster.world().millis() > deadline);
       if (!outcome.isComplete() || !isAllowed(server, request, resultBytes, outcome)) {

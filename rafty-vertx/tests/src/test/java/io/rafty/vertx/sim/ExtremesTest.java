@@ -11,4 +11,10 @@ class ExtremesTest {
     Seeds.check("ExtremesTest", Depth.of("rafty.sim.extreme.seeds", 6, 100),
       seed -> ExtremeRun.run(seed, Plant.NONE));
   }
+
+  /** In this seed, a follower has room for one request, and has forwarded one to a leader that then loses power. */
+  @Test
+  void whatAFormerLeaderLeavesUnansweredTakesNoRoom() {
+    ExtremeRun.run(615, Plant.NONE);
+  }
 }

@@ -55,6 +55,8 @@ public final class Peers implements Feature {
   private final BooleanSupplier often;
   private final Set<String> invited = new HashSet<>();
   private long invitedSince;
+  private int forwarded;
+  private long forwardedInTerm;
 
   /**
    * Creates the peers of one node.
@@ -265,7 +267,15 @@ public final class Peers implements Feature {
 
   private Future<Buffer> forward(String address, CommandRequest request) {
     Promise<Buffer> promise = env.promise();
-    promise.future().onFailure(failure -> suspect());
+    long term = core.term();
+    forwarded = forwarded() + 1;
+    forwardedInTerm = term;
+    promise.future().onComplete((result, failure) -> {
+      forwarded -= term == forwardedInTerm ? 1 : 0;
+      if (failure != null) {
+        suspect();
+      }
+    });
     Calls.Call call = commands.begin(env.now(), () -> promise.fail(new UnknownOutcomeException(
       "the leader at " + address + " did not answer in time; the request may still take effect")));
     context.ask(() -> peerCache.at(address, env.now()).command(request), response -> {
@@ -295,9 +305,12 @@ public final class Peers implements Feature {
     }
   }
 
-  /** The number of forwarded requests that are not answered yet. */
+  /**
+   * The number of requests that this term's leader has not answered yet. An earlier leader may have lost power, and its
+   * silence must not take the room of new requests.
+   */
   public int forwarded() {
-    return commands.size();
+    return forwardedInTerm == core.term() ? forwarded : 0;
   }
 
   @Override
