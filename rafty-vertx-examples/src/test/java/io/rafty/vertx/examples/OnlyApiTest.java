@@ -66,7 +66,8 @@ class OnlyApiTest {
 
     assertEquals(Stream.of("node.LogLines", "options.Hosts", "options.OptionTable")
       .map("io.rafty.vertx."::concat).toList(), named);
-    assertTrue(objections.contains("package io.rafty.vertx.options is not visible"), objections);
+    // javac calls the package invisible or its classes missing, depending on what it has loaded before
+    assertTrue(objections.contains("package io.rafty.vertx.options"), objections);
     assertTrue(objections.contains("io.rafty.vertx.node.LogLines is internal"), objections);
   }
 

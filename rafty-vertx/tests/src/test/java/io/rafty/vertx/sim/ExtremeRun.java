@@ -132,7 +132,7 @@ public final class ExtremeRun {
     boolean reads = random.nextInt(3) == 0;
     for (SimServer server : cluster.servers()) {
       Future<Buffer> outcome = reads ? server.node().read(request) : server.node().request(request);
-      // a connection that a fault has left half open fails the first attempt, and the next follows within two heartbeats
+      // a connection that a fault has left half open fails the first attempt; the next follows within two heartbeats
       long deadline = cluster.world().millis() + ENOUGH_MILLIS
         + Math.max(RaftOptions.DEFAULT_REQUEST_TIMEOUT, 2 * options.getHeartbeatInterval());
       cluster.runUntil("the request ends", Integer.MAX_VALUE,
