@@ -125,11 +125,11 @@ public final class Snapshots implements Feature {
    */
   public Future<?> consider(long bytes) {
     appliedBytes = bytes;
-    boolean possible = core.snapshots().possible() || taker.isNoteDue() && core.snapshots().possibleHere();
+    boolean possible = core.snapshots().possible() || (taker.isNoteDue() && core.snapshots().possibleHere());
     if (possible && core.lastApplied() > compaction.newest()) {
       taker.consider(appliedBytes, false);
     } else if (possible && core.lastApplied() == compaction.newest()
-      && (taker.isNoteDue() || requested() && !isWhole(compaction.newest()))) {
+      && (taker.isNoteDue() || (requested() && !isWhole(compaction.newest())))) {
       taker.consider(appliedBytes, true);
     } else if (core.lastApplied() <= compaction.newest() && isWhole(compaction.newest())) {
       taker.giveNewest();
