@@ -19,16 +19,15 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Election;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
+import io.rafty.vertx.protocol.raft.FollowerHealth;
 import io.rafty.vertx.protocol.raft.Following;
 import io.rafty.vertx.protocol.raft.Handover;
 import io.rafty.vertx.protocol.raft.Invariant;
-import io.rafty.vertx.protocol.raft.LeaderPreference;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.protocol.raft.Voting;
-import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -72,9 +71,8 @@ public final class RaftCore {
     this.snapshots = new SnapshotProtocol(this, replica, screening, snapshot);
     long process = random.nextLong() >>> 1;
     this.electionTimer = new ElectionTimer(replica);
-    LeaderPreference preference = new LeaderPreference(replica);
-    this.handover = new Handover(replica, preference);
-    this.members = new MemberManager(replica, electionTimer, preference, process,
+    this.handover = new Handover(replica);
+    this.members = new MemberManager(replica, electionTimer, process,
       !recovered.hardState().server().equals(ServerId.NONE));
   }
 
@@ -109,7 +107,7 @@ public final class RaftCore {
 
   private void lead(Leadership leader) {
     leader.tick();
-    if (leader.storing().reachesNobody()) {
+    if (leader.reachesNobody()) {
       follow(Member.NO_ID);
       // with the longest log, this server would win again
       electionTimer.postpone();
@@ -169,17 +167,17 @@ public final class RaftCore {
   /** The members that have not stored what this leader committed an election timeout ago. */
   public List<String> lagging() {
     return leadership.stream().flatMap(leader -> replica.membership().others().stream().map(Member::id)
-      .filter(leader.storing()::lags)).toList();
+      .filter(leader.health()::isBehind)).toList();
   }
 
   /** The members that have lost entries which they had acknowledged to this leader, and still lack them. */
   public List<String> setBack() {
-    return leadership.map(leader -> leader.storing().setBack()).orElse(List.of());
+    return leadership.map(Leadership::setBack).orElse(List.of());
   }
 
-  /** Returns each of them once. */
-  public Optional<String> takeSetback() {
-    return leadership.flatMap(leader -> leader.storing().takeSetback());
+  /** The health of the other members; empty if this server does not lead. */
+  public Optional<FollowerHealth> followerHealth() {
+    return leadership.map(Leadership::health);
   }
 
   /** The protocol's part in snapshots. */
@@ -355,7 +353,7 @@ public final class RaftCore {
   /** The state machine has failed: this server opens its terms with that data from now on, and at once if it leads. */
   public void recordFailure(Buffer opening) {
     replica.applied().openWith(opening);
-    leadership.ifPresent(leader -> leader.append(EntryType.NO_OP, opening));
+    leadership.ifPresent(Leadership::appendNoOp);
   }
 
   /** The last entry of earlier terms, in the log of this leader. */

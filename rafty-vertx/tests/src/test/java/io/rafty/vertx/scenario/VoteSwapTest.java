@@ -70,9 +70,8 @@ class VoteSwapTest {
     join("4", List.of("3", "2"), false);
     join("5", List.of("3", "2"), false);
     cluster.run(1000);
-    cluster.server("1").start();
-    cluster.run(20);
     cluster.server("3").kill();
+    cluster.server("1").start();
     cluster.runUntil("another server gets the vote of 3", 120_000, () -> cluster.leader().isPresent()
       && members().joint());
     cluster.server(members().isVoter("4") ? "4" : "5").kill();

@@ -92,11 +92,6 @@ public final class Commands implements Feature, RequestTable.Performer {
     return limits.operate(body, () -> operations.request(kind, body));
   }
 
-  /** This leader hands over of its own accord, however many requests are open. */
-  public void handOver(String successor) {
-    operations.request(Kind.TRANSFER, Buffer.buffer(successor));
-  }
-
   /** A request forwarded by another server. */
   public Future<Buffer> forwarded(CommandRequest request) {
     Promise<Buffer> outcome = context.env().promise();

@@ -37,10 +37,6 @@ import java.util.stream.Stream;
  */
 public final class Events implements Feature {
 
-  /** The index that a follower should reach, and since when. */
-  private record Mark(long index, long since) {
-  }
-
   private final NodeContext context;
   private final RaftCore core;
   private final Announcer announcer;
@@ -49,10 +45,10 @@ public final class Events implements Feature {
   private final String id;
   /** How long an election may take, and how long a follower may take to store what the log has. */
   private final long timeout;
-  private final Map<String, Mark> marks = new HashMap<>();
   private final Set<String> lost = new HashSet<>();
   private final Set<String> behind = new HashSet<>();
   private Set<String> diverged = Set.of();
+  private List<String> setBack = List.of();
   private boolean stalled;
   private boolean removed;
   private boolean isolated;
@@ -85,7 +81,7 @@ public final class Events implements Feature {
     announcer.publish(state);
     if (state.role() != was.role() || state.term() != was.term()) {
       know(Stream.empty());
-    } else if (!marks.isEmpty() && !Objects.equals(state.configuration(), was.configuration())) {
+    } else if (!Objects.equals(state.configuration(), was.configuration())) {
       know(state.configuration().everybody().stream().map(Member::id));
     }
   }
@@ -137,7 +133,8 @@ public final class Events implements Feature {
     NodeState state = core.state();
     know(followers.stream().map(NodeVitals.Follower::id));
     followers.forEach(follower -> follower(follower, state.lastIndex(), now));
-    core.takeSetback().ifPresent(context.lines()::setBack);
+    core.setBack().stream().filter(m -> !setBack.contains(m)).forEach(context.lines()::setBack);
+    setBack = core.setBack();
     catchUp.see(now, state);
   }
 
@@ -188,30 +185,27 @@ public final class Events implements Feature {
 
   /** Forgets servers that are no longer members: one that comes back later starts afresh. */
   private void know(Stream<String> members) {
-    if (marks.isEmpty()) {
+    if (lost.isEmpty() && behind.isEmpty()) {
       return;
     }
     Set<String> ids = members.collect(Collectors.toSet());
-    marks.keySet().retainAll(ids);
     lost.retainAll(ids);
     behind.retainAll(ids);
   }
 
   private void follower(NodeVitals.Follower follower, long lastIndex, long now) {
     String member = follower.id();
-    Mark mark = marks.computeIfAbsent(member, fresh -> new Mark(lastIndex, now));
+    var health = core.followerHealth().orElseThrow();
     if (!follower.alive()) {
-      // a member that was only just added has not been heard from yet
-      if (now - mark.since() > timeout && lost.add(member)) {
+      if (lost.add(member)) {
         report(new FollowerLost(id, member));
       }
-    } else if (follower.matchIndex() >= mark.index()) {
-      marks.put(member, new Mark(lastIndex, now));
+    } else if (health.isHealthy(member) && !health.storesSlowly(member)) {
       boolean wasLost = lost.remove(member);
       if (behind.remove(member) || wasLost) {
         report(new FollowerBack(id, member));
       }
-    } else if (now - mark.since() > timeout && behind.add(member)) {
+    } else if (health.storesSlowly(member) && behind.add(member)) {
       report(new FollowerBehind(id, member, lastIndex - follower.matchIndex()));
     }
   }

@@ -86,7 +86,7 @@ public final class Applier implements Feature {
     this.pace = pace;
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new Digests(context);
-    this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots, commands);
+    this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots);
     this.blocked = new BlockedApply(context);
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;

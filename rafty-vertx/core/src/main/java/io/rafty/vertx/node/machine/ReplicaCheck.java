@@ -6,7 +6,6 @@ import io.rafty.vertx.divergence.Comparison;
 import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.divergence.RunningChecksum;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.commands.Commands;
 import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.snapshots.Snapshots;
@@ -22,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
@@ -35,8 +35,6 @@ final class ReplicaCheck {
 
   private static final String OTHERS = "compare";
   private static final String SETTLED = "settled";
-  /** In election timeouts: each attempt to hand over delays requests. */
-  private static final int HAND_OVER_PAUSE = 10;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -46,7 +44,6 @@ final class ReplicaCheck {
   private final Events events;
   private final FailedMachine failedMachine;
   private final Snapshots snapshots;
-  private final Commands commands;
   /** The latest fingerprints of the other members, as long as any server differs. */
   private Map<String, Fingerprint> others = new HashMap<>();
   private List<String> live = List.of();
@@ -54,12 +51,11 @@ final class ReplicaCheck {
   private long agreedAt;
   private long askedInTerm;
   private long next;
-  private long nextHandOver = Long.MIN_VALUE;
   private boolean asking;
   private boolean told;
 
   ReplicaCheck(NodeContext context, RaftCore core, Digests digests, Inspection inspection, Events events,
-               FailedMachine failedMachine, Snapshots snapshots, Commands commands) {
+               FailedMachine failedMachine, Snapshots snapshots) {
     this.context = context;
     this.core = core;
     this.checksum = context.machine().checksum();
@@ -68,7 +64,6 @@ final class ReplicaCheck {
     this.events = events;
     this.failedMachine = failedMachine;
     this.snapshots = snapshots;
-    this.commands = commands;
     inspection.show(this::describe);
   }
 
@@ -125,19 +120,9 @@ final class ReplicaCheck {
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
       () -> comparison.needsBranch(self).ifPresent(this::branch));
-    if (core.isLeader() && diverged.containsKey(self) && comparison.hasMajority()) {
-      yieldTo(diverged);
-    }
+    core.appliedState().compared(diverged.isEmpty() || !comparison.hasMajority() ? Map.of()
+      : all.keySet().stream().collect(Collectors.toMap(id -> id, diverged::containsKey)));
     return diverged.isEmpty();
-  }
-
-  /** A leader that differs would answer most callers, and pass its state on to new servers and into backups. */
-  private void yieldTo(SortedMap<String, Long> diverged) {
-    if (context.now() >= nextHandOver) {
-      nextHandOver = context.now() + HAND_OVER_PAUSE * context.options().getMaxElectionTimeout();
-      live.stream().filter(id -> others.containsKey(id) && !diverged.containsKey(id))
-        .filter(core.state().configuration()::isVoter).findFirst().ifPresent(commands::handOver);
-    }
   }
 
   /** A state in memory may be cured by a restart. One on disk stays as it is, so a snapshot must store its label. */

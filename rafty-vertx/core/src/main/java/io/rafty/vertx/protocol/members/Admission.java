@@ -9,7 +9,6 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.raft.Leadership;
-import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.List;
@@ -63,7 +62,7 @@ final class Admission {
   private boolean staysElsewhere(ServerId server, String address, Optional<Leadership> leadership) {
     String leaderId = replica.leaderId();
     return replica.member(server).filter(member -> !replica.membership().addressOf(member).equals(address)).isPresent()
-      && leadership.map(leader -> leader.heardRecently(server.name()))
+      && leadership.map(leader -> leader.health().isAlive(server.name()))
         .orElse(!leaderId.equals(Member.NO_ID) && !leaderId.equals(server.name()));
   }
 
@@ -182,7 +181,7 @@ final class Admission {
     } else if (replica.configuration().removed().contains(request.server())
       || (!request.fresh() && !request.neverVoted())) {
       return Standing.FOREIGN;
-    } else if (leadership.mayBeAlive(request.server().name())) {
+    } else if (leadership.health().mayBeAlive(request.server().name())) {
       return Standing.ID_IN_USE;
     } else {
       next = newcomer(request, known.map(Member::since).orElse(replica.log().lastIndex() + 1));
@@ -228,8 +227,8 @@ final class Admission {
   private boolean inUse(String address, String id, Leadership leadership) {
     boolean isNew = replica.configuration().member(id).isEmpty();
     return replica.configuration().everybody().stream().anyMatch(other -> !other.id().equals(id)
-      && Addresses.same(replica.membership().addressOf(other), address) && leadership.mayBeAlive(other.id())
-      && !(isNew && leadership.progress(other.id()).filter(Progress::failing).isPresent()));
+      && Addresses.same(replica.membership().addressOf(other), address) && leadership.health().mayBeAlive(other.id())
+      && !(isNew && leadership.health().isUnreachable(other.id())));
   }
 
   /** A member with the address, priority and part that its server reports. Whether it votes is up to the leader. */

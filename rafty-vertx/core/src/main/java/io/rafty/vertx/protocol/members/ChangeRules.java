@@ -4,9 +4,11 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.protocol.raft.FollowerHealth;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.protocol.raft.Threshold;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
 import java.util.Collection;
@@ -15,20 +17,20 @@ import java.util.function.Predicate;
 
 /**
  * The rules for all changes of members (dissertation, chapter 4): one at a time, only by a leader that has committed an
- * entry of its own term, and never to voters that could not commit.
+ * entry of its own term, and never to voters that could not commit. Whoever proposes other voters, a roll call shows
+ * that they can, unless an operator forces the change.
  */
 final class ChangeRules {
 
   private final Replica replica;
-  private final Seats seats;
+  /** The roll call wants answers to messages that were sent at this time or later. */
+  private long calledAt = Progress.NEVER;
+  /** The entry that a voter must store to show that its disk works, and when it was appended. */
+  private long proof;
+  private long proofAppendedAt = Progress.NEVER;
 
-  ChangeRules(Replica replica, Seats seats) {
+  ChangeRules(Replica replica) {
     this.replica = replica;
-    this.seats = seats;
-  }
-
-  boolean caughtUp(Progress learner) {
-    return learner.caughtUp(replica.now(), replica.log().lastIndex(), replica.options().getMinElectionTimeout());
   }
 
   /**
@@ -42,10 +44,10 @@ final class ChangeRules {
     if (target.stream().noneMatch(member -> member.role() == MemberRole.VOTER)) {
       throw replica.invalid("the change would remove the last voter of the cluster");
     }
-    Predicate<String> alive = id -> id.equals(replica.selfId()) || expected.contains(id)
-      || leadership.heardRecently(id);
+    FollowerHealth health = leadership.health();
+    Predicate<String> alive = id -> expected.contains(id) || health.isAlive(id);
     if (!force && !Quorum.of(after, alive)) {
-      if (Quorum.of(after, id -> alive.test(id) || leadership.mayBeAlive(id))) {
+      if (Quorum.of(after, id -> alive.test(id) || health.mayBeAlive(id))) {
         throw new RejectedException(RejectedException.Reason.CHANGE_IN_PROGRESS, "the leader is new and has not heard"
           + " from " + after.voters().stream().filter(alive.negate()).toList() + " yet: retry a little later",
           replica.selfId());
@@ -54,13 +56,79 @@ final class ChangeRules {
         + after.voters().stream().filter(alive.negate()).toList() + " have not been heard from recently, and the others"
         + " do not form a quorum: start them, remove them too, or force the change");
     }
-    Predicate<String> lags = id -> !expected.contains(id) && leadership.storing().lags(id);
+    Predicate<String> lags = id -> !expected.contains(id) && health.isBehind(id);
     if (!force && !Quorum.of(after, alive.and(lags.negate()))) {
       throw new RejectedException(RejectedException.Reason.CHANGE_NOT_MADE, "of the voters " + after.voters()
         + " that would remain, " + after.voters().stream().filter(lags).toList() + " have not stored what is committed,"
         + " and the others do not form a quorum: let them catch up, check their disks, or remove them first",
         replica.selfId());
     }
+  }
+
+  /**
+   * Calls the voters among these members. True once a majority has answered, and every learner that gets a vote: a
+   * server that was heard from a moment ago may have failed since. Half of the present voters must answer too. A silent
+   * majority can elect another leader, but no longer once it has received a change that makes it depend on this one.
+   * Those that will vote must also show that their disks work.
+   */
+  boolean answerRollCall(List<Member> members, Leadership leader) {
+    leader.wake();
+    if (!replica.recent(calledAt)) {
+      calledAt = replica.now();
+    }
+    List<Member> before = voters(replica.configuration().members());
+    List<Member> after = voters(members);
+    List<Member> missing = missing(after, proofFor(after.stream().map(Member::id).toList(), leader), leader);
+    return missing(before, 0, leader).size() < Quorum.majority(before.size())
+      && after.size() - missing.size() >= Quorum.majority(after.size())
+      && missing.stream().allMatch(member -> replica.configuration().isVoter(member.id()));
+  }
+
+  static List<Member> voters(List<Member> members) {
+    return members.stream().filter(member -> member.role().votes()).toList();
+  }
+
+  /**
+   * The entry that these voters must store. It is appended if need be: in a quiet cluster, a disk may have stalled long
+   * ago without anybody noticing. It is 0 if the cluster will depend on no follower's disk any more than it does.
+   */
+  private long proofFor(List<String> voters, Leadership leader) {
+    if (voters.equals(replica.configuration().voters()) || voters.equals(List.of(replica.selfId()))) {
+      return 0;
+    }
+    if (proof < leader.firstIndexOfTerm()
+      || replica.now() - proofAppendedAt > Threshold.PROOF.millis(replica.options())) {
+      proofAppendedAt = replica.now();
+      proof = leader.appendNoOp();
+    }
+    return proof;
+  }
+
+  private List<Member> missing(List<Member> called, long stored, Leadership leader) {
+    return called.stream().filter(voter -> leader.followers().touch(voter.serverId())
+      .filter(follower -> !answers(voter, follower, leader.health()) || follower.matchIndex() < stored).isPresent())
+      .toList();
+  }
+
+  private boolean answers(Member member, Progress follower, FollowerHealth health) {
+    follower.call(calledAt);
+    return !follower.owesAnswer() && (replica.configuration().isVoter(member.id()) || health.isCaughtUp(member.id()));
+  }
+
+  /** True while answers to a roll call are awaited. */
+  boolean calling() {
+    return replica.recent(calledAt);
+  }
+
+  /** True if voters that have not answered the roll call have had a heartbeat interval for it. */
+  boolean hasWaitedForAbsentees() {
+    return replica.now() - calledAt >= replica.options().getHeartbeatInterval();
+  }
+
+  /** The next proposal needs answers and a proof of its own. */
+  void endRollCall() {
+    calledAt = Progress.NEVER;
+    proofAppendedAt = Progress.NEVER;
   }
 
   /** Takes one step if any two majorities share a server (dissertation, section 4.1), and otherwise two. */
@@ -74,7 +142,7 @@ final class ChangeRules {
   }
 
   long change(Leadership leadership, Configuration configuration) {
-    seats.endRollCall();
+    endRollCall();
     return leadership.append(EntryType.CONFIGURATION, configuration.after(replica.configuration()).toBuffer());
   }
 }

@@ -28,13 +28,15 @@ final class Departures {
   }
 
   private final Replica replica;
+  private final ChangeRules rules;
   private final Seats seats;
   private final Leaving leaving;
   private final List<Waiting> waiting = new ArrayList<>();
 
-  Departures(Replica replica, Seats seats, Leaving leaving) {
+  Departures(Replica replica, ChangeRules rules, Seats seats, Leaving leaving) {
     this.replica = replica;
     this.leaving = leaving;
+    this.rules = rules;
     this.seats = seats;
   }
 
@@ -77,16 +79,26 @@ final class Departures {
       .filter(known -> !known.equals(leaver.server()));
   }
 
-  /** The members that stay, once they can do without the others. The leader stays until it has a successor. */
+  /** The members that stay, if they can do without the others. The leader stays until it has a successor. */
   Optional<List<Member>> remaining(Leadership leader) {
     List<ServerId> leavers = waiting.stream()
-      .map(each -> earlierLife(each).filter(lost -> !leader.mayBeAlive(lost.name())).orElse(each.server())).distinct()
-      .limit(Configuration.MOST_REMOVED - 1).toList();
+      .map(each -> earlierLife(each).filter(lost -> !leader.health().mayBeAlive(lost.name())).orElse(each.server()))
+      .distinct().limit(Configuration.MOST_REMOVED - 1).toList();
     List<Member> members = replica.configuration().members();
     List<Member> stay = members.stream().filter(member -> !leavers.contains(member.serverId())).toList();
     List<Member> heirs = stay.stream().filter(member -> !member.id().equals(replica.selfId())).toList();
     return Optional.of(heirs).filter(all -> leaving.wanted())
-      .flatMap(all -> seats.amongSurvivors(all, leader)).or(() -> seats.amongSurvivors(stay, leader))
-      .filter(next -> next.size() < members.size() && seats.answerRollCall(next, leader));
+      .flatMap(all -> survivors(all, leader)).or(() -> survivors(stay, leader))
+      .filter(next -> next.size() < members.size());
+  }
+
+  /**
+   * These members in their new roles. The others stop in any case, so if a voter is among those, absent voters that
+   * would block the rest lose their votes. A roll call comes first: to a leader that was paused, all voters seem absent.
+   */
+  private Optional<List<Member>> survivors(List<Member> members, Leadership leader) {
+    boolean voterGoes = ChangeRules.voters(members).size() < replica.configuration().voters().size();
+    return seats.among(members, leader.health()).or(() -> seats.amongPresent(members, leader.health())
+      .filter(few -> voterGoes && rules.answerRollCall(few, leader) && rules.hasWaitedForAbsentees()));
   }
 }

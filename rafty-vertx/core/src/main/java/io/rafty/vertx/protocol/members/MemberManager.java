@@ -8,7 +8,6 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
-import io.rafty.vertx.protocol.raft.LeaderPreference;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -36,7 +35,6 @@ public final class MemberManager {
   private final ChangeRules rules;
   private final Admission admission;
   private final Departures departures;
-  private final Promotion promotion;
   private final Reconfiguration reconfiguration;
   private final Skipping skipping;
   /** Whether anything has happened that a change of members may wait for. */
@@ -51,7 +49,7 @@ public final class MemberManager {
    * @param process a random number that a copy of this server does not have
    * @param known   true if others may know this server from an earlier process
    */
-  public MemberManager(Replica replica, ElectionTimer timer, LeaderPreference preference, long process, boolean known) {
+  public MemberManager(Replica replica, ElectionTimer timer, long process, boolean known) {
     this.replica = replica;
     this.leaving = new Leaving(replica, known);
     this.copyCheck = new CopyCheck(replica, leaving, process);
@@ -59,12 +57,11 @@ public final class MemberManager {
     this.joinClient = new JoinClient(replica, founding, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
-    this.rules = new ChangeRules(replica, seats);
+    this.rules = new ChangeRules(replica);
     this.admission = new Admission(replica, rules, copyCheck);
-    this.departures = new Departures(replica, seats, leaving);
-    this.promotion = new Promotion(replica, rules);
+    this.departures = new Departures(replica, rules, seats, leaving);
     this.reconfiguration = new Reconfiguration(replica, rules, seats);
-    this.skipping = new Skipping(replica, rules, reconfiguration, preference);
+    this.skipping = new Skipping(replica, rules, reconfiguration);
   }
 
   /** The log with which a server begins: see {@link Founding#freshWithoutEntries}. */
@@ -228,13 +225,12 @@ public final class MemberManager {
     joinClient.tick(lonely);
   }
 
-  /** At each tick of a leader: records its new address, and promotes learners that have caught up. */
+  /** At each tick of a leader: records its new address, and has the next turn look for better voters. */
   public void tend(Leadership leader) {
     restingIn = null;
     news = true;
     if (!reconfiguration.busy(leader) && !departures.any()) {
-      admission.withLeaderMoved(leader).or(() -> seats.managed() ? Optional.empty() : promotion.next(leader))
-        .ifPresent(next -> rules.change(leader, next));
+      admission.withLeaderMoved(leader).ifPresent(next -> rules.change(leader, next));
     }
   }
 
@@ -249,7 +245,7 @@ public final class MemberManager {
     if (leadership.isEmpty()) {
       admission.forgetApplicants();
     }
-    if (leadership.isEmpty() || leadership.get().takeNews() || news || leaving.wanted() || seats.calling()) {
+    if (leadership.isEmpty() || leadership.get().takeNews() || news || leaving.wanted() || rules.calling()) {
       news = false;
       departures.answer(leadership.isPresent(),
         (call, standing) -> replica.reply(admission.reply(call, standing, List.of())));
@@ -266,9 +262,22 @@ public final class MemberManager {
       rules.change(leader, replica.configuration().barring(strangers));
       return;
     }
-    Optional<List<Member>> next = departures.any() ? departures.remaining(leader)
-      : seats.managed() && reconfiguration.idle() ? seats.improved(leader) : Optional.empty();
-    next.ifPresentOrElse(members -> rules.changeTo(members, leader), () -> admission.admit(leader));
+    Optional<List<Member>> proposed = departures.any() ? departures.remaining(leader)
+      : reconfiguration.idle() ? betterVoters(leader) : Optional.empty();
+    proposed.filter(members -> rules.answerRollCall(members, leader))
+      .ifPresentOrElse(members -> rules.changeTo(members, leader), () -> admission.admit(leader));
+  }
+
+  /** What the policy in force proposes, if that is a change. */
+  private Optional<List<Member>> betterVoters(Leadership leader) {
+    Configuration now = replica.configuration();
+    Optional<List<Member>> better = (seats.managed() ? seats.among(now.members(), leader.health())
+      : new Promotion(now, replica.selfId(), leader.health(),
+        id -> leader.matchIndex(id) >= replica.membership().index()).next()).filter(next -> !next.equals(now.members()));
+    if (better.isEmpty()) {
+      rules.endRollCall();
+    }
+    return better;
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -279,6 +288,6 @@ public final class MemberManager {
   private boolean idle() {
     return replica.membership().index() <= replica.commitIndex() && !replica.configuration().joint() && !news
       && !leaving.removed() && !departures.any() && !admission.hasApplicants() && reconfiguration.idle()
-      && !seats.calling() && skipping.idle() && joinClient.idle() && greetings.idle();
+      && !rules.calling() && skipping.idle() && joinClient.idle() && greetings.idle();
   }
 }

@@ -3,24 +3,30 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.protocol.raft.Leadership;
-import io.rafty.vertx.protocol.raft.Replica;
-import io.rafty.vertx.protocol.raft.Storing;
+import io.rafty.vertx.protocol.raft.FollowerHealth;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Who votes without the option maxVoters: votes move reluctantly, since operators choose the voters. */
+/**
+ * Proposes the voters without the option maxVoters: votes move reluctantly, since operators choose the voters.
+ * {@link ChangeRules} decides.
+ */
 final class Promotion {
 
-  private final Replica replica;
-  private final ChangeRules rules;
+  private final Configuration now;
+  private final String selfId;
+  private final FollowerHealth health;
+  private final Predicate<String> hasStored;
 
-  Promotion(Replica replica, ChangeRules rules) {
-    this.replica = replica;
-    this.rules = rules;
+  /** {@code hasStored} tells who has stored the configuration {@code now}: in a quiet cluster, no disk can lag. */
+  Promotion(Configuration now, String selfId, FollowerHealth health, Predicate<String> hasStored) {
+    this.now = now;
+    this.selfId = selfId;
+    this.health = health;
+    this.hasStored = hasStored;
   }
 
   /**
@@ -29,58 +35,44 @@ final class Promotion {
    * none is gone, it becomes an additional voter. If there are enough voters already, it replaces one that joined
    * later, so that servers that are restarted do not lose their votes to temporary ones.
    */
-  Optional<Configuration> next(Leadership leadership) {
-    Configuration now = replica.configuration();
-    List<Member> learners = now.members().stream()
-      .filter(member -> !member.role().votes() && leadership.heardRecently(member.id()))
-      .sorted(Comparator.comparing(Member::since)).toList();
-    for (Member learner : learners) {
-      Optional<Configuration> next = voter(leadership, other -> gone(other, leadership))
-        .flatMap(gone -> inPlaceOf(gone, learner))
-        .or(() -> enlarged(learner, leadership))
-        .or(() -> voter(leadership, other -> other.since() > learner.since())
-          .flatMap(later -> inPlaceOf(later, learner))
-          .filter(after -> isQuorumWithout(learner, after.afterJoint(), leadership)));
-      if (next.isPresent() && leadership.progress(learner.id()).filter(rules::caughtUp).isPresent()) {
-        return next;
-      }
-    }
-    return withLostVotersDemoted(leadership);
+  Optional<List<Member>> next() {
+    return now.members().stream().filter(member -> !member.role().votes() && health.isCaughtUp(member.id()))
+      .sorted(Comparator.comparing(Member::since))
+      .flatMap(learner -> voter(other -> health.isGone(other.id())).flatMap(gone -> inPlaceOf(gone, learner))
+        .or(() -> enlarged(learner))
+        .or(() -> voter(other -> other.since() > learner.since()).flatMap(later -> inPlaceOf(later, learner))
+          .filter(next -> survivesLossOf(learner, next))).stream())
+      .findFirst().or(this::withGoneVotersDemoted).map(Configuration::members);
   }
 
   /** Of the other voters that satisfy the condition, a silent one if there is one, and the one that joined last. */
-  private Optional<Member> voter(Leadership leadership, Predicate<Member> like) {
-    return replica.configuration().members().stream()
-      .filter(member -> member.role().votes() && !member.id().equals(replica.selfId())).filter(like)
-      .max(Comparator.comparing((Member member) -> !leadership.heardRecently(member.id()))
-        .thenComparingLong(member -> member.since()));
+  private Optional<Member> voter(Predicate<Member> like) {
+    return now.members().stream().filter(member -> member.role().votes() && !member.id().equals(selfId)).filter(like)
+      .max(Comparator.comparing((Member member) -> !health.isAlive(member.id())).thenComparingLong(Member::since));
   }
 
-  /** Replaces a voter, which stays as a learner. Two voters change at once, so old and new ones decide together. */
+  /** Replaces a voter, which stays as a learner. */
   private Optional<Configuration> inPlaceOf(Member voter, Member learner) {
-    Configuration now = replica.configuration();
-    return Optional.of(now.jointWith(now.with(voter.as(MemberRole.of(false, voter.role().witnesses())))
-        .with(learner.as(learner.role().caughtUp())).members()))
-      .filter(next -> canStillLead(now, next));
+    return Optional.of(now.with(demoted(voter)).with(learner.as(learner.role().caughtUp()))).filter(this::canStillLead);
   }
 
-  /** Adds a voter, if the others are a quorum without it: it may be gone the next moment. One voter is enough. */
-  private Optional<Configuration> enlarged(Member learner, Leadership leadership) {
-    Configuration now = replica.configuration();
-    Configuration next = now.with(learner.as(learner.role().caughtUp()));
-    boolean safe = next.voters().size() == 2 || isQuorumWithout(learner, next, leadership);
-    return safe && !now.enoughVoters() ? Optional.of(next) : Optional.empty();
+  private static Member demoted(Member voter) {
+    return voter.as(MemberRole.of(false, voter.role().witnesses()));
   }
 
-  /** True if the live voters are a quorum even if the learner, now a voter, is gone the next moment. */
-  private boolean isQuorumWithout(Member learner, Configuration next, Leadership leadership) {
-    return Quorum.of(next, id -> id.equals(replica.selfId())
-      || !id.equals(learner.id()) && leadership.keepsUp(id)
-        && leadership.matchIndex(id) >= replica.membership().index());
+  /** Adds a voter, if the cluster does not come to depend on it. One voter is enough. */
+  private Optional<Configuration> enlarged(Member learner) {
+    return Optional.of(now.with(learner.as(learner.role().caughtUp())))
+      .filter(next -> !now.enoughVoters() && (next.voters().size() == 2 || survivesLossOf(learner, next)));
+  }
+
+  /** True if the healthy voters are a quorum even if the learner, now a voter, is gone the next moment. */
+  private boolean survivesLossOf(Member learner, Configuration next) {
+    return Quorum.of(next, id -> !id.equals(learner.id()) && health.isHealthy(id) && hasStored.test(id));
   }
 
   /** True if at least two voters remain that have the state, or as many as there were. */
-  private static boolean canStillLead(Configuration now, Configuration next) {
+  private boolean canStillLead(Configuration next) {
     long left = next.members().stream().filter(member -> member.role() == MemberRole.VOTER).count();
     return left > 1 || left > 0 && left >= now.members().stream()
       .filter(member -> member.role() == MemberRole.VOTER).count();
@@ -91,23 +83,14 @@ final class Promotion {
    * with one voter less; with an odd number of which two are gone, it tolerates more without both. So temporary servers
    * leave no lasting cost, and a server that comes back regains its vote.
    */
-  private Optional<Configuration> withLostVotersDemoted(Leadership leadership) {
-    Configuration now = replica.configuration();
+  private Optional<Configuration> withGoneVotersDemoted() {
     int fewer = now.voters().size() % 2 == 0 ? 1 : 2;
     List<Member> gone = now.members().stream()
-      .filter(other -> other.role().votes() && gone(other, leadership)).limit(fewer).toList();
+      .filter(other -> other.role().votes() && health.isGone(other.id())).limit(fewer).toList();
     Configuration next = now;
     for (Member member : gone) {
-      next = next.with(member.as(MemberRole.of(false, member.role().witnesses())));
+      next = next.with(demoted(member));
     }
-    return gone.size() < fewer || !canStillLead(now, next) ? Optional.empty()
-      : Optional.of(fewer == 1 ? next : now.jointWith(next.members()));
-  }
-
-  /** True if a member has been silent, or stored nothing, for so long that another may take its place. */
-  private boolean gone(Member member, Leadership leadership) {
-    return leadership.progress(member.id()).filter(each -> leadership.since(Math.max(each.added(), each.lastHeard()))
-      > Storing.GONE_AFTER * replica.options().getMaxElectionTimeout()).isPresent()
-      || leadership.storing().isStuck(member.id());
+    return gone.size() == fewer && canStillLead(next) ? Optional.of(next) : Optional.empty();
   }
 }

@@ -6,17 +6,12 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.ServerId;
 import io.rafty.vertx.protocol.raft.Leadership;
-import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
-import io.rafty.vertx.quorum.Quorum;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -33,9 +28,7 @@ final class Reconfiguration {
     private final MembershipChange change;
     private final long term;
     private final long deadline;
-    private final Set<ServerId> caughtUp = new HashSet<>();
     private Optional<RejectedException> refusal = Optional.empty();
-    private long readySince = Progress.NEVER;
     /** The index of the entry with which the change takes effect; 0 if there is none yet. */
     private long entry;
 
@@ -76,7 +69,7 @@ final class Reconfiguration {
     checkAddresses(change, leader);
     rules.check(target(change, leader), change.force(), change.add().keySet(), leader);
     plan = Optional.of(new Plan(call, change, replica.term(), replica.operationDeadline()));
-    leader.storing().forgetProof();
+    rules.endRollCall();
   }
 
   /** Rejects the removal of unknown members only; to be retried if an unfinished change has removed them. */
@@ -95,7 +88,7 @@ final class Reconfiguration {
   private void checkAddresses(MembershipChange change, Leadership leader) {
     Map<String, String> ids = new TreeMap<>();
     replica.configuration().members().stream()
-      .filter(member -> !change.remove().contains(member.id()) || leader.mayBeAlive(member.id()))
+      .filter(member -> !change.remove().contains(member.id()) || leader.health().mayBeAlive(member.id()))
       .forEach(member -> ids.put(Addresses.normal(replica.membership().addressOf(member)), member.id()));
     change.add().forEach((id, address) -> {
       if (Addresses.meansHere(address) && !Addresses.meansHere(replica.options().getAddress())) {
@@ -123,7 +116,7 @@ final class Reconfiguration {
         over(new Ready.Refusal(pending.call, new RejectedException(Reason.NOT_LEADER,
           "the change was not made, because leadership was lost: try again", replica.leaderId())));
       } else if (pending.refusal.isPresent() || replica.now() >= pending.deadline) {
-        giveUp(pending);
+        giveUp(pending, leadership);
       } else if (pending.entry == 0 && !leadership.get().changePending()) {
         prepare(pending, leadership.get());
       }
@@ -143,17 +136,21 @@ final class Reconfiguration {
   }
 
   /** Ends a change that takes too long. If it has an entry, that may still take effect, under another leader, too. */
-  private void giveUp(Plan pending) {
+  private void giveUp(Plan pending, Optional<Leadership> leadership) {
     over(pending.entry == 0
-      ? new Ready.Refusal(pending.call, pending.refusal.orElseGet(() -> behind(pending)))
+      ? new Ready.Refusal(pending.call, pending.refusal.orElseGet(() -> behind(pending, leadership.orElseThrow())))
       : new Ready.UnknownReply(pending.call,
         "the membership change has begun, but was not committed in time; it may still take effect"));
   }
 
-  private RejectedException behind(Plan pending) {
-    List<String> behind = pending.change.add().keySet().stream().filter(id -> !replica.configuration().isVoter(id))
-      .filter(id -> replica.configuration().member(id).filter(member -> pending.caughtUp.contains(member.serverId()))
-        .isEmpty()).toList();
+  /** The servers to be added that neither vote nor have caught up. */
+  private List<String> awaited(Plan pending, Leadership leader) {
+    return pending.change.add().keySet().stream()
+      .filter(id -> !replica.configuration().isVoter(id) && !leader.health().isCaughtUp(id)).toList();
+  }
+
+  private RejectedException behind(Plan pending, Leadership leader) {
+    List<String> behind = awaited(pending, leader);
     List<String> absent = behind.stream().filter(id -> replica.configuration().member(id).isEmpty()).toList();
     if (behind.isEmpty()) {
       return new RejectedException(Reason.CHANGE_NOT_MADE, "the change was not made, and no member was removed: too few"
@@ -175,23 +172,9 @@ final class Reconfiguration {
   private void prepare(Plan pending, Leadership leader) {
     // an idle leader would notice too late that a server has caught up, or that the time is over
     leader.wake();
-    boolean ready = true;
-    for (String id : pending.change.add().keySet()) {
-      ready &= replica.configuration().member(id).filter(member -> isReady(member, pending, leader)).isPresent();
-    }
-    if (ready) {
+    if (awaited(pending, leader).isEmpty()) {
       decide(pending, leader);
     }
-  }
-
-  /** True if a server to be added is a voter, or has caught up once and has not been silent since. */
-  private boolean isReady(Member member, Plan pending, Leadership leader) {
-    if (!member.role().votes() && !leader.heardRecently(member.id())) {
-      pending.caughtUp.remove(member.serverId());
-    } else if (member.role().votes() || leader.progress(member.id()).filter(rules::caughtUp).isPresent()) {
-      pending.caughtUp.add(member.serverId());
-    }
-    return pending.caughtUp.contains(member.serverId());
   }
 
   private void decide(Plan pending, Leadership leader) {
@@ -202,8 +185,7 @@ final class Reconfiguration {
       pending.refusal = Optional.of(e);
       return;
     }
-    Configuration next = replica.configuration().jointWith(target).afterJoint();
-    if (pending.change.force() || isAlive(next, pending, leader)) {
+    if (pending.change.force() || rules.answerRollCall(target, leader)) {
       pending.entry = rules.changeTo(target, leader);
     }
   }
@@ -211,22 +193,6 @@ final class Reconfiguration {
   /** True if the votes of removed members pass to learners. An operator who adds or forces has chosen the voters. */
   private boolean passesVotesOn(MembershipChange change) {
     return seats.managed() && change.add().isEmpty() && !change.force();
-  }
-
-  /**
-   * Asks the remaining voters once more whether they are alive, and can store. One that was heard from a moment ago
-   * may have failed since, and the majority may depend on the very server that is to be removed.
-   */
-  private boolean isAlive(Configuration next, Plan pending, Leadership leader) {
-    if (passesVotesOn(pending.change)) {
-      return seats.answerRollCall(next.members(), leader);
-    }
-    if (pending.readySince == Progress.NEVER) {
-      pending.readySince = replica.now();
-    }
-    long proof = leader.storing().proofFor(next.voters());
-    return Quorum.of(next, id -> id.equals(replica.selfId()) || (leader.matchIndex(id) >= proof
-      && leader.progress(id).filter(each -> each.confirmed().sentAt() >= pending.readySince).isPresent()));
   }
 
   /** The members after the change, with those that have not joined yet. */
@@ -240,6 +206,6 @@ final class Reconfiguration {
     List<Member> target = members.members().stream().filter(member -> !change.remove().contains(member.id()))
       .map(member -> change.add().containsKey(member.id()) ? member.as(member.role().caughtUp()).since(0) : member)
       .toList();
-    return passesVotesOn(change) ? seats.among(target, leader).orElse(target) : target;
+    return passesVotesOn(change) ? seats.among(target, leader.health()).orElse(target) : target;
   }
 }

@@ -3,7 +3,6 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.protocol.raft.AppliedState;
-import io.rafty.vertx.protocol.raft.LeaderPreference;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
@@ -28,15 +27,13 @@ final class Skipping {
   private final AppliedState applied;
   private final ChangeRules rules;
   private final Reconfiguration reconfiguration;
-  private final LeaderPreference preference;
   private Optional<Wish> wish = Optional.empty();
 
-  Skipping(Replica replica, ChangeRules rules, Reconfiguration reconfiguration, LeaderPreference preference) {
+  Skipping(Replica replica, ChangeRules rules, Reconfiguration reconfiguration) {
     this.replica = replica;
     this.applied = replica.applied();
     this.rules = rules;
     this.reconfiguration = reconfiguration;
-    this.preference = preference;
   }
 
   static boolean isWish(Buffer body) {
@@ -86,7 +83,7 @@ final class Skipping {
             + pending.index() + " was not skipped: another server may be able to apply it, or another change is in"
             + " progress. Try again", replica.leaderId())));
       } else if (!pending.begun() && applied.isExamined() && !reconfiguration.busy(leadership.get())
-        && !preference.mayBeRelieved(leadership.get())) {
+        && !leadership.get().preference().mayBeRelieved()) {
         decide(pending, leadership.get());
       }
     });

@@ -8,6 +8,7 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -40,6 +41,8 @@ public final class AppliedState {
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
   private Buffer opening = Buffer.buffer();
+  /** For each member whose state was compared, whether it differs from the majority's. */
+  private Map<String, Boolean> diverged = Map.of();
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
     this.replica = replica;
@@ -117,6 +120,20 @@ public final class AppliedState {
   /** True if the state machine works, but so far behind that an election would cost callers less than waiting. */
   boolean farBehind() {
     return !unavailable() && delay > replica.options().getMaxElectionTimeout();
+  }
+
+  /** Sets for each compared member, this server too, whether its state differs from that of a majority. */
+  public void compared(Map<String, Boolean> differs) {
+    diverged = differs;
+  }
+
+  boolean hasDiverged(String id) {
+    return diverged.getOrDefault(id, false);
+  }
+
+  /** True if a member is known to have the state of the majority. */
+  boolean agrees(String id) {
+    return !diverged.getOrDefault(id, true);
   }
 
   /** Every entry up to {@code index} was applied, or skipped as decided. */

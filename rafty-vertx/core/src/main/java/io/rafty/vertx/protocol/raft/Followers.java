@@ -36,9 +36,8 @@ public final class Followers {
     all.keySet().removeIf(id -> replica.configuration().member(id).isEmpty());
     for (Member member : others) {
       if (progress(member.id()).filter(known -> known.server().equals(member.serverId())).isEmpty()) {
-        Progress follower = new Progress(member.serverId(), replica.options(), replica.log().lastIndex() + 1, probing);
-        follower.added(replica.now());
-        all.put(member.id(), follower);
+        all.put(member.id(),
+          new Progress(member.serverId(), replica.options(), replica.log().lastIndex() + 1, probing, replica.now()));
       }
     }
     voters = others.stream().filter(member -> replica.configuration().isVoter(member.id())).toList();
@@ -49,7 +48,7 @@ public final class Followers {
     return Optional.ofNullable(all.get(id));
   }
 
-  public Progress of(Member member) {
+  Progress of(Member member) {
     return all.get(member.id());
   }
 

@@ -18,12 +18,10 @@ public final class Handover {
   }
 
   private final Replica replica;
-  private final LeaderPreference preference;
   private Optional<Request> request = Optional.empty();
 
-  public Handover(Replica replica, LeaderPreference preference) {
+  public Handover(Replica replica) {
     this.replica = replica;
-    this.preference = preference;
   }
 
   /** Hands leadership over to the given member or, if {@code wanted} is empty, to the best one. */
@@ -37,7 +35,7 @@ public final class Handover {
         replica.selfId());
     }
     String target = wanted.isEmpty()
-      ? preference.best(leader).orElseThrow(() -> replica.invalid("no other voter has been heard from recently"))
+      ? leader.preference().best().orElseThrow(() -> replica.invalid("no other voter has been heard from recently"))
       : named(wanted, leader);
     leader.transfer(new Transfer(replica, target));
     request = Optional.of(new Request(call, target, replica.term(), replica.operationDeadline()));
@@ -49,11 +47,11 @@ public final class Handover {
     if (member.role() != MemberRole.VOTER) {
       throw replica.invalid("'" + id + "' is a " + member.role() + " and cannot lead");
     }
-    if (!leader.heardRecently(id)) {
+    if (!leader.health().isAlive(id)) {
       throw replica.invalid("'" + id + "' has not been heard from recently and cannot take over");
     }
-    long delay = LeaderPreference.delay(id, leader);
-    if (preference.farBehind(id, leader) && delay < Integer.MAX_VALUE && delay / 2 > replica.applied().delay()) {
+    long delay = leader.health().applyDelay(id);
+    if (leader.health().appliesSlowly(id) && delay < Integer.MAX_VALUE && delay / 2 > replica.applied().delay()) {
       throw new RejectedException(Reason.TRANSFER_FAILED, "server '" + id + "' needs about " + delay + " ms to apply"
         + " its log, and could answer nothing until then: retry when it has caught up", replica.selfId());
     }
@@ -64,7 +62,7 @@ public final class Handover {
   public void toPreferred(Leadership leader) {
     boolean quiet = replica.options().isWitness() || !leader.changePending();
     if (quiet && !leader.transferring()) {
-      preference.preferred(leader).ifPresent(next -> leader.transfer(new Transfer(replica, next)));
+      leader.preference().nextOffer().ifPresent(next -> leader.transfer(new Transfer(replica, next)));
     }
   }
 
@@ -75,7 +73,7 @@ public final class Handover {
    * @return true if one was asked to
    */
   public boolean nameSuccessor(Leadership leader) {
-    Optional<String> successor = preference.best(leader)
+    Optional<String> successor = leader.preference().best()
       .filter(id -> leader.matchIndex(id) == replica.log().lastIndex());
     successor.ifPresent(id -> {
       leader.transfer(new Transfer(replica, id));

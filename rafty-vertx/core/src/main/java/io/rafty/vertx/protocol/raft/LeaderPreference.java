@@ -2,189 +2,162 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import java.util.Collection;
+import io.rafty.vertx.RaftOptions;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Decides who should lead instead of this server. That is a voter of higher priority that has kept up for an election
- * timeout; instead of a witness, any voter; and instead of a server whose disk is stalled or whose state is
- * unavailable or far behind, any voter that can do better.
+ * Decides who should lead. The leader hands over to the best live voter that outranks it, once that has lasted for the
+ * wait of its {@link Reason}. A wrong decision costs a handover, never a command.
  */
 public final class LeaderPreference {
 
-  /** After so many election timeouts, leadership may be offered again. Each attempt delays requests. */
-  private static final int PATIENCE = 20;
-
-  /** A server leads for at least so many election timeouts before it hands over because of its disk. */
-  private static final int SETTLED = 2;
+  /** A voter outranks a leader that is slow to apply if it needs less than this part of its time. */
   private static final int MUCH_SOONER = 4;
 
+  /** Why a voter outranks the leader, the most urgent first. */
+  private enum Reason {
+    /** The leader has no state at all. */
+    WITNESS,
+    /** The leader's state machine has failed, or is being restored. */
+    UNAVAILABLE,
+    /** The leader's state differs from the majority's: it would pass that on to callers, new servers and backups. */
+    DIVERGED,
+    /** The voter has stored, in half the time, what the leader's disk still has not stored. */
+    SLOW_DISK,
+    /** The leader is far behind in applying, and the voter would answer much sooner. */
+    SLOW_APPLY,
+    /** The voter is as fit as the leader, and has the higher priority. */
+    PRIORITY
+  }
+
+  private static final List<Reason> WHILE_SERVING =
+    List.of(Reason.DIVERGED, Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY);
+
+  private record Offer(Member to, Reason reason) {
+  }
+
   private final Replica replica;
-  private final Map<String, Long> levelSince = new TreeMap<>();
-  private long term;
-  private long sampledAt;
-  private long sampledLastIndex;
-  private long notBefore = Progress.NEVER;
-  private List<Member> quick = List.of();
-  private long quickAfter = -1;
-  private long outdoneIn;
-  private long relieveAt;
-  /** Servers that were asked to lead instead of this one, and have not taken over. */
-  private final Set<String> asked = new HashSet<>();
+  private final RaftOptions options;
+  private final Leadership leader;
+  private final FollowerHealth health;
+  /** When each offer may be made: after its wait, or after the pause that follows an attempt. */
+  private final Map<Offer, Long> notBefore = new HashMap<>();
 
-  public LeaderPreference(Replica replica) {
+  LeaderPreference(Replica replica, Leadership leader, FollowerHealth health) {
     this.replica = replica;
+    this.options = replica.options();
+    this.leader = leader;
+    this.health = health;
   }
 
-  /**
-   * The voter that can take over best: it could answer soonest, has all committed entries if any has, and the highest
-   * priority.
-   */
-  Optional<String> best(Leadership leader) {
-    return best(leader, List.of());
+  /** The live voter that can take over best, whether it outranks the leader or not. */
+  Optional<String> best() {
+    return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
-  private Optional<String> best(Leadership leader, Collection<String> except) {
-    return candidates(leader).filter(member -> !except.contains(member.id()))
-      .max(Comparator.<Member, Boolean>comparing(member -> leader.keepsUp(member.id()))
-        .thenComparing(member -> farBehind(member.id(), leader) ? -delay(member.id(), leader) : 0)
-        .thenComparing(member -> leader.matchIndex(member.id()) >= replica.commitIndex())
-        .thenComparing(Member::priority).thenComparing(member -> leader.matchIndex(member.id())))
-      .map(Member::id);
+  /** Fit before slow and diverged; then the one that needs no more entries; then by priority. */
+  private Comparator<Member> rank() {
+    return Comparator.<Member, Boolean>comparing(voter -> health.isHealthy(voter.id()))
+      .thenComparing(voter -> !replica.applied().hasDiverged(voter.id()))
+      .thenComparing(voter -> health.appliesSlowly(voter.id()) ? -health.applyDelay(voter.id()) : 0)
+      .thenComparing(voter -> leader.matchIndex(voter.id()) >= replica.commitIndex())
+      .thenComparing(Member::priority).thenComparing(voter -> leader.matchIndex(voter.id()));
   }
 
-  /** How many milliseconds a member needs to apply its log. */
-  static long delay(String id, Leadership leader) {
-    return leader.progress(id).map(Progress::applyDelay).orElse(0L);
+  private Stream<Member> voters() {
+    return leader.followers().voters().stream().filter(this::canLead);
   }
 
-  boolean farBehind(String id, Leadership leader) {
-    return delay(id, leader) > replica.options().getMaxElectionTimeout();
+  private boolean canLead(Member voter) {
+    return voter.role() == MemberRole.VOTER
+      && (!replica.configuration().joint() || replica.configuration().members().contains(voter));
   }
 
-  /**
-   * A voter that would answer much sooner than this server, which is far behind in applying. It must have been so for a
-   * while: a burst reaches the leader first, and if all are slow, a change of leader only adds to the delay.
-   */
-  private Optional<String> abler(Leadership leader) {
-    Optional<String> abler = !replica.applied().farBehind() ? Optional.empty() : best(leader)
-      .filter(id -> leader.keepsUp(id) && delay(id, leader) < replica.applied().delay() / MUCH_SOONER);
-    if (abler.isEmpty() || outdoneIn != replica.term()) {
-      outdoneIn = abler.isEmpty() ? 0 : replica.term();
-      relieveAt = replica.now() + replica.options().getMinElectionTimeout();
+  /** The voter that is offered leadership now, without an operator's request. Called at every tick of the leader. */
+  Optional<String> nextOffer() {
+    List<Offer> offers = offers();
+    // a wait begins anew after an interruption, but a pause is sat out; a restart may have brought a newer version
+    notBefore.entrySet().removeIf(each -> !offers.contains(each.getKey()) && (each.getKey().reason()
+      == Reason.UNAVAILABLE || each.getValue() <= replica.now() + waitFor(each.getKey().reason())));
+    if (offers.isEmpty()) {
+      return Optional.empty();
     }
-    // no pause between attempts: behind a full link, the voter catches up only while no commands are added
-    return replica.now() < relieveAt ? Optional.empty() : abler;
+    offers.forEach(offer -> notBefore.putIfAbsent(offer, replica.now() + waitFor(offer.reason())));
+    Optional<Offer> due = offers.stream().filter(this::isDue).max(Comparator.comparing(Offer::reason).reversed()
+      .thenComparing(offer -> offer.reason() == Reason.PRIORITY ? offer.to().priority() : 0)
+      .thenComparing(Offer::to, rank()));
+    due.ifPresent(offer -> notBefore.put(offer, replica.now() + pauseAfter(offer.reason())));
+    return due.map(offer -> offer.to().id());
   }
 
-  private Stream<Member> candidates(Leadership leader) {
-    return replica.configuration().members().stream().filter(member -> member.role() == MemberRole.VOTER
-      && !member.id().equals(replica.selfId()) && leader.heardRecently(member.id()));
+  private List<Offer> offers() {
+    List<Reason> reasons = options.isWitness() ? List.of(Reason.WITNESS)
+      : replica.applied().unavailable() ? List.of(Reason.UNAVAILABLE) : WHILE_SERVING;
+    List<Offer> offers = new ArrayList<>();
+    for (Member voter : leader.followers().voters()) {
+      for (Reason reason : reasons) {
+        if (outranks(voter, reason) && canLead(voter) && health.isAlive(voter.id())) {
+          offers.add(new Offer(voter, reason));
+        }
+      }
+    }
+    return offers;
   }
 
-  /** The server that should take over now, without an operator's request. Called at every tick of a leader. */
-  Optional<String> preferred(Leadership leader) {
-    if (replica.options().isWitness()) {
-      return inTurn(leader);
-    }
-    if (replica.applied().unavailable()) {
-      return healthy(leader);
-    }
-    Optional<String> quicker = quicker(leader).or(() -> abler(leader));
-    if (quicker.isPresent()) {
-      return quicker;
-    }
-    sample(leader);
-    long levelFor = replica.options().getMaxElectionTimeout();
-    Optional<String> preferred = replica.now() < notBefore ? Optional.empty() : candidates(leader)
-      .filter(member -> replica.now() - levelSince.getOrDefault(member.id(), replica.now()) >= levelFor)
-      .max(Comparator.comparing(Member::priority)).map(Member::id);
-    if (preferred.isPresent()) {
-      notBefore = replica.now() + PATIENCE * replica.options().getMaxElectionTimeout();
-    }
-    return preferred;
+  private boolean isDue(Offer offer) {
+    return replica.now() >= notBefore.getOrDefault(offer, Progress.NEVER);
   }
 
-  /**
-   * A voter that has stored, in half the time, what this server's disk still has not stored. If all disks are slow from
-   * time to time, there is none: otherwise leadership would move in circles, and nothing else would get done. For the
-   * same reason, a new leader does not hand over for a while.
-   */
-  private Optional<String> quicker(Leadership leader) {
-    long slow = replica.options().getMinElectionTimeout();
-    long durable = replica.log().durableIndex();
-    if (quickAfter != durable && replica.diskSilentFor(slow / 2)) {
-      quickAfter = durable;
-      quick = candidates(leader).filter(member -> leader.matchIndex(member.id()) > durable)
-        .filter(member -> !farBehind(member.id(), leader)).toList();
-    }
-    return replica.diskSilentFor(slow) && leader.hasLedFor(SETTLED * replica.options().getMaxElectionTimeout())
-      ? quick.stream().max(Comparator.comparing(Member::priority)).map(Member::id) : Optional.empty();
+  /** The margins for a slow disk and a slow state machine keep leadership from moving in circles if all are slow. */
+  private boolean outranks(Member voter, Reason reason) {
+    AppliedState own = replica.applied();
+    String id = voter.id();
+    return switch (reason) {
+      case WITNESS, UNAVAILABLE -> true;
+      case DIVERGED -> own.hasDiverged(replica.selfId()) && own.agrees(id);
+      case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && leader.hasLedFor(Threshold.SETTLED.millis(options))
+        && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
+      case SLOW_APPLY -> own.farBehind() && health.isHealthy(id) && health.applyDelay(id) < own.delay() / MUCH_SOONER
+        && !own.hasDiverged(id);
+      case PRIORITY -> voter.priority() > ownPriority() && health.lag(id) < options.getHeartbeatInterval()
+        && health.applyDelay(id) <= options.getMinElectionTimeout() && !own.hasDiverged(id);
+    };
   }
 
-  /**
-   * A witness asks one voter after the other, since the best one may be unable to lead. It pauses after each round,
-   * because members cannot change during a transfer, and the only possible successor may be waiting to be admitted.
-   */
-  private Optional<String> inTurn(Leadership leader) {
-    if (term != replica.term()) {
-      term = replica.term();
-      asked.clear();
-    }
-    Optional<String> next = replica.now() < notBefore ? Optional.empty() : best(leader, asked);
-    next.ifPresent(asked::add);
-    if (next.isEmpty() && !asked.isEmpty()) {
-      asked.clear();
-      notBefore = replica.now() + replica.options().getMinElectionTimeout();
-    }
-    return next;
+  private int ownPriority() {
+    return replica.configuration().member(replica.selfId()).map(Member::priority).orElse(0);
   }
 
-  /** Asks each server once, and again after a while: it may run a version by then that can apply the entry. */
-  private Optional<String> healthy(Leadership leader) {
-    if (term != replica.term() || replica.now() >= notBefore) {
-      term = replica.term();
-      notBefore = replica.now() + PATIENCE * replica.options().getMaxElectionTimeout();
-      asked.clear();
-    }
-    asked.removeIf(id -> !leader.heardRecently(id));
-    Optional<String> next = best(leader, asked);
-    next.ifPresent(asked::add);
-    return next;
+  /** For how many milliseconds a voter must outrank the leader. A burst, for instance, reaches the leader first. */
+  private long waitFor(Reason reason) {
+    return switch (reason) {
+      case WITNESS, UNAVAILABLE, DIVERGED -> 0;
+      case SLOW_DISK -> options.getMinElectionTimeout() / 2;
+      case SLOW_APPLY -> options.getMinElectionTimeout();
+      case PRIORITY -> options.getMaxElectionTimeout();
+    };
   }
 
-  /** True if another server may be alive that could lead instead of this one and was not asked yet. */
-  public boolean mayBeRelieved(Leadership leader) {
-    return term != replica.term() || replica.configuration().members().stream().anyMatch(member ->
-      member.role() == MemberRole.VOTER && !member.id().equals(replica.selfId()) && leader.mayBeAlive(member.id())
-        && !asked.contains(member.id()));
+  /** For how many milliseconds an offer is not repeated. Meanwhile, the other voters get theirs. */
+  private long pauseAfter(Reason reason) {
+    return switch (reason) {
+      // members cannot change during a transfer, and the only possible successor may be waiting to be admitted
+      case WITNESS -> voters().filter(voter -> health.isAlive(voter.id())).count() * options.getMaxElectionTimeout()
+        + options.getMinElectionTimeout();
+      // behind a full link, the voter catches up only while no commands are added
+      case SLOW_DISK, SLOW_APPLY -> 0;
+      case UNAVAILABLE, DIVERGED, PRIORITY -> Threshold.OFFER_PAUSE.millis(options);
+    };
   }
 
-  /** Records which voters have all entries that were in the log one heartbeat ago: under load, none has all of now. */
-  private void sample(Leadership leader) {
-    if (term != replica.term()) {
-      term = replica.term();
-      notBefore = Progress.NEVER;
-      levelSince.clear();
-      sampledLastIndex = replica.log().lastIndex();
-      sampledAt = replica.now();
-    } else if (replica.now() - sampledAt >= replica.options().getHeartbeatInterval()) {
-      int own = replica.configuration().member(replica.selfId()).map(Member::priority).orElse(0);
-      Map<String, Long> before = new TreeMap<>(levelSince);
-      levelSince.clear();
-      candidates(leader).filter(member -> member.priority() > own)
-        .filter(member -> leader.matchIndex(member.id()) >= sampledLastIndex)
-        .filter(member -> delay(member.id(), leader) <= replica.options().getMinElectionTimeout())
-        .forEach(member -> levelSince.put(member.id(), before.getOrDefault(member.id(), replica.now())));
-      sampledLastIndex = replica.log().lastIndex();
-      sampledAt = replica.now();
-    }
+  /** True if a voter may be alive that was not asked yet to lead instead of this server, whose state is unavailable. */
+  public boolean mayBeRelieved() {
+    return voters().anyMatch(voter -> health.mayBeAlive(voter.id()) && isDue(new Offer(voter, Reason.UNAVAILABLE)));
   }
 }

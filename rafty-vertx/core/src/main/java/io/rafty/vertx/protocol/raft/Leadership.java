@@ -32,7 +32,8 @@ public final class Leadership {
   private boolean votes;
   private final Quiescence quiescence;
   private final CommitNotice notice;
-  private final Storing storing;
+  private final FollowerHealth health;
+  private final LeaderPreference preference;
 
   /** Begins to lead the current term, by appending an entry of that term (section 8). */
   public Leadership(Replica replica) {
@@ -43,10 +44,16 @@ public final class Leadership {
     this.firstIndexOfTerm = replica.log().lastIndex() + 1;
     this.reads = new ReadIndex(replica, this::progress);
     this.followers = new Followers(replica);
-    this.storing = new Storing(replica, this);
     this.quiescence = new Quiescence(replica, followers);
+    this.health = new FollowerHealth(replica, followers, quiescence);
+    this.preference = new LeaderPreference(replica, this, health);
     followConfiguration();
-    append(EntryType.NO_OP, replica.applied().opening());
+    appendNoOp();
+  }
+
+  /** Appends an entry without a command, and returns its index. */
+  public long appendNoOp() {
+    return append(EntryType.NO_OP, replica.applied().opening());
   }
 
   /** The entry with which this leader has opened its term. */
@@ -153,7 +160,12 @@ public final class Leadership {
   /** Time has passed. A transfer that took too long is given up, and requests are accepted again (section 3.10). */
   public void tick() {
     lastTick = replica.now();
-    storing.tick();
+    health.tick();
+    for (Member voter : followers.voters()) {
+      if (!health.isAlive(voter.id())) {
+        followers.of(voter).stopWaiting();
+      }
+    }
     transfer = transfer.filter(under -> replica.now() < under.deadline());
   }
 
@@ -187,13 +199,12 @@ public final class Leadership {
     return followers.progress(id);
   }
 
-  public Storing storing() {
-    return storing;
+  public FollowerHealth health() {
+    return health;
   }
 
-  /** True if a member answers, and stores what it is sent. */
-  public boolean keepsUp(String id) {
-    return heardRecently(id) && !storing.lags(id);
+  public LeaderPreference preference() {
+    return preference;
   }
 
   public Followers followers() {
@@ -211,37 +222,34 @@ public final class Leadership {
     return news;
   }
 
-  /** True if a member is alive, or the leader is too new to tell. */
-  public boolean mayBeAlive(String id) {
-    return id.equals(replica.selfId()) || (progress(id).isPresent() && replica.recent(began)) || heardRecently(id);
-  }
-
-  /** Milliseconds since a time, without those in which an idle leader expects no answers. */
-  public long since(long time) {
-    return replica.now() - time - quiescence.allowance();
-  }
-
   /** What this leader knows about the other members. */
   public List<NodeVitals.Follower> describe() {
     List<NodeVitals.Follower> all = new ArrayList<>();
     for (Progress follower : followers.all()) {
-      all.add(follower.describe(follower.server().name(), replica.recent(began) || heardRecently(follower)));
+      all.add(follower.describe(health.mayBeAlive(follower.id())));
     }
     return Collections.unmodifiableList(all);
   }
 
-  public boolean heardRecently(String id) {
-    return progress(id).filter(this::heardRecently).isPresent();
-  }
-
-  private boolean heardRecently(Progress follower) {
-    return replica.recent(follower.lastHeard() + quiescence.allowance());
+  /** The followers that lack entries which they had acknowledged to this leader. */
+  public List<String> setBack() {
+    return followers.all().stream().filter(Progress::hasLostEntries).map(Progress::id).toList();
   }
 
   /** Check-quorum (dissertation, section 6.2): a leader that has lost contact with a quorum steps down. */
   public boolean hasQuorum() {
-    return replica.recent(began) || Quorum.of(replica.membership().electorate(),
-      id -> id.equals(replica.selfId()) || heardRecently(id));
+    return replica.recent(began) || Quorum.of(replica.membership().electorate(), health::isAlive);
+  }
+
+  /**
+   * True if no entry has reached a quorum for long. A network that drops large packets still carries heartbeats, so
+   * nobody else would notice that this leader can commit nothing.
+   */
+  public boolean reachesNobody() {
+    long since = replica.now()
+      - Math.max(Threshold.ARRIVAL.millis(replica.options()), 2 * replica.options().getRequestTimeout());
+    return !Quorum.of(replica.membership().electorate(),
+      id -> health.mayBeAlive(id) && progress(id).filter(follower -> follower.waitsSince(since)).isEmpty());
   }
 
   /** A follower has answered. Answers from other terms, or from its earlier incarnations, are ignored. */
@@ -251,24 +259,23 @@ public final class Leadership {
     if (follower == null || request.term() != replica.term() || response.term() != replica.term()) {
       return;
     }
-    news |= follower.owesAnswer() || follower.levelAt() == Progress.NEVER;
+    news |= follower.owesAnswer() || health.isCatchingUp(follower);
     follower.heard(replica.now());
     follower.confirmed(sent.round());
     follower.timeoutFactor(request.timeoutFactor());
-    if (!response.success()) {
-      storing.refused(follower, sent);
-    }
     if (response.success()) {
       follower.applyDelay(response.applyDelay());
       follower.received(request.prevLogIndex());
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
         && !awaitsSnapshot(follower, response.matchIndex())) {
         follower.matched(response.matchIndex());
-        follower.levelAt(follower.matchIndex() >= request.leaderCommit() ? sent.round().sentAt() : Progress.NEVER);
         advanceCommitIndex();
       }
-    } else if (refusalMatters(follower, request) && !follower.outdated(sent.round())) {
-      follower.goBackTo(Math.min(request.prevLogIndex(), whereLogsMayPart(response)));
+    } else {
+      follower.refused(request.prevLogIndex(), sent.round().sentAt());
+      if (refusalMatters(follower, request) && !follower.outdated(sent.round())) {
+        follower.goBackTo(Math.min(request.prevLogIndex(), whereLogsMayPart(response)));
+      }
     }
   }
 
@@ -316,7 +323,7 @@ public final class Leadership {
   }
 
   private long needsAfter(Progress follower) {
-    return heardRecently(follower) && follower.matchIndex() >= replica.log().baseIndex() ? follower.matchIndex()
+    return health.isAlive(follower.id()) && follower.matchIndex() >= replica.log().baseIndex() ? follower.matchIndex()
       : Long.MAX_VALUE;
   }
 
@@ -357,7 +364,8 @@ public final class Leadership {
   /** Sends all entries and messages that are due. Called once a turn, so that one message carries everything. */
   public void replicate() {
     long confirmation = reads.begin();
-    quiescence.consider(replica.commitIndex() == replica.log().lastIndex() && transfer.isEmpty() && confirmation == 0);
+    quiescence.consider(replica.commitIndex() == replica.log().lastIndex() && transfer.isEmpty() && confirmation == 0,
+      health);
     for (Member voter : followers.voters()) {
       serve(voter, followers.of(voter), confirmation, replica.now());
     }

@@ -29,6 +29,17 @@ public final class Progress {
   private record Sent(long upTo, int entries, Window.Flight flight) {
   }
 
+  private enum State {
+    /** Entries are sent without waiting for answers. */
+    REPLICATING,
+    /** It is not known where the logs diverge, and an empty message may ask. */
+    PROBING,
+    /** That message is in flight, or was lost: the next heartbeat asks again. */
+    AWAITING_PROBE,
+    /** A snapshot is being sent. */
+    INSTALLING
+  }
+
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private final ServerId server;
   private final int window;
@@ -36,42 +47,51 @@ public final class Progress {
   private final long sharedEntries;
   private final long sharedBytes;
   private final Window bytes;
+  /** From when on the leader could have heard from the follower. */
+  private final long added;
+  private State state;
   private long nextIndex;
   private long matchIndex;
+  /** When the match index last rose. */
   private long matchedAt = NEVER;
+  /** The last entry that has reached the follower, if not its disk. */
   private long receivedIndex;
+  /** The last entry that the follower had acknowledged before its disk went back in time. */
+  private long lostUpTo;
+  /** Since when entries are in flight without any arriving. */
   private long waitingSince = Long.MAX_VALUE;
+  /** The commit index that the follower knows from the last message. */
   private long toldCommit;
-  private boolean probing;
-  private boolean awaitingProbe;
+  /** Whether the next entries are being read from the leader's disk. */
   private boolean fetching;
-  private boolean installing;
   private long lastHeard = NEVER;
   private long lastSent = NEVER;
-  private long roundTarget;
+  /** The last round of reads that the follower was asked to confirm, and the last message that it has answered. */
   private long roundSent;
   private Ready.Round confirmed = new Ready.Round(0, NEVER);
-  private long roundStart = NEVER;
-  private int timeoutFactor = 1;
-  private long added = NEVER;
-  private long levelAt = NEVER;
   private long calledAt = NEVER;
+  private int timeoutFactor = 1;
   private boolean failing;
   private long applyDelay;
 
-  Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing) {
+  Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing, long now) {
     this.server = server;
     this.window = options.getMaxAppendsInFlight();
     this.sharedEntries = (window - 1L) * options.getMaxEntriesPerAppend();
     this.sharedBytes = (window - 1L) * options.getMaxBytesPerAppend();
     this.bytes = new Window(options);
     this.nextIndex = nextIndex;
-    this.probing = probing;
+    this.state = probing ? State.PROBING : State.REPLICATING;
+    this.added = now;
   }
 
   /** The server, with its incarnation: acknowledgements of an earlier incarnation do not count. */
   public ServerId server() {
     return server;
+  }
+
+  String id() {
+    return server.name();
   }
 
   long nextIndex() {
@@ -83,23 +103,23 @@ public final class Progress {
   }
 
   /** Describes the follower for operators. */
-  NodeVitals.Follower describe(String id, boolean alive) {
+  NodeVitals.Follower describe(boolean alive) {
     int entries = 0;
     long size = 0;
     for (Sent sent : inFlight) {
       entries += sent.entries();
       size += sent.flight().bytes();
     }
-    return new NodeVitals.Follower(id, matchIndex, alive, entries, size);
+    return new NodeVitals.Follower(id(), matchIndex, alive, entries, size);
   }
 
   boolean probing() {
-    return probing;
+    return state != State.REPLICATING;
   }
 
   /** True if one more message with entries may be sent. */
   boolean mayStream(long now) {
-    return !probing && !fetching && (inFlight.size() < window || sharesRoom(now)) && bytes.hasRoom();
+    return !probing() && !fetching && (inFlight.size() < window || sharesRoom(now)) && bytes.hasRoom();
   }
 
   /**
@@ -131,25 +151,23 @@ public final class Progress {
   }
 
   boolean mayProbe() {
-    return probing && !awaitingProbe && !installing;
+    return state == State.PROBING;
   }
 
   /** True while a snapshot is being sent. */
   boolean installing() {
-    return installing;
+    return state == State.INSTALLING;
   }
 
   void beginInstall() {
-    installing = true;
-    probing = true;
+    state = State.INSTALLING;
     inFlight.clear();
     bytes.clear();
   }
 
   /** The snapshot was not delivered, or the follower no longer needs it. */
   public void endInstall() {
-    installing = false;
-    awaitingProbe = true;
+    state = State.AWAITING_PROBE;
   }
 
   boolean fetching() {
@@ -182,9 +200,14 @@ public final class Progress {
     }
   }
 
+  /** True if entries that were sent before that time are not stored yet. */
+  boolean storesSince(long time) {
+    return !inFlight.isEmpty() && inFlight.peek().flight().sentAt() < time;
+  }
+
   /** True if entries were sent before that time, and none has arrived since. */
   boolean waitsSince(long time) {
-    return waitingSince < time && !installing;
+    return waitingSince < time && !installing();
   }
 
   /** The follower is silent or overloaded: what it does not take meanwhile says nothing about the way there. */
@@ -194,13 +217,13 @@ public final class Progress {
 
   /** True if the follower has committed entries without knowing it, and no entries are on their way. */
   boolean awaitsNotice(long commitIndex) {
-    return toldCommit < Math.min(commitIndex, matchIndex) && inFlight.isEmpty() && !probing && !fetching;
+    return toldCommit < Math.min(commitIndex, matchIndex) && inFlight.isEmpty() && !probing() && !fetching;
   }
 
   void sentEmpty(Ready.Round round) {
     lastSent = round.sentAt();
     roundSent = round.number();
-    awaitingProbe = probing;
+    state = state == State.PROBING ? State.AWAITING_PROBE : state;
   }
 
   /**
@@ -251,31 +274,17 @@ public final class Progress {
     applyDelay = answered;
   }
 
-  public long lastHeard() {
+  long lastHeard() {
     return lastHeard;
   }
 
-  /** From when on the leader could have heard from the follower. */
-  public long added() {
+  long added() {
     return added;
   }
 
-  void added(long now) {
-    added = now;
-  }
-
   /** True if a message has failed since the last answer. */
-  public boolean failing() {
+  boolean failing() {
     return failing;
-  }
-
-  /** The follower is known to have everything that was committed at this time. */
-  public long levelAt() {
-    return levelAt;
-  }
-
-  void levelAt(long time) {
-    levelAt = Math.max(levelAt, time);
   }
 
   /** The leader wants an answer to a message that was sent at this time or later. */
@@ -302,29 +311,31 @@ public final class Progress {
       bytes.arrived(lastHeard, arrived);
       lastSent = Math.max(lastSent, arrived.sentAt());
     }
-    probing = false;
-    awaitingProbe = false;
-    installing = false;
+    state = State.REPLICATING;
   }
 
-  /** True if the follower had acknowledged that entry before that time. */
-  boolean hadMatched(long index, long time) {
-    return index > 0 && index <= matchIndex && matchedAt < time;
+  /**
+   * The follower has refused a message. If it had acknowledged the previous entry before the message was sent, its disk
+   * has gone back in time. What it had acknowledged then counts no more, and is sent again.
+   */
+  void refused(long prevLogIndex, long sentAt) {
+    if (prevLogIndex > 0 && prevLogIndex <= matchIndex && matchedAt < sentAt) {
+      lostUpTo = Math.max(lostUpTo, matchIndex);
+      matchIndex = 0;
+      receivedIndex = 0;
+      goBackTo(prevLogIndex + 1);
+    }
   }
 
-  /** The follower has lost entries, so nothing is known of its log. The search begins before {@code index}. */
-  void forget(long index) {
-    matchIndex = 0;
-    receivedIndex = 0;
-    levelAt = NEVER;
-    goBackTo(index);
+  /** True if the follower lacks entries that it had acknowledged to this leader. */
+  boolean hasLostEntries() {
+    return matchIndex < lostUpTo;
   }
 
   /** The logs diverge earlier than assumed: goes back to {@code index}, but never below what is known to match. */
   void goBackTo(long index) {
     nextIndex = Math.max(matchIndex + 1, index);
-    probing = true;
-    awaitingProbe = false;
+    state = installing() ? state : State.PROBING;
     inFlight.clear();
     bytes.clear();
   }
@@ -336,7 +347,7 @@ public final class Progress {
   void lost(long firstIndex) {
     goBackTo(Math.min(nextIndex, firstIndex));
     failing = true;
-    awaitingProbe = true;
+    state = installing() ? state : State.AWAITING_PROBE;
   }
 
   /** A message has failed, or was not answered in time. Entries in flight are given up only if it was one of them. */
@@ -352,29 +363,6 @@ public final class Progress {
 
   /** The follower has just started, so a lost probe need not wait for the next heartbeat. */
   public void greeted() {
-    awaitingProbe = false;
-  }
-
-  /**
-   * True if the follower has caught up. This is measured in rounds (dissertation, section 4.2.1): in each, the follower
-   * receives what the log held when the round began. One round shorter than an election timeout is enough.
-   */
-  public boolean caughtUp(long now, long lastIndex, long electionTimeout) {
-    if (matchIndex == 0) {
-      return false;
-    }
-    if (roundStart != NEVER && matchIndex >= roundTarget) {
-      boolean quick = now - roundStart <= electionTimeout;
-      roundStart = NEVER;
-      if (quick) {
-        return true;
-      }
-    }
-    if (roundStart == NEVER) {
-      roundStart = now;
-      roundTarget = lastIndex;
-      return matchIndex >= lastIndex;
-    }
-    return false;
+    state = state == State.AWAITING_PROBE ? State.PROBING : state;
   }
 }

@@ -8,8 +8,6 @@ package io.rafty.vertx.protocol.raft;
  */
 final class Quiescence {
 
-  /** A leader becomes idle after so many maximum election timeouts without work. */
-  private static final int TIMEOUTS = 3;
   /** Idle groups are spread over so many beats, so that thousands of them do not hold up an event loop at once. */
   private static final int IDLE_BEATS = 5;
   /** With one beat in an interval, a heartbeat could closely follow the entries of a busy group. */
@@ -22,6 +20,9 @@ final class Quiescence {
   private long lastBusy;
   private boolean slow;
   private long slowSince;
+  /** When the last idle time ended, and by how many milliseconds answers could be late then. */
+  private long wokeAt = Progress.NEVER;
+  private long lastAllowance;
 
   Quiescence(Replica replica, Followers followers) {
     this.replica = replica;
@@ -37,15 +38,15 @@ final class Quiescence {
    * @param nothing true if the leader has no work. Followers that lack entries count as work, but not a follower that
    *                is down: when it comes back it looks for a leader, and that ends the idle state.
    */
-  void consider(boolean nothing) {
+  void consider(boolean nothing, FollowerHealth health) {
     if (slowdown == 1 || nothing && !followers.sweeps()) {
       return;
     }
-    if (!nothing || !followers.all().stream().allMatch(each -> level(each) || down(each))) {
+    if (!nothing || !followers.all().stream().allMatch(each -> level(each) || !health.isAlive(each.id()))) {
       end();
     } else if (timeoutFactor() > 1) {
       slowSince = slow ? slowSince : replica.now();
-      slow = followers.all().stream().allMatch(each -> each.timeoutFactor() > 1 || down(each));
+      slow(followers.all().stream().allMatch(each -> each.timeoutFactor() > 1 || !health.isAlive(each.id())));
     }
   }
 
@@ -53,25 +54,32 @@ final class Quiescence {
     return follower.matchIndex() == replica.log().lastIndex() && !follower.probing();
   }
 
-  private boolean down(Progress follower) {
-    return replica.now() - follower.lastHeard() > replica.options().getMaxElectionTimeout() + allowance();
-  }
-
-  /** There is work. No follower is taken for dead because of the few messages in the idle state. */
+  /** There is work. True if the leader was idle. */
   boolean end() {
     boolean rested = slow;
     lastBusy = replica.now();
-    if (rested) {
-      followers.touchAll();
-      followers.all().stream().filter(each -> !down(each)).forEach(each -> each.heard(replica.now()));
-    }
-    slow = false;
+    slow(false);
     return rested;
+  }
+
+  private void slow(boolean now) {
+    if (slow && !now) {
+      followers.touchAll();
+      lastAllowance = allowance();
+      wokeAt = replica.now();
+    }
+    slow = now;
+  }
+
+  /** The milliseconds since a time, without those in which this leader was idle and expected no answer. */
+  long since(long time) {
+    long expectedFrom = slow ? Math.min(replica.now(), time + allowance()) : Math.min(wokeAt, time + lastAllowance);
+    return replica.now() - Math.max(time, expectedFrom);
   }
 
   /** How many times longer than usual followers should wait for the next message. */
   int timeoutFactor() {
-    return replica.now() - lastBusy >= TIMEOUTS * replica.options().getMaxElectionTimeout() ? slowdown : 1;
+    return replica.now() - lastBusy >= Threshold.IDLE.millis(replica.options()) ? slowdown : 1;
   }
 
   /** Milliseconds between heartbeats. */
@@ -91,7 +99,7 @@ final class Quiescence {
   }
 
   /** By how many milliseconds the answers of followers may be late. Silence before the slowdown is not excused. */
-  long allowance() {
-    return slow ? Math.min(interval() + replica.options().getHeartbeatInterval(), replica.now() - slowSince) : 0;
+  private long allowance() {
+    return Math.min(interval() + replica.options().getHeartbeatInterval(), replica.now() - slowSince);
   }
 }

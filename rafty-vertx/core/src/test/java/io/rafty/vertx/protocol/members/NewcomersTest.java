@@ -11,6 +11,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.raft.Ready;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -248,6 +249,9 @@ class NewcomersTest {
   void twoVotersLoseTheirVotesByJointConsensus() {
     leadsWith(voter("b"), voter("c"), voter("d"), voter("e"));
     leader.leads(20 * TIMEOUT, "b", "c").pass(1);
+    assertEquals(List.of("a", "b", "c", "d", "e"), voters(), "the others have yet to answer the roll call");
+    leader.sync().taken().stream().map(Ready.SendAppend.class::cast).filter(each -> "bc".contains(each.to()))
+      .forEach(leader::stored);
     assertEquals(List.of("a", "b", "c"), voters());
     assertTrue(leader.core().state().configuration().joint());
   }

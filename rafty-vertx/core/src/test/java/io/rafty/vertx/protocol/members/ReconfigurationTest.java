@@ -84,6 +84,8 @@ class ReconfigurationTest {
     assertFalse(members().joint(), "d has yet to store the entry that tests its disk");
     leader.sync();
     dAnswers();
+    assertFalse(members().joint(), "half of the present voters have yet to answer the roll call");
+    leader.pass(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL).appendsTo("b").forEach(leader::stored);
     assertTrue(members().joint(), "d has everything");
     return call;
   }

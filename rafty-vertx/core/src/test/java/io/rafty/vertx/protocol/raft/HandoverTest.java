@@ -93,7 +93,7 @@ class HandoverTest {
 
   @Test
   void aTransferToAServerThatCannotLeadIsRejected() {
-    server.passToDeadline().followedBy("b", "c", "l", "w");
+    server.passToDeadline().followedBy("b", "c", "w");
     for (String impossible : List.of("nobody", "l", "w")) {
       assertEquals(Reason.INVALID_CHANGE, refusal(handOver(impossible)), impossible);
     }

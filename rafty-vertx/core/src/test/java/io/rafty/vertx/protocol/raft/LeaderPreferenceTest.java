@@ -14,6 +14,7 @@ import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,17 +52,17 @@ class LeaderPreferenceTest {
       .leaderId() + " after " + (leader.now() - began);
   }
 
-  /** The first heartbeat notes the end of the log, the second one finds out who has it. */
+  /** The wait begins at the first heartbeat. */
   @Test
   void aVoterOfHigherPriorityTakesOverOnceItHasKeptUpForAnElectionTimeout() {
     leads(voter("b", 2), voter("c", 1));
-    assertEquals("b after 1200", successor(5 * TIMEOUT, "b", "c"));
+    assertEquals("b after 1100", successor(5 * TIMEOUT, "b", "c"));
   }
 
   @Test
   void ofSeveralVotersTheOneOfTheHighestPriorityTakesOver() {
     leads(voter("b", 2), voter("c", 4), voter("d", 3));
-    assertEquals("c after 1200", successor(5 * TIMEOUT, "b", "c", "d"));
+    assertEquals("c after 1100", successor(5 * TIMEOUT, "b", "c", "d"));
   }
 
   @Test
@@ -88,9 +89,24 @@ class LeaderPreferenceTest {
   @Test
   void aServerThatFailsToTakeOverIsNotAskedAgainForLong() {
     leads(voter("b", 2), voter("c", 1));
-    assertEquals("b after 1200", successor(5 * TIMEOUT, "b", "c"));
+    assertEquals("b after 1100", successor(5 * TIMEOUT, "b", "c"));
     leader.leads(TIMEOUT, "b", "c");
     assertEquals("b after 19000", successor(25 * TIMEOUT, "b", "c"));
+  }
+
+  @Test
+  void aLeaderWhoseStateDiffersHandsOverToAVoterThatHasTheStateOfTheMajority() {
+    leads(voter("b", 1), voter("c", 0), voter("d", 1), voter("e", 0));
+    leader.core().appliedState().compared(Map.of("a", true, "b", true, "c", false));
+    assertEquals("c after 100", successor(TIMEOUT, "b", "c", "d"));
+  }
+
+  /** It would hand leadership back, and take it again. */
+  @Test
+  void aVoterWhoseStateDiffersDoesNotTakeOverByItsPriority() {
+    leads(voter("b", 9), voter("c", 0));
+    leader.core().appliedState().compared(Map.of("a", false, "b", true, "c", false));
+    assertEquals("nobody", successor(5 * TIMEOUT, "b", "c"));
   }
 
   /** A witness has no state machine, and rejects requests. */
@@ -155,16 +171,22 @@ class LeaderPreferenceTest {
     assertEquals("nobody", successor(TIMEOUT / 2, "b", "c"));
     leader.append(3, "c", 2, 2, 2);
     leader.sync().elected();
-    assertEquals("b after 1200", successor(5 * TIMEOUT, "b", "c"));
+    assertEquals("b after 1100", successor(5 * TIMEOUT, "b", "c"));
   }
 
   /** Ten commands arrive in each heartbeat interval, and the disk of 'b' is always so many entries behind. */
   private boolean takesOverUnderLoad(int behind) {
-    leads(options -> options.setMaxAppendsInFlight(32), voter("a", 1), voter("b", 2));
-    Leadership leadership = leader.followedBy("b").leadership();
+    leads(options -> options.setMaxAppendsInFlight(32), voter("a", 1), voter("b", 2), voter("c", 0));
+    Leadership leadership = leader.followedBy("b", "c").leadership();
     for (long passed = 0; passed < 2 * TIMEOUT && !leadership.transferring(); passed += 10) {
       long durable = Math.max(2, leader.propose(Buffer.buffer("x")) - behind);
-      leader.sync().appendsTo("b").forEach(each -> leader.stored(each, durable));
+      leader.sync().taken().stream().map(Ready.SendAppend.class::cast).forEach(each -> {
+        if (each.to().equals("b")) {
+          leader.stored(each, durable);
+        } else {
+          leader.stored(each);
+        }
+      });
       leader.pass(10);
     }
     return leadership.transferring();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ProgressTest {
 
   private final Progress follower = new Progress(CoreBench.server("b"),
-    new RaftOptions().setMaxAppendsInFlight(2).setMaxEntriesPerAppend(3), 10, false);
+    new RaftOptions().setMaxAppendsInFlight(2).setMaxEntriesPerAppend(3), 10, false, 0);
 
   /** Sends all entries up to an index, of ten bytes each, that were not sent yet. */
   private void send(long now, long upTo) {
@@ -26,7 +26,7 @@ class ProgressTest {
   }
 
   private String inFlight() {
-    NodeVitals.Follower state = follower.describe("a", true);
+    NodeVitals.Follower state = follower.describe(true);
     return state.entries() + " entries of " + state.bytes() + " bytes";
   }
 
@@ -152,36 +152,5 @@ class ProgressTest {
     assertFalse(follower.mayStream(2));
     follower.fetching(false);
     assertTrue(follower.mayStream(2));
-  }
-
-  @Test
-  void aFollowerWithoutEntriesHasNotCaughtUp() {
-    assertFalse(follower.caughtUp(0, 0, 500));
-  }
-
-  @Test
-  void aFollowerWithAllEntriesHasCaughtUpAtOnce() {
-    follower.matched(30);
-    assertTrue(follower.caughtUp(0, 30, 500));
-  }
-
-  @Test
-  void aLearnerHasCaughtUpAfterAShortRoundEvenIfTheLogGrows() {
-    follower.matched(5);
-    assertFalse(follower.caughtUp(0, 30, 500), "the first round begins");
-    follower.matched(29);
-    assertFalse(follower.caughtUp(300, 40, 500), "the first round is not over");
-    follower.matched(30);
-    assertTrue(follower.caughtUp(500, 50, 500));
-  }
-
-  @Test
-  void aLongRoundIsFollowedByAnother() {
-    follower.matched(5);
-    assertFalse(follower.caughtUp(0, 30, 500));
-    follower.matched(30);
-    assertFalse(follower.caughtUp(501, 50, 500), "too slow: the second round begins");
-    follower.matched(50);
-    assertTrue(follower.caughtUp(600, 60, 500));
   }
 }

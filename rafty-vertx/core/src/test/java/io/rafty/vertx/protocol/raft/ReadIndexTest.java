@@ -38,7 +38,7 @@ class ReadIndexTest {
       Stream.of(new Member("d", "d", MemberRole.LEARNER))).toList();
     members.stream().filter(member -> !member.id().equals("a"))
       .forEach(member -> followers.put(member.id(),
-        new Progress(member.serverId(), new RaftOptions().setMaxAppendsInFlight(2), 1, false)));
+        new Progress(member.serverId(), new RaftOptions().setMaxAppendsInFlight(2), 1, false, 0)));
     LogEntry configuration = new LogEntry(1, 1, EntryType.CONFIGURATION, new Configuration("c1", members).toBuffer());
     Replica made = new Replica(new RaftOptions().setNodeId("a"), new RecoveredLog(new HardState(CoreBench.ME, "c1", 4,
       ServerId.NONE), 1, List.of(new TermRun(1, 1)), List.of(configuration)),

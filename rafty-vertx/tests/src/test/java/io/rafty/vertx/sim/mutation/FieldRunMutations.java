@@ -19,7 +19,7 @@ final class FieldRunMutations {
       bug("A leader takes more than its state machine can ever apply", "node/commands/Overload",
         "(full || now - machineFullAt < CALM_MILLIS)", "false", SlowLinks.FAIR_SHARE),
       bug("A leader whose state machine hangs goes on leading", "protocol/raft/LeaderPreference",
-        ".or(() -> abler(leader))", "", SlowLinks.FAIR_SHARE),
+        "own.farBehind()", "false", SlowLinks.FAIR_SHARE),
       bug("A leader that applies nothing says that it has caught up", "node/events/CatchUpTracker",
         "      caughtUp = false;\n", "", STATUS));
   }

@@ -23,8 +23,8 @@ final class GroupMutations {
         "(options.getMinElectionTimeout() *", "(options.getIdleSlowdown() * options.getMinElectionTimeout() *", DEPOSED)
         .by(IdleGroup::run),
       edit("A leader that wakes takes silence for a lease", LEASES, "protocol/raft/Quiescence",
-        "each -> each.heard(replica.now())",
-        "each -> { each.heard(replica.now()); each.confirmed(new Ready.Round(0, replica.now())); }", DEPOSED)
+        "wokeAt = replica.now();",
+        "wokeAt = replica.now(); followers.all().forEach(each -> each.confirmed(new Ready.Round(0, wokeAt)));", DEPOSED)
         .by(IdleGroup::run),
       edit("A follower sleeps on when its leader's server is silent", "Groups", "node/loop/LocalNode",
         " || now.leaderId().equals(Optional.of(member.id()))", "", IdleGroup.SHARED_HEARTBEAT).by(IdleGroup::run),

@@ -10,9 +10,9 @@ import java.util.List;
 final class MembershipMutations {
 
   private static final Edit HEARD_BEFORE = new Edit("protocol/members/ChangeRules",
-    "|| leadership.heardRecently(id);", "|| leadership.mayBeAlive(id);");
+    "|| health.isAlive(id);", "|| health.mayBeAlive(id);");
   private static final Edit NOT_ASKED = new Edit("protocol/members/Reconfiguration",
-    "pending.change.force() || isAlive(next, pending, leader)", "next != null");
+    "pending.change.force() || rules.answerRollCall(target, leader)", "target != null");
 
   private MembershipMutations() {
   }
@@ -40,7 +40,8 @@ final class MembershipMutations {
       edits("Acknowledgements from before a lost disk count", "Dissertation 11.7.2", List.of(
         new Edit("protocol/raft/Followers", "known.server().equals(member.serverId())", "known.matchIndex() >= 0"),
         new Edit("protocol/raft/Followers", ".filter(each -> each.server().equals(server))", ""),
-        new Edit("protocol/raft/Leadership", "      storing.refused(follower, sent);\n", "")),
+        new Edit("protocol/raft/Leadership",
+          "      follower.refused(request.prevLogIndex(), sent.round().sentAt());\n", "")),
         "liveness", "committed entries").byScenario("flipped-bit"),
       edit("A server that has lost its disk keeps its vote", "Dissertation 4.1, 11.7.2", "protocol/members/Admission",
         "MemberRole.of(false, request.witness())", "MemberRole.of(true, request.witness())", "one change at a time"),
@@ -77,10 +78,10 @@ final class MembershipMutations {
   static List<Mutation> visitors() {
     return List.of(
       edit("Whoever joins unasked gets one more vote", "Dissertation 4.2.1", "protocol/members/Promotion",
-        "return safe && !now.enoughVoters() ? Optional.of(next) : Optional.empty();", "return Optional.of(next);",
+        "!now.enoughVoters() && (next.voters().size() == 2 || survivesLossOf(learner, next))", "true",
         "liveness").byScenario("three-visitors"),
       edit("Whoever is restarted leaves its vote to a visitor", "Dissertation 4.2.1", "protocol/members/Promotion",
-        "voter(leadership, other -> other.since() > learner.since())", "voter(leadership, other -> false)", "liveness")
+        "voter(other -> other.since() > learner.since())", "voter(other -> false)", "liveness")
         .byScenario("restart-beside-a-visitor"));
   }
 }

@@ -17,13 +17,14 @@ final class TurnoverMutations {
   static List<Mutation> all() {
     return List.of(
       calm("A dead voter keeps its vote beside a learner", "protocol/members/Seats",
-        "? Claim.LATE_VOTER : Claim.SILENT_VOTER", "? Claim.LATE_VOTER : Claim.LATE_VOTER"),
+        " || !health.mayBeAlive(id)", ""),
       edit("A removed voter takes its vote along", SOURCE, "protocol/members/Reconfiguration",
-        "seats.among(target, leader).orElse(target)", "target", "number of voters").by(Turnover::calm),
+        "seats.among(target, leader.health()).orElse(target)", "target", "number of voters").by(Turnover::calm),
       edit("A vote moves without a joint configuration", SOURCE, "protocol/members/ChangeRules",
         ".count() <= 1;", ".count() <= 2;", "one change at a time").by(Turnover::calm),
-      edit("Servers leave their votes to dead ones", SOURCE, "protocol/members/Departures",
-        " && seats.answerRollCall(next, leader)", "", "liveness").by(TurnoverMutations::besideADeath),
+      edit("Servers leave their votes to dead ones", SOURCE, "protocol/members/MemberManager",
+        "rules.answerRollCall(members, leader)", "departures.any() || rules.answerRollCall(members, leader)",
+        "liveness").by(TurnoverMutations::besideADeath),
       calm("A leader leaves without naming a successor", "protocol/RaftCore",
         "handover.nameSuccessor(leadership.get())", "false"),
       calm("A server that leaves does not tell a new leader", "protocol/members/JoinClient",

@@ -41,6 +41,6 @@ final class VotingMutations {
       edit("The vote is kept in a new term", "Rafty 19", "protocol/raft/Replica",
         "self(), clusterId(), term, ServerId.NONE)", "self(), clusterId(), term, votedFor())", "liveness"),
       edit("A new leader appends no entry of its term", "Rafty 23, section 8", "protocol/raft/Leadership",
-        "    append(EntryType.NO_OP, replica.applied().opening());\n", "", "liveness"));
+        "    appendNoOp();\n", "", "liveness"));
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Both followers answer heartbeats, but the leader's last entry is never committed. */
-class StoringTest {
+class UnreachedQuorumTest {
 
   private final CoreBench leader = CoreBench.of(List.of("a", "b", "c"), 1, 1).elected().followedBy("b", "c");
   private final long stored = leader.propose(Buffer.buffer("large")) - 1;

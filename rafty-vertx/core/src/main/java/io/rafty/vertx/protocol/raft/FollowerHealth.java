@@ -1,0 +1,147 @@
+package io.rafty.vertx.protocol.raft;
+
+import io.rafty.vertx.RaftOptions;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Judges a leader's followers by two ages, in milliseconds. A follower's <em>silence</em> is the age of its last answer,
+ * and its <em>lag</em> the age of the oldest commit that it lacks. Both are needed: heartbeats are answered without the
+ * disk, so an answer shows only that a process runs.
+ *
+ * <p>A good verdict needs evidence from the follower. A bad verdict needs time in which to collect it, so a follower
+ * that is new to this leader is neither healthy nor behind. The leader itself is healthy, and a stranger is silent.
+ */
+public final class FollowerHealth {
+
+  private static final long ENDLESS = Long.MAX_VALUE;
+  /** A follower is responsive until it has missed so many heartbeats. */
+  private static final int MISSED_HEARTBEATS = 3;
+
+  private final Replica replica;
+  private final RaftOptions options;
+  private final Followers followers;
+  private final Quiescence quiescence;
+  /** When the commit index was seen at each of these values. The first stands for all older ones, too. */
+  private final NavigableMap<Long, Long> committedAt = new TreeMap<>();
+  /** The last entry of earlier leaders. Nobody knows when those were committed. */
+  private final long inherited;
+
+  FollowerHealth(Replica replica, Followers followers, Quiescence quiescence) {
+    this.replica = replica;
+    this.options = replica.options();
+    this.followers = followers;
+    this.quiescence = quiescence;
+    this.inherited = Math.max(1, replica.log().lastIndex());
+    committedAt.put(inherited, Progress.NEVER);
+  }
+
+  /** Notes the commit index, at most once in a heartbeat interval. Called at every tick of the leader. */
+  void tick() {
+    long newest = committedAt.lastKey();
+    if (replica.commitIndex() > newest && replica.now() - committedAt.get(newest) >= options.getHeartbeatInterval()) {
+      committedAt.put(replica.commitIndex(), replica.now());
+      long second = committedAt.higherKey(committedAt.firstKey());
+      if (replica.now() - committedAt.get(second) > Threshold.GONE.millis(options)) {
+        committedAt.pollFirstEntry();
+      }
+    }
+  }
+
+  private long silence(String id) {
+    Optional<Progress> follower = followers.progress(id);
+    return follower.isPresent() ? quiescence.since(follower.get().lastHeard())
+      : id.equals(replica.selfId()) ? 0 : ENDLESS;
+  }
+
+  /** The lag is endless while a follower lacks an entry of an earlier leader, or one that it has lost. */
+  private long lag(Progress follower) {
+    if (follower.matchIndex() < inherited || follower.hasLostEntries()) {
+      return ENDLESS;
+    }
+    if (follower.matchIndex() >= committedAt.lastKey()) {
+      return 0;
+    }
+    Map.Entry<Long, Long> lacked = committedAt.higherEntry(follower.matchIndex());
+    return replica.now() - lacked.getValue();
+  }
+
+  long lag(String id) {
+    return followers.progress(id).map(this::lag).orElse(0L);
+  }
+
+  /** For how long this leader could have heard from a follower. */
+  private long watched(String id) {
+    return followers.progress(id).map(follower -> quiescence.since(follower.added())).orElse(ENDLESS);
+  }
+
+  /** How long a member needs to apply its log, by its last answer. */
+  long applyDelay(String id) {
+    return followers.progress(id).map(Progress::applyDelay).orElse(0L);
+  }
+
+  /** True if a command would wait longer for a member's state machine than for an election. */
+  boolean appliesSlowly(String id) {
+    return applyDelay(id) > options.getMaxElectionTimeout();
+  }
+
+  /** True if a member has answered within an election timeout. */
+  public boolean isAlive(String id) {
+    return silence(id) <= options.getMaxElectionTimeout();
+  }
+
+  /** True if a member is alive, or too new to tell. */
+  public boolean mayBeAlive(String id) {
+    return isAlive(id) || watched(id) <= options.getMaxElectionTimeout();
+  }
+
+  /** True if a member has answered the last few heartbeats, and no message to it has failed since. */
+  public boolean isResponsive(String id) {
+    return silence(id) <= MISSED_HEARTBEATS * options.getHeartbeatInterval() && !isUnreachable(id);
+  }
+
+  /** True if a message to a member has failed since its last answer. */
+  public boolean isUnreachable(String id) {
+    return followers.progress(id).filter(Progress::failing).isPresent();
+  }
+
+  /** True if the leader has had only a few heartbeats to bring a member up to date, and has not done so yet. */
+  public boolean isNew(String id) {
+    return watched(id) <= MISSED_HEARTBEATS * options.getHeartbeatInterval() && lag(id) == ENDLESS;
+  }
+
+  /** True if a member's silence and lag are both within an election timeout. */
+  public boolean isHealthy(String id) {
+    return isAlive(id) && lag(id) <= options.getMaxElectionTimeout();
+  }
+
+  /** True if a member is so close that its vote would delay no commit for long (dissertation, section 4.2.1). */
+  public boolean isCaughtUp(String id) {
+    return isResponsive(id) && lag(id) <= options.getMinElectionTimeout();
+  }
+
+  /** True if a follower's next answer may show that it has caught up. */
+  boolean isCatchingUp(Progress follower) {
+    return lag(follower) > options.getMinElectionTimeout();
+  }
+
+  /** True if a member has not stored what was committed an election timeout ago, or has lost entries. */
+  public boolean isBehind(String id) {
+    return Math.min(lag(id), watched(id)) > options.getMaxElectionTimeout()
+      || followers.progress(id).filter(Progress::hasLostEntries).isPresent();
+  }
+
+  /** True if a member is behind, or would be if the commits did not wait for it. */
+  public boolean storesSlowly(String id) {
+    return isBehind(id) || followers.progress(id)
+      .filter(follower -> follower.storesSince(replica.now() - options.getMaxElectionTimeout())).isPresent();
+  }
+
+  /** True if another member may take this one's place. A lag does not count while it is being sent a snapshot. */
+  public boolean isGone(String id) {
+    return followers.progress(id).filter(follower -> Math.min(watched(id),
+      Math.max(silence(id), follower.installing() ? 0 : lag(follower))) > Threshold.GONE.millis(options)).isPresent();
+  }
+}

@@ -1,0 +1,30 @@
+package io.rafty.vertx.protocol.raft;
+
+import io.rafty.vertx.RaftOptions;
+
+/** The waits of a leader that are multiples of the maximum election timeout, each with its reason. */
+public enum Threshold {
+
+  /** Another member may take the place of one that is silent, or lags, for this long. A restart takes less. */
+  GONE(20),
+  /** On any usable link, a message arrives within this time. */
+  ARRIVAL(10),
+  /** An entry serves as proof of a disk for this long, so that a slow disk can store it before the next is asked. */
+  PROOF(4),
+  /** Leadership is offered to the same voter again after this time: each attempt delays requests. */
+  OFFER_PAUSE(20),
+  /** A server leads for this long before it hands over because of its disk: the next disk may be as slow. */
+  SETTLED(2),
+  /** A leader without work for this long is idle. The pauses of a busy application are shorter. */
+  IDLE(3);
+
+  private final int electionTimeouts;
+
+  Threshold(int electionTimeouts) {
+    this.electionTimeouts = electionTimeouts;
+  }
+
+  public long millis(RaftOptions options) {
+    return electionTimeouts * options.getMaxElectionTimeout();
+  }
+}
