@@ -30,6 +30,7 @@ module io.rafty.vertx {
   // for Env alone, which a released overload of RaftSharedData.create takes
   exports io.rafty.vertx.node;
 
+  exports io.rafty.vertx.conditions to io.rafty.vertx.ops;
   exports io.rafty.vertx.guard to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;

@@ -13,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 
 /**
  * One server of a Raft cluster. Most applications deploy a {@link RaftVerticle}, which creates a node, runs it, and
@@ -193,6 +194,7 @@ public interface RaftNode extends ReplicatedMachine {
    * <li>{@code state}: {@link NodeState#toJson()}
    * <li>{@code caughtUp}, {@code leaderCommit}, {@code diskStalled}, {@code snapshotTrouble}, {@code openRequests},
    * {@code failedAt}, {@code maxVoters}, {@code followers} and {@code transfers}: its {@link NodeVitals}
+   * <li>{@code conditions}: its {@link #conditions()}
    * <li>{@code version}: its {@link RaftyVersion}
    * <li>{@code disk}: {@code logBytes}, {@code snapshotBytes}, {@code freeBytes} and {@code totalBytes}, each if known
    * <li>{@code traffic}: the {@code requests} that callers have made to it, of which a sample of {@code timed}
@@ -228,6 +230,22 @@ public interface RaftNode extends ReplicatedMachine {
    * throws, the exception is logged.
    */
   RaftNode onEvent(Handler<RaftEvent> handler);
+
+  /**
+   * What holds for this node now that an operator should know, the most urgent first; empty if all is well. The {@link
+   * NodeState#note() note} is made of these. May be called from any thread.
+   */
+  default List<NodeCondition> conditions() {
+    return List.of();
+  }
+
+  /**
+   * Calls a handler, on the node's context, with all {@link #conditions()} whenever they change. The handler must not
+   * block. If it throws, the exception is logged.
+   */
+  default RaftNode onConditions(Handler<List<NodeCondition>> handler) {
+    return this;
+  }
 
   /** The interface for requests of other servers: for transports, not for applications. */
   RaftEndpoint endpoint();

@@ -6,18 +6,11 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftEvent.ConfigurationChanged;
-import io.rafty.vertx.RaftEvent.ConnectionFailing;
-import io.rafty.vertx.RaftEvent.DiskStalled;
-import io.rafty.vertx.RaftEvent.Diverged;
-import io.rafty.vertx.RaftEvent.FollowerBehind;
-import io.rafty.vertx.RaftEvent.FollowerLost;
-import io.rafty.vertx.RaftEvent.Isolated;
-import io.rafty.vertx.RaftEvent.KeysFailing;
 import io.rafty.vertx.RaftEvent.LeaderChanged;
 import io.rafty.vertx.RaftEvent.RoleChanged;
-import io.rafty.vertx.RaftEvent.SnapshotsFailing;
 import io.rafty.vertx.RaftEvent.StateMachineFailed;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.node.Env.Level;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -76,36 +69,22 @@ public final class LogLines {
       env.log(Level.ERROR, line("StateMachineFailed", details), Optional.of(failed.cause()));
       return;
     }
-    Level level = level(event);
-    write(isOfMachine(event) ? level : unlessQuiet(level), event.getClass().getSimpleName(), details);
+    boolean routine = event instanceof LeaderChanged changed && changed.leaderId().isEmpty();
+    if (event instanceof RoleChanged changed) {
+      routine = changed.role() == role && role != Role.LEADER;
+      role = changed.role();
+    }
+    write(unlessQuiet(routine ? Level.DEBUG : Level.INFO), event.getClass().getSimpleName(), details);
   }
 
-  private static boolean isOfMachine(RaftEvent event) {
-    return event instanceof DiskStalled || event instanceof SnapshotsFailing || event instanceof KeysFailing
-      || event instanceof Diverged;
+  /** Logs the event of a condition that holds, or has ended. */
+  public void condition(RaftEvent event, ConditionKind.Log log, boolean holds) {
+    Level level = holds && log != ConditionKind.Log.INFO ? Level.WARNING : Level.INFO;
+    write(log == ConditionKind.Log.ALARM ? level : unlessQuiet(level), event.getClass().getSimpleName(), event.details());
   }
 
   private Level unlessQuiet(Level level) {
     return quiet ? Level.DEBUG : level;
-  }
-
-  private Level level(RaftEvent event) {
-    if (event instanceof RoleChanged changed) {
-      Role before = role;
-      role = changed.role();
-      return role == before && role != Role.LEADER ? Level.DEBUG : Level.INFO;
-    }
-    if (event instanceof LeaderChanged changed && changed.leaderId().isEmpty()) {
-      return Level.DEBUG;
-    }
-    boolean trouble = event instanceof FollowerLost || event instanceof FollowerBehind
-      || event instanceof Diverged diverged && diverged.index() > 0
-      || event instanceof Isolated contact && contact.isolated()
-      || event instanceof DiskStalled disk && disk.stalled()
-      || event instanceof SnapshotsFailing failing && !failing.why().isEmpty()
-      || event instanceof ConnectionFailing connection && !connection.why().isEmpty()
-      || event instanceof KeysFailing keys && !keys.why().isEmpty();
-    return trouble ? Level.WARNING : Level.INFO;
   }
 
   /** The node has stopped itself. */
@@ -122,11 +101,6 @@ public final class LogLines {
   /** Names a mistake of the application. */
   public void advise(String what) {
     write(unlessQuiet(Level.WARNING), "Advice", new JsonObject().put("what", what));
-  }
-
-  public void setBack(String member) {
-    advise("server '" + member + "' has lost entries that it had stored, and gets them again: its data folder is an old"
-      + " copy, or its disk does not keep what is synced. Find out which: on two servers, this can lose commands");
   }
 
   /** Logs advice to the operator about a server that has no node yet. */

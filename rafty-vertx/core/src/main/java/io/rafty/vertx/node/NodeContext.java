@@ -30,7 +30,6 @@ public final class NodeContext {
   private final LogLines lines;
   private final Consumer<Throwable> broken;
   private final OpenCalls openCalls = new OpenCalls();
-  private String overdue = "";
   private Runnable turn = () -> { };
   private boolean turnPending;
   private boolean closed;
@@ -147,16 +146,11 @@ public final class NodeContext {
     return OVERDUE_IN_ELECTIONS * options.getMaxElectionTimeout();
   }
 
-  /** Names the oldest call that is overdue, and logs it once; empty if there is none. */
+  /** Names the oldest call that is overdue; empty if there is none. */
   public String overdue(long now) {
-    String found = openCalls.openSince(now - callTimeout()).map(method -> "the Future of " + method + " has not"
+    return openCalls.openSince(now - callTimeout()).map(method -> "the Future of " + method + " has not"
       + " completed for more than " + callTimeout() + " ms, and this server waits for it: if it never completes,"
       + " correct that code, and restart the server").orElse("");
-    if (!found.isEmpty() && !found.equals(overdue)) {
-      lines.advise(found);
-    }
-    overdue = found;
-    return found;
   }
 
   /** Handles an answer on the node's thread. */

@@ -7,6 +7,8 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -19,7 +21,6 @@ import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Election;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
-import io.rafty.vertx.protocol.raft.FollowerHealth;
 import io.rafty.vertx.protocol.raft.Following;
 import io.rafty.vertx.protocol.raft.Handover;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -154,14 +155,9 @@ public final class RaftCore {
     return true;
   }
 
-  /** True if a write has been outstanding for too long. Such a server neither leads nor campaigns. */
-  public boolean diskStalled() {
-    return replica.diskStalled();
-  }
-
   /** What the leader knows about the other members; empty if this server does not lead. */
   public List<NodeVitals.Follower> followers() {
-    return leadership.map(Leadership::describe).orElse(List.of());
+    return leadership.map(Leadership::vitals).orElse(List.of());
   }
 
   /** The members that have not stored what this leader committed an election timeout ago. */
@@ -173,11 +169,6 @@ public final class RaftCore {
   /** The members that have lost entries which they had acknowledged to this leader, and still lack them. */
   public List<String> setBack() {
     return leadership.map(Leadership::setBack).orElse(List.of());
-  }
-
-  /** The health of the other members; empty if this server does not lead. */
-  public Optional<FollowerHealth> followerHealth() {
-    return leadership.map(Leadership::health);
   }
 
   /** The protocol's part in snapshots. */
@@ -198,11 +189,6 @@ public final class RaftCore {
   /** Before the first tick: this server listens until that time, although it may be the only voter. */
   public void campaignNotBefore(long time) {
     electionTimer.waitUntil(time);
-  }
-
-  /** Until its restart, this server serves no more, for this reason. */
-  public void retire(String why) {
-    members.retire(why);
   }
 
   /** Why this server serves no more, and what the operator can do; empty if it serves. */
@@ -485,10 +471,31 @@ public final class RaftCore {
     return screening.refused();
   }
 
-  /** The state of this server, as far as the protocol knows it. */
+  /** The state of this server, without a note. */
   public NodeState state() {
-    String note = members.note().isEmpty() ? screening.trouble() : members.note();
-    return replica.describe(leadership.isPresent(), election.isPresent(), note);
+    return state("");
+  }
+
+  /** The state of this server, with that note. */
+  public NodeState state(String note) {
+    return replica.state(leadership.isPresent(), election.isPresent(), note);
+  }
+
+  /** Sets the conditions of this server that the protocol knows. Called once a turn. */
+  public void describe(Conditions conditions) {
+    replica.describe(conditions);
+    members.describe(conditions);
+    conditions.set(ConditionKind.IMPLAUSIBLE_MESSAGE, screening.trouble());
+    if (!conditions.all().isEmpty()) {
+      // a server that comes back, as a member or as the leader, starts afresh
+      List.of(ConditionKind.FOLLOWER_LOST, ConditionKind.FOLLOWER_BEHIND, ConditionKind.FOLLOWER_SET_BACK)
+        .forEach(kind -> conditions.forget(kind, id -> leadership.flatMap(leader -> leader.progress(id)).isEmpty()));
+    }
+  }
+
+  /** Sets the conditions of the followers, if this server leads. Called once a tick, since they may be many. */
+  public void describeFollowers(Conditions conditions) {
+    leadership.ifPresent(leader -> leader.describe(conditions));
   }
 
   Optional<Leadership> leadership() {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -43,6 +44,21 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     } catch (RuntimeException e) {
       return Optional.empty();
     }
+  }
+
+  /** The detail of the member's condition of that kind, if it has one. */
+  Optional<String> condition(ConditionKind kind) {
+    return json.getValue("conditions") instanceof JsonArray conditions ? conditions.stream().flatMap(each ->
+      each instanceof JsonObject condition && kind.stableName().equals(condition.getValue("kind"))
+        && condition.getValue("detail") instanceof String detail ? Stream.of(detail) : Stream.empty()).findFirst()
+      : Optional.of(note).filter(text -> noteShows(kind));
+  }
+
+  /** A server of an older release reports no conditions, only its note. */
+  private boolean noteShows(ConditionKind kind) {
+    return (kind == ConditionKind.REFUSED_AS_MEMBER && note.startsWith("this server was removed"))
+      || (kind == ConditionKind.FOUNDED_SECOND_CLUSTER && note.startsWith("this server has founded a second cluster"))
+      || (kind == ConditionKind.GAVE_WAY && note.startsWith("this server was restored or recovered"));
   }
 
   /** Whether the state machine has failed at a batch, of which any command may be the cause. */

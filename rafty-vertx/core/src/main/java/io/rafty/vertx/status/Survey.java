@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.divergence.Comparison;
 import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.quorum.Quorum;
@@ -122,18 +123,14 @@ final class Survey {
   }
 
   boolean removed(String id) {
-    return detail(id).startsWith("this server was removed") || configuration.member(id).isEmpty()
+    return reported(id, ConditionKind.REFUSED_AS_MEMBER).isPresent() || configuration.member(id).isEmpty()
       && (own.configuration().member(id).isPresent()
         || own.configuration().removed().stream().anyMatch(server -> server.name().equals(id)));
   }
 
-  boolean foundedSecondCluster(String id) {
-    return detail(id).startsWith("this server has founded a second cluster");
-  }
-
-  /** True if the server was restored or recovered, and has met a cluster to which it gives way. */
-  boolean gaveWay(String id) {
-    return detail(id).startsWith("this server was restored or recovered");
+  /** The detail of a condition that a server reports. */
+  Optional<String> reported(String id, ConditionKind kind) {
+    return Optional.ofNullable(reports.get(id)).flatMap(report -> report.condition(kind));
   }
 
   /** Another cluster that a member has met, if possible one with a leader. */

@@ -3,6 +3,7 @@ package io.rafty.vertx.status;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ClusterStatus.Health;
 import java.util.Comparator;
@@ -43,13 +44,14 @@ final class Verdict {
     if (!survey.own().running()) {
       return unknown(self + " is not running, and cannot ask the others", stepFor(self::equals) + " " + ASK_ANOTHER);
     }
-    if (survey.foundedSecondCluster(self)) {
+    if (survey.reported(self, ConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
       return status(Health.STOPPED, "Stopped: " + self + " has founded a second cluster", "Choose the cluster to keep,"
         + " as the note of " + self + " says. Until then, keep all data folders.");
     }
-    if (survey.gaveWay(self)) {
+    Optional<String> gaveWay = survey.reported(self, ConditionKind.GAVE_WAY).filter(why -> !why.isEmpty());
+    if (gaveWay.isPresent()) {
       return stopped(self + " was restored or recovered beside another cluster",
-        "T" + survey.detail(self).substring(1) + ".");
+        "T" + gaveWay.get().substring(1) + ".");
     }
     if (survey.leader().isEmpty() && survey.removed(self)) {
       return unknown(self + " was removed from the cluster", stepFor(self::equals) + " " + ASK_ANOTHER);

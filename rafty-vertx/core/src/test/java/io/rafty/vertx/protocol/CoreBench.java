@@ -7,6 +7,7 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.entries.Payload;
@@ -263,6 +264,13 @@ public final class CoreBench {
     core.receive(now, ++calls, kind, body);
     turn();
     return calls;
+  }
+
+  /** The note that the conditions of the protocol give. */
+  public String note() {
+    Conditions conditions = new Conditions((kind, subject, detail, figure) -> { });
+    core.describe(conditions);
+    return conditions.note(!core.leaderId().isEmpty());
   }
 
   /** The answer to a call. */

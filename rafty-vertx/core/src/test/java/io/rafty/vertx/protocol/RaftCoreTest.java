@@ -123,11 +123,10 @@ class RaftCoreTest {
       leader.pass(BEAT).taken().forEach(each -> leader.stored((Ready.SendAppend) each));
     }
     assertTrue(leader.core().isLeader());
-    assertFalse(leader.core().diskStalled());
+    assertEquals("", leader.note());
     leader.pass(1);
     assertFalse(leader.core().isLeader());
-    assertTrue(leader.core().diskStalled());
-    assertEquals("the disk does not answer", leader.core().state().note());
+    assertEquals("the disk does not answer", leader.note());
     leader.taken();
     leader.pass(TIMEOUT);
     assertEquals(List.of(), leader.votesAsked());

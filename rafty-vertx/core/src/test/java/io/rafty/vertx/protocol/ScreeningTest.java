@@ -46,8 +46,8 @@ class ScreeningTest {
       refused(follower, follower.append(term, "b", 3, 5, 0), "claims to be in term " + term);
       refused(follower, follower.vote(term, "b", 3, 5), "claims to be in term " + term);
     }
-    assertTrue(follower.core().state().note().startsWith("b#1 claims to be in term " + Long.MAX_VALUE),
-      follower.core().state().note());
+    assertTrue(follower.note().startsWith("b#1 claims to be in term " + Long.MAX_VALUE),
+      follower.note());
     follower.pass(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
     assertTrue(follower.wins(6, "b", 3, 5), "it works as before");
   }
@@ -200,7 +200,7 @@ class ScreeningTest {
   void aRefusalIsReportedForTenElectionTimeouts() {
     follower.elected().followedBy("b", "c").vote(-1, "b", 3, 5);
     follower.leads(10 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT, "b", "c");
-    assertTrue(follower.core().state().note().contains("claims to be in term -1"));
-    assertEquals("", follower.pass(1).core().state().note());
+    assertTrue(follower.note().contains("claims to be in term -1"));
+    assertEquals("", follower.pass(1).note());
   }
 }

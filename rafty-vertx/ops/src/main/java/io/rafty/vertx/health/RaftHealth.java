@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -43,7 +44,7 @@ public final class RaftHealth {
    * committed entries for that long, or cannot write to its disk; nor after its state machine has failed at a command.
    */
   public static Handler<Promise<Status>> readiness(RaftNode node) {
-    return procedure(node, vitals -> unready(vitals).isEmpty());
+    return procedure(node, vitals -> unready(node, vitals).isEmpty());
   }
 
   /**
@@ -77,11 +78,11 @@ public final class RaftHealth {
   private static Handler<Promise<Status>> procedure(RaftNode node, Predicate<NodeVitals> up) {
     return promise -> node.vitals().onComplete(asked -> {
       NodeVitals vitals = asked.succeeded() ? asked.result() : NodeVitals.notRunning(node.state());
-      promise.tryComplete(new Status().setOk(up.test(vitals)).setData(data(node, vitals, unready(vitals))));
+      promise.tryComplete(new Status().setOk(up.test(vitals)).setData(data(node, vitals, unready(node, vitals))));
     });
   }
 
-  private static List<String> unready(NodeVitals vitals) {
+  private static List<String> unready(RaftNode node, NodeVitals vitals) {
     NodeState state = vitals.state();
     if (!state.running()) {
       return List.of("it does not run: " + state.note());
@@ -99,7 +100,8 @@ public final class RaftHealth {
       reasons.add("it has known no leader for " + vitals.leaderlessMillis() + " ms");
     }
     if (vitals.failedAt() > 0) {
-      boolean batch = state.note().startsWith("the state machine has failed at one of");
+      boolean batch = node.conditions().stream().filter(ConditionKind.STATE_MACHINE_FAILED::is)
+        .anyMatch(failed -> !failed.subject().equals(Long.toString(vitals.failedAt())));
       reasons.add("its state machine has failed at entry " + vitals.failedAt() + (batch ? " or a later one" : ""));
     } else if (!vitals.caughtUp()) {
       reasons.add("it is catching up: entry " + state.lastApplied() + " is applied, and "

@@ -3,14 +3,17 @@ package io.rafty.vertx.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.Timer;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +35,7 @@ final class NodeMeters {
   private final DistributionSummary writeEntries;
   private final DistributionSummary writeBytes;
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
-  private final Set<String> diverged = ConcurrentHashMap.newKeySet();
+  private final Set<String> conditionKinds = ConcurrentHashMap.newKeySet();
   private volatile NodeVitals vitals;
   private volatile long snapshotIndex;
 
@@ -69,7 +72,8 @@ final class NodeMeters {
     ofState("rafty.members", "Members of the cluster, including learners and witnesses",
       state -> state.configuration().members().size());
     meters.gauge("rafty.state.diverged", "", "1 while the state of this server is known to differ from that of others",
-      () -> bit(diverged.contains(node.state().id())));
+      () -> bit(node.conditions().stream().filter(ConditionKind.DIVERGED::is)
+        .anyMatch(diverged -> diverged.subject().equals(node.state().id()))));
     meters.gauge("rafty.snapshot.index", "", "Index of the last entry in the newest snapshot since the node started",
       () -> snapshotIndex);
   }
@@ -123,12 +127,11 @@ final class NodeMeters {
     }
   }
 
-  void diverged(RaftEvent.Diverged event) {
-    if (event.index() > 0) {
-      diverged.add(event.memberId());
-    } else {
-      diverged.remove(event.memberId());
-    }
+  /** A kind has a time series from its first occurrence on: most never occur, and a server may have many groups. */
+  void conditions(List<NodeCondition> conditions) {
+    conditions.stream().map(NodeCondition::kind).filter(conditionKinds::add).forEach(kind ->
+      meters.gauge("rafty.conditions", "", "Conditions of this kind that hold for the node",
+        () -> node.conditions().stream().filter(each -> each.kind().equals(kind)).count(), "kind", kind));
   }
 
   void leaderChanged() {

@@ -2,6 +2,7 @@ package io.rafty.vertx.metrics;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
@@ -10,6 +11,7 @@ import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -54,7 +56,8 @@ public final class RaftMeters implements AutoCloseable {
   /** As {@link #create(RaftNode, MeterRegistry)}, with options. */
   public static RaftMeters create(RaftNode node, MeterRegistry registry, RaftMetersOptions options) {
     RaftMeters made = new RaftMeters(node, Objects.requireNonNull(registry, "registry"), options);
-    node.onEvent(made::onEvent);
+    node.onEvent(made::onEvent).onConditions(made::onConditions);
+    made.onConditions(node.conditions());
     node.measure(made.new Measured());
     return made;
   }
@@ -85,6 +88,12 @@ public final class RaftMeters implements AutoCloseable {
     }
   }
 
+  private void onConditions(List<NodeCondition> conditions) {
+    if (!over && node.state().running()) {
+      own.conditions(conditions);
+    }
+  }
+
   private void onEvent(RaftEvent event) {
     if (over) {
       return;
@@ -102,8 +111,6 @@ public final class RaftMeters implements AutoCloseable {
       own.leaderChanged();
     } else if (event instanceof RaftEvent.SnapshotStored stored) {
       own.snapshotStored(stored);
-    } else if (event instanceof RaftEvent.Diverged diverged) {
-      own.diverged(diverged);
     }
   }
 

@@ -1,36 +1,39 @@
 package io.rafty.vertx.node.events;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.LogLines;
 import io.vertx.core.Handler;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Publishes the node's state and events, from its creation to its end. The state is readable from any thread. */
+/**
+ * Publishes the node's state, conditions and events to the log and to handlers, from its creation to its end. State and
+ * conditions are readable from any thread.
+ */
 public final class Announcer {
 
   private final List<Handler<NodeState>> handlers = new CopyOnWriteArrayList<>();
   private final List<Handler<RaftEvent>> watchers = new CopyOnWriteArrayList<>();
-  private final BiConsumer<String, Throwable> trouble;
+  private final List<Handler<List<NodeCondition>>> conditionHandlers = new CopyOnWriteArrayList<>();
+  private final Conditions conditions = new Conditions(this::conditionChanged);
+  private final LogLines lines;
   private volatile NodeState latest;
   private NodeState announced;
-  private String keysTrouble = "";
+  private List<NodeCondition> announcedConditions = List.of();
   private boolean over;
 
-  /**
-   * Creates an announcer without handlers.
-   *
-   * @param trouble called if a handler throws: its mistake must not stop the node, and with it perhaps all servers
-   */
-  public Announcer(String nodeId, BiConsumer<String, Throwable> trouble) {
-    this.trouble = trouble;
+  public Announcer(String nodeId, LogLines lines) {
+    this.lines = lines;
     latest = new NodeState(nodeId, Role.STOPPED, 0, Optional.empty(), Optional.empty(), 0, 0, 0, 0, Configuration.NONE,
       false, NodeState.NOT_STARTED);
     announced = latest;
@@ -38,6 +41,21 @@ public final class Announcer {
 
   public NodeState latest() {
     return latest;
+  }
+
+  public Conditions conditions() {
+    return conditions;
+  }
+
+  /** The conditions that hold. Of a node that does not run, only that is known. */
+  public List<NodeCondition> latestConditions() {
+    NodeState state = latest;
+    return state.running() ? conditions.all()
+      : List.of(new NodeCondition(ConditionKind.STOPPED.stableName(), "", state.note()));
+  }
+
+  public void addConditionHandler(Handler<List<NodeCondition>> handler) {
+    conditionHandlers.add(harmless(handler));
   }
 
   public void add(Handler<NodeState> handler) {
@@ -48,10 +66,11 @@ public final class Announcer {
     watchers.add(harmless(handler));
   }
 
+  /** The mistake of a handler must not stop the node, and with it perhaps all servers. */
   private <T> Handler<T> harmless(Handler<T> handler) {
     Consumer<T> listener = handler::handle;
     return news -> Guard.pass(listener, news)
-      .ifPresent(thrown -> trouble.accept("a handler of the application threw an exception", thrown));
+      .ifPresent(thrown -> lines.trouble("a handler of the application threw an exception", thrown));
   }
 
   void publish(NodeState state) {
@@ -62,9 +81,33 @@ public final class Announcer {
     if (differs(state, announced)) {
       NodeState was = announced;
       announced = state;
+      lines.changed(state);
       handlers.forEach(handler -> handler.handle(state));
       changed(was, state);
     }
+    publishConditions();
+  }
+
+  /** Calls the handlers of conditions, once for all changes of a turn. */
+  public void publishConditions() {
+    List<NodeCondition> now = latestConditions();
+    if (!now.equals(announcedConditions)) {
+      announcedConditions = now;
+      conditionHandlers.forEach(handler -> handler.handle(now));
+    }
+  }
+
+  private void conditionChanged(ConditionKind kind, String subject, String detail, long figure) {
+    if (over) {
+      return;
+    }
+    if (kind.log() == ConditionKind.Log.ADVICE && !detail.isEmpty()) {
+      lines.advise(detail);
+    }
+    kind.event(latest.id(), subject, detail, figure).ifPresent(event -> {
+      lines.condition(event, kind.log(), !detail.isEmpty());
+      watchers.forEach(watcher -> watcher.handle(event));
+    });
   }
 
   private void changed(NodeState was, NodeState state) {
@@ -83,16 +126,10 @@ public final class Announcer {
     }
   }
 
-  public void report(RaftEvent event) {
+  /** Tells of something that has happened, and does not last. */
+  void report(RaftEvent event) {
+    lines.happened(event);
     watchers.forEach(watcher -> watcher.handle(event));
-  }
-
-  /** Reports what is wrong with the files that hold keys and secrets; empty once they can be used again. */
-  public void keys(String nowTrouble) {
-    if (!keysTrouble.equals(nowTrouble)) {
-      keysTrouble = nowTrouble;
-      report(new RaftEvent.KeysFailing(latest.id(), nowTrouble));
-    }
   }
 
   /** The node has ended, maybe in the middle of a turn: whatever the rest of that turn publishes is ignored. */

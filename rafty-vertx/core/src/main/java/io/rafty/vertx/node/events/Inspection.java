@@ -3,6 +3,7 @@ package io.rafty.vertx.node.events;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
@@ -51,13 +52,16 @@ public final class Inspection {
   /** By member. A process that exits on a full disk can no longer say why. */
   private final Map<String, FreeSpace> freeSpace = new TreeMap<>();
   private final Traffic traffic;
+  private final Announcer announcer;
   private Consumer<JsonObject> additions = report -> { };
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
   private Optional<Future<JsonObject>> underway = Optional.empty();
 
-  public Inspection(NodeContext context, Function<String, Peer> peers, Instrumentation instrumentation) {
+  public Inspection(NodeContext context, Function<String, Peer> peers, Instrumentation instrumentation,
+                    Announcer announcer) {
+    this.announcer = announcer;
     this.traffic = instrumentation.traffic();
     this.env = context.env();
     this.context = context;
@@ -100,6 +104,7 @@ public final class Inspection {
       .put("diskStalled", vitals.diskStalled())
       .put("snapshotTrouble", vitals.snapshotTrouble())
       .put("openRequests", vitals.openRequests())
+      .put("conditions", new JsonArray(announcer.latestConditions().stream().map(NodeCondition::toJson).toList()))
       .put("followers", followers)
       .put("transfers", transfers)
       .put("events", past)

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.loop;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.Printable;
@@ -13,6 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
@@ -107,15 +109,14 @@ public final class LocalNode implements RaftNode {
     this.lines = new LogLines(env, id, group(), hosting.quiet());
     this.life = new MachineLife(machines, env, lines);
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(options), lines, this::fail);
-    this.announcer = new Announcer(id, lines::trouble);
-    this.peerCache = new PeerCache(peers,
-      (address, why) -> context.later(() -> announcer.report(new RaftEvent.ConnectionFailing(id, address, why))));
+    this.announcer = new Announcer(id, lines);
+    this.peerCache = new PeerCache(peers, (address, why) -> tell(ConditionKind.CONNECTION_FAILING, address, why));
     this.instrumentation = new Instrumentation(env, lines, id, group());
-    this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation);
+    this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
     this.inbox = new Inbox(env, hosting.memory().inbox(), this::begin);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inspection);
-    onChange(lines::changed).onEvent(lines::happened).onEvent(inspection::told);
+    onEvent(inspection::told);
     this.home = env.whenOver(this::halt);
   }
 
@@ -233,7 +234,14 @@ public final class LocalNode implements RaftNode {
 
   /** Reports why files with keys and secrets cannot be used; empty once they can. May be called from any thread. */
   public void keysFailing(String why) {
-    context.later(() -> announcer.keys(why));
+    tell(ConditionKind.KEYS_FAILING, "", why);
+  }
+
+  private void tell(ConditionKind kind, String subject, String detail) {
+    context.later(() -> {
+      announcer.conditions().set(kind, subject, detail);
+      announcer.publishConditions();
+    });
   }
 
   /** Ends the idle state if this node follows or leads the one at that address. May be called from any thread. */
@@ -370,6 +378,17 @@ public final class LocalNode implements RaftNode {
   @Override
   public RaftNode onEvent(Handler<RaftEvent> handler) {
     announcer.addWatcher(handler);
+    return this;
+  }
+
+  @Override
+  public List<NodeCondition> conditions() {
+    return announcer.latestConditions();
+  }
+
+  @Override
+  public RaftNode onConditions(Handler<List<NodeCondition>> handler) {
+    announcer.addConditionHandler(handler);
     return this;
   }
 

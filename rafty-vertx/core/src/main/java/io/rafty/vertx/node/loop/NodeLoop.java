@@ -76,8 +76,9 @@ final class NodeLoop {
     Pace pace = new Pace(env, context.options());
     this.limits = new RequestLimits(context, core, hosting.memory(), this::lingering);
     this.replies = new PendingReplies(context, core);
-    this.peers = new Peers(context, core, peerCache, instrumentation, hosting.idleLeaders(), this::tick);
-    this.events = new Events(context, core, announcer, peers::troubles);
+    this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
+      this::tick);
+    this.events = new Events(context, core, announcer);
     this.commands = new Commands(context, core, limits, pace, replies, peers, hosting.busyLeaders());
     this.reads = new Reads(context, core, limits, replies, peers);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());

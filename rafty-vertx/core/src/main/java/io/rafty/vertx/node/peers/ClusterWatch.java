@@ -6,6 +6,8 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
@@ -38,6 +40,7 @@ final class ClusterWatch {
   private final RaftOptions options;
   private final RaftCore core;
   private final BiConsumer<String, JoinRequest> send;
+  private final Conditions conditions;
   private final boolean on;
   private final Map<String, Rival> rivals = new TreeMap<>();
   /** Peers that are members under another address. */
@@ -52,10 +55,12 @@ final class ClusterWatch {
    * @param on   false if the node's owner decides what happens when two clusters meet
    * @param send asks the server at an address, and leads to {@link #answered} or {@link #silent}
    */
-  ClusterWatch(NodeContext context, RaftCore core, boolean on, BiConsumer<String, JoinRequest> send) {
+  ClusterWatch(NodeContext context, RaftCore core, Conditions conditions, boolean on,
+               BiConsumer<String, JoinRequest> send) {
     this.context = context;
     this.options = context.options();
     this.core = core;
+    this.conditions = conditions;
     this.on = on;
     this.send = send;
   }
@@ -160,6 +165,7 @@ final class ClusterWatch {
   /** The server at that address has not answered. */
   void silent(String address) {
     rivals.remove(address);
+    conditions.clear(ConditionKind.OTHER_CLUSTER, address);
   }
 
   /** Among strangers, one wrong address is no reason for an alarm: both must name each other. */
@@ -170,10 +176,11 @@ final class ClusterWatch {
     boolean related = Descent.of(theirs.clusterId(), core.clusterId()) != Descent.UNRELATED;
     if (gaveWay || !(related ? named || naming : named && naming)) {
       silent(address);
-    } else if ((rivals.size() < MOST_RIVALS || rivals.containsKey(address))
-      && rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty())) == null) {
-      context.lines().advise("this server belongs to cluster " + core.clusterId() + ", but " + address + " to cluster "
-        + theirs.clusterId() + ": keep all data folders, and see what 'rafty status' says at each of the two");
+    } else if (rivals.size() < MOST_RIVALS || rivals.containsKey(address)) {
+      rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
+      conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId() + ", but "
+        + address + " to cluster " + theirs.clusterId()
+        + ": keep all data folders, and see what 'rafty status' says at each of the two");
     }
   }
 
@@ -184,8 +191,7 @@ final class ClusterWatch {
 
   private void giveWay(String why) {
     gaveWay = true;
-    core.retire(why);
-    context.lines().advise(why);
+    core.members().retire(ConditionKind.GAVE_WAY, why);
     context.wake();
   }
 

@@ -1,5 +1,7 @@
 package io.rafty.vertx.node.peers;
 
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.PeersProvider;
@@ -16,17 +18,18 @@ final class Discovery {
   private final NodeContext context;
   private final PeersProvider provider;
   private final Consumer<List<String>> found;
+  private final Conditions conditions;
   private long next;
   private long patience;
   private long asked;
   private long answered;
-  private String trouble = "";
 
-  Discovery(NodeContext context, PeersProvider provider, Consumer<List<String>> found) {
+  Discovery(NodeContext context, PeersProvider provider, Conditions conditions, Consumer<List<String>> found) {
     this.context = context;
     this.provider = provider;
     this.next = context.now();
     this.patience = next;
+    this.conditions = conditions;
     this.found = found;
   }
 
@@ -42,13 +45,14 @@ final class Discovery {
       if (question > answered) {
         answered = question;
         patience = next;
-        trouble = "";
+        conditions.clear(ConditionKind.DISCOVERY_FAILING, "");
         found.accept(addresses);
       }
     }, failure -> {
       patience = next;
       if (question > answered) {
-        trouble = "discovery fails: " + Objects.requireNonNullElse(failure.getMessage(), failure);
+        conditions.set(ConditionKind.DISCOVERY_FAILING,
+          "discovery fails: " + Objects.requireNonNullElse(failure.getMessage(), failure));
       }
     });
   }
@@ -58,11 +62,6 @@ final class Discovery {
     long soon = Math.min(next, now + context.options().getMaxElectionTimeout());
     patience = patience == next ? soon : patience;
     next = soon;
-  }
-
-  /** Why the last question has failed; empty if it was answered. */
-  String trouble() {
-    return trouble;
   }
 
   /** When to ask next: after the answer to the last question, or when none can be expected any more. */

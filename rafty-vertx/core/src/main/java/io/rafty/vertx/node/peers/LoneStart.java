@@ -165,9 +165,6 @@ final class LoneStart {
     if (claimant.isEmpty()) {
       claimant = clusterId;
       core.members().claimedBy(clusterId);
-      if (!core.clusterId().isEmpty()) {
-        context.lines().advise(core.retirement());
-      }
       context.wake();
     }
   }

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /** The connections to other servers, by address: opened when first needed, closed when unused for long. */
 public final class PeerCache {
@@ -20,7 +19,6 @@ public final class PeerCache {
 
     private final Peer peer;
     private long lastUsed;
-    private volatile String trouble = "";
 
     private Connection(Peer peer) {
       this.peer = peer;
@@ -57,20 +55,15 @@ public final class PeerCache {
     Connection known = connections.get(address);
     Connection connection = known != null ? known : connections.computeIfAbsent(address, key -> {
       Connection made = new Connection(provider.connect(key));
-      made.peer.onFailing(why -> {
-        made.trouble = why;
-        failing.accept(key, why);
-      });
+      made.peer.onFailing(why -> failing.accept(key, why));
       return made;
     });
     connection.lastUsed = now;
     return connection.peer;
   }
 
-  /** Each address whose connection fails, with the reason. */
-  Stream<String> troubles() {
-    return connections.entrySet().stream().filter(each -> !each.getValue().trouble.isEmpty())
-      .map(each -> each.getKey() + ": " + each.getValue().trouble);
+  boolean isClosed(String address) {
+    return !connections.containsKey(address);
   }
 
   /** Passes the hint on if there is a peer at this address. */

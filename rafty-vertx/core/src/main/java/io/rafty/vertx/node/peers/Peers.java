@@ -5,6 +5,8 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
@@ -28,7 +30,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The other servers: finds them, and calls them. Timeouts use the node's own clock, so a peer that never answers costs
@@ -37,7 +38,6 @@ import java.util.stream.Stream;
  */
 public final class Peers implements Feature {
 
-  private static final int MOST_CAUSES = 3;
   private static final int UNUSED_TIMEOUTS = 100;
 
   private final NodeContext context;
@@ -46,6 +46,7 @@ public final class Peers implements Feature {
   private final RaftCore core;
   private final PeerCache peerCache;
   private final Instrumentation instrumentation;
+  private final Conditions conditions;
   private final String application;
   private final Calls messages;
   private final Calls commands;
@@ -65,21 +66,22 @@ public final class Peers implements Feature {
    * @param discovered  called when the protocol has got addresses, on which it should act at once
    */
   public Peers(NodeContext context, RaftCore core, PeerCache peerCache, Instrumentation instrumentation,
-               Optional<BooleanSupplier> idleLeaders, Runnable discovered) {
+               Conditions conditions, Optional<BooleanSupplier> idleLeaders, Runnable discovered) {
     this.context = context;
     this.env = context.env();
     this.options = context.options();
     this.core = core;
     this.peerCache = peerCache;
     this.instrumentation = instrumentation;
+    this.conditions = conditions;
     this.application = context.machine().application();
     this.messages = new Calls(options.getMaxElectionTimeout());
     this.commands = new Calls(options.getRequestTimeout());
     this.invitedSince = env.now();
     this.lone = new LoneStart(context, core, peerCache, idleLeaders);
-    this.watch = new ClusterWatch(context, core, idleLeaders.isPresent(), this::ask);
+    this.watch = new ClusterWatch(context, core, conditions, idleLeaders.isPresent(), this::ask);
     this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
-    this.discovery = new Discovery(context, peerCache.provider(), addresses -> {
+    this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {
       lone.discovered(addresses);
       watch.discovered(addresses);
       peerCache.closeUnusedSince(env.now() - UNUSED_TIMEOUTS * options.getMaxElectionTimeout());
@@ -119,11 +121,6 @@ public final class Peers implements Feature {
     peerCache.heardFrom(request.address());
     watch.introduced(request);
     lone.introduced(request);
-  }
-
-  /** Why the last attempts to find or to reach other servers have failed. */
-  public Stream<String> troubles() {
-    return Stream.concat(Stream.of(discovery.trouble()), peerCache.troubles().limit(MOST_CAUSES));
   }
 
   @Override
@@ -319,6 +316,7 @@ public final class Peers implements Feature {
     messages.expire(now);
     commands.expire(now);
     peerCache.closeStrangers(now, core.state().configuration(), options);
+    conditions.forget(ConditionKind.CONNECTION_FAILING, peerCache::isClosed);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -80,7 +81,8 @@ final class Founding {
       hold = "cluster " + clusterId + " calls this server as its member, and has not said where it is: if this lasts,"
         + " restart this server with the other servers in its peers";
     } else {
-      replica.retire("this server has founded a second cluster, and has stopped serving: it is a member of cluster "
+      replica.retire(ConditionKind.FOUNDED_SECOND_CLUSTER,
+        "this server has founded a second cluster, and has stopped serving: it is a member of cluster "
         + clusterId + ", which lacks what this server has acknowledged. To join that cluster without those commands,"
         + " move this data folder aside and restart. To keep this cluster instead, stop the other one, and restart");
     }

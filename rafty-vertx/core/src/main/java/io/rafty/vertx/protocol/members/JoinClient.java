@@ -1,6 +1,8 @@
 package io.rafty.vertx.protocol.members;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
@@ -85,18 +87,13 @@ final class JoinClient {
     return peers;
   }
 
-  /** What this server waits for, in one sentence for the operator; empty if it waits for nothing. */
-  String note() {
-    if (copyCheck.isCopy()) {
-      return copied();
-    }
-    if (!replica.retirement().isEmpty()) {
-      return replica.retirement();
-    }
-    if (!needed()) {
-      return "";
-    }
-    return replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for an answer from " + String.join(", ", asked);
+  /** Sets the conditions that say what this server waits for. */
+  void describe(Conditions conditions) {
+    String waiting = !needed() ? ""
+      : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for an answer from " + String.join(", ", asked);
+    conditions.set(ConditionKind.COPY_OF_ANOTHER_SERVER, copyCheck.isCopy() ? copied() : "");
+    conditions.set(ConditionKind.REFUSED_AS_MEMBER, waiting.equals(REMOVED) ? waiting : "");
+    conditions.set(ConditionKind.JOINING, waiting.equals(REMOVED) ? "" : waiting);
   }
 
   private void note(String sentence) {
@@ -171,7 +168,7 @@ final class JoinClient {
 
   /** True if this server has nothing to ask or to tell, until its configuration or its leader is lost. */
   boolean idle() {
-    return knowsItself() && deadline() == Long.MAX_VALUE && !needed() && note().isEmpty();
+    return knowsItself() && deadline() == Long.MAX_VALUE && !needed() && !copyCheck.isCopy();
   }
 
   /** True if this server's identity is durable. Before that, others must not learn of it: a crash would change it. */

@@ -4,6 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
@@ -113,9 +115,9 @@ public final class MemberManager {
   }
 
   /** Until its restart, this server neither leads nor campaigns, and has this reason as its note. */
-  public void retire(String why) {
+  public void retire(ConditionKind kind, String why) {
     restingIn = null;
-    replica.retire(why);
+    replica.retire(kind, why);
   }
 
   /** From now on, this server asks to be removed. */
@@ -140,9 +142,11 @@ public final class MemberManager {
     return copyCheck.isCopy();
   }
 
-  /** What this server waits for, in one sentence for the operator; empty if it waits for nothing. */
-  public String note() {
-    return resting() ? "" : joinClient.note();
+  /** Sets the conditions that say what this server waits for. */
+  public void describe(Conditions conditions) {
+    if (!resting() || !conditions.all().isEmpty()) {
+      joinClient.describe(conditions);
+    }
   }
 
   /** A server introduces itself. */

@@ -2,6 +2,8 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.EntryType;
@@ -259,9 +261,14 @@ public final class AppliedState {
     return failedAt;
   }
 
-  /** Why the state is unavailable, and what the operator should do; empty if it is available. */
-  String trouble() {
-    return trouble.isEmpty() && restoresSlowly() ? "restoring the leader's snapshot" : trouble;
+  /** Sets the conditions that make the state unavailable. */
+  void describe(Conditions conditions) {
+    if (failedAt > 0) {
+      String entries = failedAt == failedUpTo ? Long.toString(failedAt) : failedAt + "-" + failedUpTo;
+      conditions.forget(ConditionKind.STATE_MACHINE_FAILED, other -> !other.equals(entries));
+      conditions.set(ConditionKind.STATE_MACHINE_FAILED, entries, trouble);
+    }
+    conditions.set(ConditionKind.RESTORING_SNAPSHOT, restoresSlowly() ? "restoring the leader's snapshot" : "");
   }
 
   /** Rejects commands and reads after a failure. Names the leader, unless that is this server. */

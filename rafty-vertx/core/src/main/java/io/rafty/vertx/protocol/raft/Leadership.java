@@ -3,6 +3,8 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryWriter;
 import io.rafty.vertx.entries.Payload;
@@ -223,12 +225,33 @@ public final class Leadership {
   }
 
   /** What this leader knows about the other members. */
-  public List<NodeVitals.Follower> describe() {
+  public List<NodeVitals.Follower> vitals() {
     List<NodeVitals.Follower> all = new ArrayList<>();
     for (Progress follower : followers.all()) {
       all.add(follower.describe(health.mayBeAlive(follower.id())));
     }
     return Collections.unmodifiableList(all);
+  }
+
+  /** Sets the conditions of the followers. One that is new to this leader has none yet. */
+  public void describe(Conditions conditions) {
+    for (Progress follower : followers.all()) {
+      String id = follower.id();
+      conditions.set(ConditionKind.FOLLOWER_SET_BACK, id, !follower.hasLostEntries() ? "" : "server '" + id + "' has lost"
+        + " entries that it had stored, and gets them again: its data folder is an old copy, or its disk does not keep"
+        + " what is synced. Find out which: on two servers, this can lose commands");
+      if (!health.mayBeAlive(id)) {
+        conditions.forget(ConditionKind.FOLLOWER_BEHIND, id::equals);
+        conditions.set(ConditionKind.FOLLOWER_LOST, id, "the leader does not hear from it");
+      } else if (health.storesSlowly(id)) {
+        conditions.forget(ConditionKind.FOLLOWER_LOST, id::equals);
+        conditions.set(ConditionKind.FOLLOWER_BEHIND, id, "it answers, but does not keep up with the log",
+          replica.log().lastIndex() - follower.matchIndex());
+      } else if (health.isHealthy(id)) {
+        conditions.clear(ConditionKind.FOLLOWER_LOST, id);
+        conditions.clear(ConditionKind.FOLLOWER_BEHIND, id);
+      }
+    }
   }
 
   /** The followers that lack entries which they had acknowledged to this leader. */

@@ -7,6 +7,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.HardState;
@@ -40,6 +42,7 @@ public final class Replica {
   private boolean storingChunk;
   private boolean identityChecked;
   private String retirement = "";
+  private ConditionKind retiredAs = ConditionKind.GAVE_WAY;
   private String leaderId = Member.NO_ID;
 
   public Replica(RaftOptions options, RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied,
@@ -233,7 +236,8 @@ public final class Replica {
   }
 
   /** Until its restart, this server neither leads nor campaigns, for this reason. */
-  public void retire(String why) {
+  public void retire(ConditionKind kind, String why) {
+    retiredAs = kind;
     retirement = why;
   }
 
@@ -385,12 +389,18 @@ public final class Replica {
     return taken;
   }
 
-  /** Describes the state of this server. */
-  public NodeState describe(boolean leads, boolean campaigns, String joining) {
+  /** Sets the conditions of the disk, the state machine and the log. */
+  public void describe(Conditions conditions) {
+    conditions.set(ConditionKind.DISK_STALLED, diskStalled() ? "the disk does not answer" : "");
+    applied.describe(conditions);
+    conditions.set(ConditionKind.LACKS_COMMITTED_ENTRIES, leaderId.isEmpty() ? hearsay.trouble() : "");
+    conditions.set(retiredAs, retirement);
+  }
+
+  /** The state of this server. */
+  public NodeState state(boolean leads, boolean campaigns, String note) {
     Role idle = belongs() && votes() ? Role.FOLLOWER : Role.LEARNER;
     Role role = leads ? Role.LEADER : campaigns ? Role.CANDIDATE : idle;
-    String note = diskStalled() ? "the disk does not answer" : !applied.trouble().isEmpty() ? applied.trouble()
-      : leaderId.isEmpty() && !hearsay.trouble().isEmpty() ? hearsay.trouble() : joining;
     return new NodeState(selfId(), role, term(), present(votedFor().name()), present(leaderId), commitIndex,
       applied.lastApplied(), log.lastIndex(), log.durableIndex(), ownMembers(), true, note);
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.spi.Peer;
@@ -20,7 +21,9 @@ class DiscoveryTest implements PeersProvider {
   private final PassingTime time = new PassingTime();
   private final List<Promise<List<String>>> questions = new ArrayList<>();
   private final List<String> found = new ArrayList<>();
-  private final Discovery discovery = new Discovery(NodeBench.context(time, new RaftOptions()), this, found::addAll);
+  private final Conditions conditions = new Conditions((kind, subject, detail, figure) -> { });
+  private final Discovery discovery =
+    new Discovery(NodeBench.context(time, new RaftOptions()), this, conditions, found::addAll);
 
   @Override
   public Future<List<String>> addresses() {

@@ -54,7 +54,7 @@ class CopyCheckTest {
       server.passToDeadline().answersAt("at-a", CoreBench.ME);
     }
     assertEquals(List.of(), server.sync().votesAsked());
-    assertTrue(server.core().state().note().contains("this server is a copy"), server.core().state().note());
+    assertTrue(server.note().contains("this server is a copy"), server.note());
     assertEquals(Role.LEARNER, server.core().state().role());
   }
 
@@ -105,7 +105,7 @@ class CopyCheckTest {
     again.pass(100 * TIMEOUT).pass(TIMEOUT);
     assertEquals(List.of(), again.votesAsked());
     assertEquals(Reason.WRONG_SERVER, again.refusal(again.vote(2, "b", 1, 1)).reason());
-    assertTrue(again.core().state().note().startsWith("this server is a copy"));
+    assertTrue(again.note().startsWith("this server is a copy"));
   }
 
   /** The others may have votes and entries from the original that this process does not know. */
@@ -128,7 +128,7 @@ class CopyCheckTest {
     old.core().answered(old.now(), introduction, new JoinResponse(CoreBench.server("b"), Standing.ID_IN_USE,
       cluster.with(cluster.member("a").orElseThrow().at("elsewhere")), 1, "at-b", List.of()));
     old.passToDeadline().answersAt("elsewhere", CoreBench.ME);
-    assertTrue(old.core().state().note().contains("this server is a copy"), old.core().state().note());
+    assertTrue(old.note().contains("this server is a copy"), old.note());
   }
 
   /** Its vote may be the one that is missing to elect a leader. */
@@ -189,7 +189,7 @@ class CopyCheckTest {
 
   private String noteAfter(String id, Standing standing) {
     hears(server, "at-" + id, id, standing, server.core().state().configuration());
-    return server.core().state().note();
+    return server.note();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.CoreBench;
@@ -36,7 +37,7 @@ class JoinClientTest {
 
   private String noteAfter(String id, Standing standing) {
     client.answered("at-" + id, new JoinResponse(CoreBench.server(id), standing, CLUSTER, 1, "at-a", List.of()));
-    return client.note();
+    return noteOf(client);
   }
 
   private void refusalStays(Standing standing, String why) {
@@ -69,7 +70,7 @@ class JoinClientTest {
     for (String id : List.of("a", "b")) {
       other.answered("at-" + id, new JoinResponse(CoreBench.server(id), Standing.NOT_LEADER, CLUSTER, 1, "",
         List.of()));
-      notes.add(other.note());
+      notes.add(noteOf(other));
     }
     assertEquals(Set.of("discovered a cluster that has no leader now"), notes);
   }
@@ -92,7 +93,7 @@ class JoinClientTest {
     client.tick(false);
     assertEquals(RaftOptions.DEFAULT_HEARTBEAT_INTERVAL, client.deadline());
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
-    assertEquals("waiting for discovery to name other servers", client.note());
+    assertEquals("waiting for discovery to name other servers", noteOf(client));
   }
 
   @Test
@@ -102,7 +103,7 @@ class JoinClientTest {
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
     client.seeds(List.of("at-b"));
     client.tick(false);
-    assertEquals("waiting for an answer from at-b", client.note());
+    assertEquals("waiting for an answer from at-b", noteOf(client));
   }
 
   private void isFresh(String id) {
@@ -117,7 +118,7 @@ class JoinClientTest {
     isFresh("a");
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
     isFresh("b");
-    assertEquals("waiting for another answer from host-a", client.note());
+    assertEquals("waiting for another answer from host-a", noteOf(client));
     assertTrue(replica.fresh());
     isFresh("a");
     assertFalse(replica.fresh());
@@ -127,7 +128,7 @@ class JoinClientTest {
     replica.options().setAddress(own);
     client.answered("at-a", new JoinResponse(CoreBench.server("a"), Standing.UNREACHABLE, CLUSTER, 1, leaders,
       List.of()));
-    return client.note();
+    return noteOf(client);
   }
 
   @Test
@@ -140,5 +141,11 @@ class JoinClientTest {
   private JoinClient newClient() {
     Leaving leaving = new Leaving(replica, true);
     return new JoinClient(replica, new Founding(replica), new CopyCheck(replica, leaving, 1), leaving);
+  }
+
+  private static String noteOf(JoinClient client) {
+    Conditions conditions = new Conditions((kind, subject, detail, figure) -> { });
+    client.describe(conditions);
+    return conditions.note(false);
   }
 }

@@ -233,7 +233,7 @@ class SkippingTest {
   @Test
   void aFailedServerSaysWhatToDoAndSendsClientsOnlyToAnotherLeader() {
     AppliedState state = leadsAndFails().core().appliedState();
-    assertTrue(server.core().state().note().contains("has failed at entry 3 (why)"));
+    assertTrue(server.note().contains("has failed at entry 3 (why)"));
     assertEquals(Member.NO_ID, state.refusal().leaderId());
     server.append(3, "b", 5, 2, 5);
     assertEquals("b", state.refusal().leaderId());

@@ -227,9 +227,9 @@ class LeaderPreferenceTest {
     leader = CoreBench.of(List.of("a", "b", "c"), 2, 1, 1);
     leader.core().snapshots().installed(7, new SnapshotMeta(2, 2, leader.core().state().configuration(), 1));
     leader.sync();
-    assertEquals("", leader.core().state().note(), "most snapshots are restored at once");
+    assertEquals("", leader.note(), "most snapshots are restored at once");
     leader.elected();
-    assertEquals("restoring the leader's snapshot", leader.core().state().note());
+    assertEquals("restoring the leader's snapshot", leader.note());
     assertEquals("b after 100", successor(TIMEOUT, "b"));
   }
 }

@@ -1,0 +1,114 @@
+package io.rafty.vertx.conditions;
+
+import io.rafty.vertx.NodeCondition;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The one way in which a node tells people something that lasts. A part of the node sets what it knows, as often as it
+ * likes, and keeps no flag of its own: only a change is told. Used on the node's thread, except for {@link #all()}.
+ */
+public final class Conditions {
+
+  /** A note names so many failing connections at most. */
+  private static final int MOST_CAUSES = 3;
+
+  /** Hears of each change. */
+  public interface Listener {
+
+    /** A condition has begun, has another detail, or has ended: then {@code detail} is empty. */
+    void changed(ConditionKind kind, String subject, String detail, long figure);
+  }
+
+  /** The details by subject. A kind that does not hold has no map. */
+  private final Map<ConditionKind, Map<String, String>> details = new EnumMap<>(ConditionKind.class);
+  private final Listener listener;
+  private volatile List<NodeCondition> all = List.of();
+
+  public Conditions(Listener listener) {
+    this.listener = listener;
+  }
+
+  /** Sets a condition of the node as a whole, or clears it if {@code detail} is empty. */
+  public void set(ConditionKind kind, String detail) {
+    set(kind, "", detail, 0);
+  }
+
+  /** Sets a condition about a member or an address, or clears it if {@code detail} is empty. */
+  public void set(ConditionKind kind, String subject, String detail) {
+    set(kind, subject, detail, 0);
+  }
+
+  /** The same for a kind whose event has a number. Another number alone is no change. */
+  public void set(ConditionKind kind, String subject, String detail, long figure) {
+    if (!detail(kind, subject).equals(detail)) {
+      store(kind, subject, detail);
+      listener.changed(kind, subject, detail, figure);
+    }
+  }
+
+  public void clear(ConditionKind kind, String subject) {
+    set(kind, subject, "", 0);
+  }
+
+  /** Drops conditions that this node can no longer judge. No end is told, since they may still hold. */
+  public void forget(ConditionKind kind, Predicate<String> subjects) {
+    if (details.containsKey(kind)) {
+      subjects(kind).stream().filter(subjects).forEach(subject -> store(kind, subject, ""));
+    }
+  }
+
+  private void store(ConditionKind kind, String subject, String detail) {
+    Map<String, String> bySubject = details.computeIfAbsent(kind, first -> new TreeMap<>());
+    bySubject.put(subject, detail);
+    bySubject.remove(subject, "");
+    details.values().removeIf(Map::isEmpty);
+    List<NodeCondition> now = new ArrayList<>();
+    details.forEach((each, texts) ->
+      texts.forEach((about, text) -> now.add(new NodeCondition(each.stableName(), about, text))));
+    all = List.copyOf(now);
+  }
+
+  /** True if a condition of this kind holds, whatever its subject. */
+  public boolean has(ConditionKind kind) {
+    return details.containsKey(kind);
+  }
+
+  /** Empty if the condition does not hold. */
+  public String detail(ConditionKind kind, String subject) {
+    return details.getOrDefault(kind, Map.of()).getOrDefault(subject, "");
+  }
+
+  public List<String> subjects(ConditionKind kind) {
+    return List.copyOf(details.getOrDefault(kind, Map.of()).keySet());
+  }
+
+  /** All that hold, the most urgent first. The list is another object after each change. From any thread. */
+  public List<NodeCondition> all() {
+    return all;
+  }
+
+  /** What an operator should know first, in one sentence; empty if there is nothing. */
+  public String note(boolean knowsLeader) {
+    if (details.isEmpty()) {
+      return "";
+    }
+    List<String> parts = new ArrayList<>();
+    details.forEach((kind, bySubject) -> {
+      boolean shown = switch (kind.note) {
+        case NONE -> false;
+        case HEADLINE -> parts.isEmpty();
+        case ALWAYS -> true;
+        case CAUSE -> !parts.isEmpty() && !knowsLeader;
+      };
+      bySubject.entrySet().stream().limit(shown ? MOST_CAUSES : 0).forEach(each -> parts.add(
+        kind.note == ConditionKind.Note.CAUSE && !each.getKey().isEmpty() ? each.getKey() + ": " + each.getValue()
+          : each.getValue()));
+    });
+    return String.join("; ", parts);
+  }
+}
