@@ -272,7 +272,7 @@ public final class RaftCore {
       lost(now, sent);
       return;
     }
-    members.answered(sent.address(), response, leadership);
+    members.settled(sent, Optional.of(response), leadership);
     if (members.isCopy() && (leadership.isPresent() || election.isPresent())) {
       follow(Member.NO_ID);
     }
@@ -286,7 +286,7 @@ public final class RaftCore {
       members.settled(append.message());
       leadership.ifPresent(leader -> leader.lost(append));
     } else if (sent instanceof Ready.SendJoin join) {
-      members.lost(join.address());
+      members.settled(join, Optional.empty(), leadership);
     }
   }
 

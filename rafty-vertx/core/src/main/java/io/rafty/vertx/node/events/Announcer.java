@@ -98,13 +98,10 @@ public final class Announcer {
   }
 
   private void conditionChanged(ConditionKind kind, String subject, String detail, long figure) {
-    if (over) {
-      return;
-    }
-    if (kind.log() == ConditionKind.Log.ADVICE && !detail.isEmpty()) {
+    if (kind.log() == ConditionKind.Log.ADVICE && !detail.isEmpty() && !over) {
       lines.advise(detail);
     }
-    kind.event(latest.id(), subject, detail, figure).ifPresent(event -> {
+    kind.event(latest.id(), subject, detail, figure).filter(event -> !over).ifPresent(event -> {
       lines.condition(event, kind.log(), !detail.isEmpty());
       watchers.forEach(watcher -> watcher.handle(event));
     });

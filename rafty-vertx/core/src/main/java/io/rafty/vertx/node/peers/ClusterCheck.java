@@ -6,10 +6,10 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.members.Probes;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.HardState;
 import io.vertx.core.Future;
@@ -29,9 +29,6 @@ import java.util.stream.Collectors;
  * configured addresses. The node takes no part in a cluster before this is known.
  */
 public final class ClusterCheck {
-
-  /** Servers answer a stranger with their cluster. A member's request would also change its entry in the log. */
-  static final String NO_SUCH_CLUSTER = "?";
 
   private final Promise<Void> verdict = Promise.promise();
   private final Map<String, String> foreign = new TreeMap<>();
@@ -78,13 +75,8 @@ public final class ClusterCheck {
     return check.verdict.future().onComplete(done -> timer.cancel());
   }
 
-  /** Asks a server for its cluster. */
-  static JoinRequest question(RaftOptions options) {
-    return new JoinRequest(NO_SUCH_CLUSTER, new ServerId(options.getNodeId(), 0), options.getAddress(), List.of());
-  }
-
   private Future<JoinResponse> ask(String address) {
-    return peerCache.at(address, context.now()).join(question(context.options()));
+    return peerCache.at(address, context.now()).join(Probes.asStranger(context.options()));
   }
 
   private void heard(String address, JoinResponse answer) {

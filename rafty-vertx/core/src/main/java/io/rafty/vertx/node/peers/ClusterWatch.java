@@ -12,14 +12,15 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.members.LoneStart;
 import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.members.Probes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -29,8 +30,6 @@ import java.util.stream.Stream;
  */
 final class ClusterWatch {
 
-  /** A leader calls its members once a heartbeat, and may need a few to connect. */
-  private static final int HEARTBEATS = 5;
   private static final int MOST_RIVALS = 16;
 
   private record Rival(String clusterId, boolean led) {
@@ -39,37 +38,28 @@ final class ClusterWatch {
   private final NodeContext context;
   private final RaftOptions options;
   private final RaftCore core;
-  private final BiConsumer<String, JoinRequest> send;
   private final Conditions conditions;
   private final boolean on;
   private final Map<String, Rival> rivals = new TreeMap<>();
   /** Peers that are members under another address. */
   private final Map<String, ServerId> aliases = new TreeMap<>();
   private List<String> peers = List.of();
-  private long askedBackAt = Long.MIN_VALUE / 2;
   private boolean gaveWay;
 
-  /**
-   * Creates the watch of one node.
-   *
-   * @param on   false if the node's owner decides what happens when two clusters meet
-   * @param send asks the server at an address, and leads to {@link #answered} or {@link #silent}
-   */
-  ClusterWatch(NodeContext context, RaftCore core, Conditions conditions, boolean on,
-               BiConsumer<String, JoinRequest> send) {
+  /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
+  ClusterWatch(NodeContext context, RaftCore core, Conditions conditions, boolean on) {
     this.context = context;
     this.options = context.options();
     this.core = core;
     this.conditions = conditions;
     this.on = on;
-    this.send = send;
   }
 
   /** A restored server listens before it leads, so that it acknowledges nothing beside a majority that it can hear. */
   void begin() {
     if (restored().isPresent()) {
       core.campaignNotBefore(context.now()
-        + (HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval());
+        + (LoneStart.HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval());
     }
   }
 
@@ -117,7 +107,7 @@ final class ClusterWatch {
   }
 
   private void ask(String address) {
-    send.accept(address, ClusterCheck.question(options));
+    core.members().askForCluster(address, false);
   }
 
   /** A leader of that other cluster has sent entries, or a heartbeat. */
@@ -137,12 +127,11 @@ final class ClusterWatch {
       throw new RejectedException(RejectedException.Reason.STOPPED, core.retirement());
     }
     // a question is returned only to a server that would not be asked anyway, or two would ask each other for ever
-    boolean news = request.clusterId().equals(ClusterCheck.NO_SUCH_CLUSTER)
+    boolean news = Probes.isOfStranger(request)
       ? restored().isPresent() && peers.stream().noneMatch(peer -> MemberManager.samePlace(peer, request.address()))
       : on && Descent.isRestored(core.clusterId());
-    if (news && context.now() - askedBackAt >= options.getHeartbeatInterval()) {
-      askedBackAt = context.now();
-      ask(request.address());
+    if (news) {
+      core.members().askForCluster(request.address(), true);
     }
   }
 

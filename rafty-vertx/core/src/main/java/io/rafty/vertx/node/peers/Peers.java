@@ -12,21 +12,19 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.members.Probes;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -50,19 +48,17 @@ public final class Peers implements Feature {
   private final String application;
   private final Calls messages;
   private final Calls commands;
-  private final LoneStart lone;
+  private final Optional<BooleanSupplier> idleLeaders;
   private final ClusterWatch watch;
   private final Discovery discovery;
   private final BooleanSupplier often;
-  private final Set<String> invited = new HashSet<>();
-  private long invitedSince;
   private int forwarded;
   private long forwardedInTerm;
 
   /**
    * Creates the peers of one node.
    *
-   * @param idleLeaders see {@link LoneStart}
+   * @param idleLeaders whether an idle leader may have yet to call; empty if no cluster can know this server
    * @param discovered  called when the protocol has got addresses, on which it should act at once
    */
   public Peers(NodeContext context, RaftCore core, PeerCache peerCache, Instrumentation instrumentation,
@@ -77,12 +73,11 @@ public final class Peers implements Feature {
     this.application = context.machine().application();
     this.messages = new Calls(options.getMaxElectionTimeout());
     this.commands = new Calls(options.getRequestTimeout());
-    this.invitedSince = env.now();
-    this.lone = new LoneStart(context, core, peerCache, idleLeaders);
-    this.watch = new ClusterWatch(context, core, conditions, idleLeaders.isPresent(), this::ask);
+    this.idleLeaders = idleLeaders;
+    this.watch = new ClusterWatch(context, core, conditions, idleLeaders.isPresent());
     this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
     this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {
-      lone.discovered(addresses);
+      core.seeds(env.now(), addresses);
       watch.discovered(addresses);
       peerCache.closeUnusedSince(env.now() - UNUSED_TIMEOUTS * options.getMaxElectionTimeout());
       discovered.run();
@@ -92,14 +87,18 @@ public final class Peers implements Feature {
   /** The server can be reached from now on. */
   public void begin() {
     core.members().greet();
-    lone.begin();
+    listen();
     watch.begin();
+  }
+
+  private void listen() {
+    idleLeaders.ifPresent(idle -> core.members().listen(core.clusterId().isEmpty() && idle.getAsBoolean()));
   }
 
   /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
   public void called(String clusterId, ServerId to) {
     if (!clusterId.equals(core.clusterId())) {
-      lone.called(clusterId, to);
+      core.members().called(clusterId, to);
     }
   }
 
@@ -120,7 +119,6 @@ public final class Peers implements Feature {
   public void introduced(JoinRequest request) {
     peerCache.heardFrom(request.address());
     watch.introduced(request);
-    lone.introduced(request);
   }
 
   @Override
@@ -144,25 +142,18 @@ public final class Peers implements Feature {
   }
 
   private void introduce(Ready.SendJoin join) {
-    call(() -> peerCache.at(join.address(), env.now()).join(join.message().withApplication(application)), response -> {
+    JoinRequest request =
+      Probes.isOfStranger(join.message()) ? join.message() : join.message().withApplication(application);
+    call(() -> peerCache.at(join.address(), env.now()).join(request), response -> {
       core.answered(env.now(), join, response);
-      heard(join.address(), response);
+      watch.answered(join.address(), response);
+      if (watch.isAlert()) {
+        discovery.hurry(env.now());
+      }
     }, () -> {
       core.lost(env.now(), join);
       watch.silent(join.address());
     });
-  }
-
-  private void ask(String address, JoinRequest question) {
-    call(() -> peerCache.at(address, env.now()).join(question), response -> heard(address, response),
-      () -> watch.silent(address));
-  }
-
-  private void heard(String address, JoinResponse response) {
-    watch.answered(address, response);
-    if (watch.isAlert()) {
-      discovery.hurry(env.now());
-    }
   }
 
   /** A late answer counts like any other. */
@@ -187,7 +178,8 @@ public final class Peers implements Feature {
   private void failed(Ready.SendAppend append, Throwable failure, boolean inTime) {
     Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
     if (reason == Reason.FOREIGN_CLUSTER) {
-      invite(append.address());
+      core.members().invite(append.address());
+      context.wake();
     } else if (reason == Reason.OVERLOADED) {
       core.overloaded(append);
     }
@@ -199,21 +191,6 @@ public final class Peers implements Feature {
   private void lost(Ready.SendAppend append) {
     core.lost(env.now(), append);
     context.wake();
-  }
-
-  /**
-   * Tells a member that has lost its disk where the leader is. Entries do not say that, and the member may have no
-   * peers: see {@link LoneStart}.
-   */
-  private void invite(String address) {
-    if (env.now() - invitedSince >= options.getMinElectionTimeout()) {
-      invitedSince = env.now();
-      invited.clear();
-    }
-    if (invited.add(address)) {
-      core.members().introduceTo(address);
-      context.wake();
-    }
   }
 
   /** Sends a chunk of a snapshot. */
@@ -312,6 +289,9 @@ public final class Peers implements Feature {
 
   @Override
   public void tick(long now) {
+    if (core.clusterId().isEmpty()) {
+      listen();
+    }
     discovery.tick(now, often);
     messages.expire(now);
     commands.expire(now);

@@ -4,12 +4,11 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.protocol.raft.Progress;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.members.Probes.Probe;
+import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.Replica;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Verifies the addresses that servers claim. This server sends a question to a claimed address; the cluster uses the
@@ -18,29 +17,14 @@ import java.util.Map;
  */
 final class AddressCheck {
 
-  /** The most addresses verified at once: a flood of addresses must not cause a flood of connections. */
-  private static final int MOST_AT_ONCE = 64;
-
-  private static final class Visit {
-
-    private final String address;
-    private final long begun;
-    private long asked = Progress.NEVER;
-    private long met = Progress.NEVER;
-
-    private Visit(String address, long begun) {
-      this.address = address;
-      this.begun = begun;
-    }
-  }
-
   private final Replica replica;
+  private final Probes probes;
   private final CopyCheck copyCheck;
-  private final Map<ServerId, Visit> visits = new HashMap<>();
   private boolean seenHere;
 
-  AddressCheck(Replica replica, CopyCheck copyCheck) {
+  AddressCheck(Replica replica, Probes probes, CopyCheck copyCheck) {
     this.replica = replica;
+    this.probes = probes;
     this.copyCheck = copyCheck;
   }
 
@@ -49,40 +33,32 @@ final class AddressCheck {
     if (address.equals(replica.options().getAddress())) {
       return false;
     }
-    if (isMemberAt(server, address)) {
+    if (met(server, address)
+      || replica.member(server).map(replica.membership()::addressOf).filter(address::equals).isPresent()) {
       return true;
     }
-    visits.entrySet().removeIf(each -> !replica.recent(each.getValue().asked)
-      || isMemberAt(each.getKey(), each.getValue().address));
-    Visit visit = visits.get(server);
-    if (visit == null && visits.size() >= MOST_AT_ONCE) {
-      return false;
-    }
-    if (visit == null || !visit.address.equals(address)) {
-      visit = new Visit(address, replica.now());
-      visits.put(server, visit);
-    }
-    if (!replica.recent(visit.met) && visit.asked < replica.now()) {
-      visit.asked = replica.now();
-      replica.send(new Ready.SendJoin(address, copyCheck.introduction(List.of())));
-    }
-    return replica.recent(visit.met);
-  }
-
-  private boolean isMemberAt(ServerId server, String address) {
-    return replica.member(server).map(replica.membership()::addressOf).filter(address::equals).isPresent();
+    probes.ask(address, Question.CLAIMED_ADDRESS, server, copyCheck.introduction(List.of()));
+    return false;
   }
 
   /** True if the server has recently answered from that address. Asks nothing. */
   boolean met(ServerId server, String address) {
-    Visit visit = visits.get(server);
-    return visit != null && visit.address.equals(address) && replica.recent(visit.met);
+    return probe(server, address).filter(probe -> replica.recent(probe.answeredAt())).flatMap(Probe::answer)
+      .filter(answer -> answer.server().equals(server) && mayBeMember(answer)).isPresent();
   }
 
   /** True if a server has not been found for so long that its address must be wrong. */
-  boolean inVain(ServerId server) {
-    Visit visit = visits.get(server);
-    return visit != null && !replica.recent(visit.begun);
+  boolean isWrong(ServerId server, String address) {
+    return probe(server, address).filter(probe -> !replica.recent(probe.since)).isPresent();
+  }
+
+  private Optional<Probe> probe(ServerId server, String address) {
+    return probes.find(address, Question.CLAIMED_ADDRESS, server);
+  }
+
+  private boolean mayBeMember(JoinResponse answer) {
+    String clusterId = answer.configuration().clusterId();
+    return !replica.fresh() && (clusterId.equals(Configuration.NO_CLUSTER) || clusterId.equals(replica.clusterId()));
   }
 
   /**
@@ -91,17 +67,11 @@ final class AddressCheck {
    * @param copy true if the server must not be reached at that address all the same
    */
   void answered(String address, JoinResponse response, boolean copy) {
-    String clusterId = response.configuration().clusterId();
-    if (replica.fresh() || !clusterId.equals(Configuration.NO_CLUSTER) && !clusterId.equals(replica.clusterId())) {
+    if (!mayBeMember(response)) {
       return;
     }
-    Visit visit = visits.get(response.server());
-    boolean claimed = visit != null && visit.address.equals(address);
-    if (!copy && (claimed || !isOfAnother(response.server(), address))) {
+    if (!copy && (probe(response.server(), address).isPresent() || !isOfAnother(response.server(), address))) {
       replica.membership().met(response.server(), address);
-    }
-    if (claimed) {
-      visit.met = replica.now();
     }
     seenHere |= replica.leaderId().equals(replica.selfId()) && response.term() == replica.term()
       && response.leaderAddress().equals(replica.options().getAddress());

@@ -31,11 +31,11 @@ final class Admission {
   private final AddressCheck addressCheck;
   private final Map<String, Applicant> applicants = new TreeMap<>();
 
-  Admission(Replica replica, ChangeRules rules, CopyCheck copyCheck) {
+  Admission(Replica replica, ChangeRules rules, Probes probes, CopyCheck copyCheck) {
     this.replica = replica;
     this.rules = rules;
     this.copyCheck = copyCheck;
-    this.addressCheck = new AddressCheck(replica, copyCheck);
+    this.addressCheck = new AddressCheck(replica, probes, copyCheck);
   }
 
   /** True if new servers wait to be added. */
@@ -196,7 +196,7 @@ final class Admission {
       return Standing.UNREACHABLE;
     }
     if (!addressCheck.found(request.server(), next.address())) {
-      return addressCheck.inVain(request.server()) ? Standing.UNREACHABLE : Standing.PENDING;
+      return addressCheck.isWrong(request.server(), next.address()) ? Standing.UNREACHABLE : Standing.PENDING;
     }
     if (staysElsewhere(request.server(), next.address(), Optional.of(leadership))) {
       return Standing.ID_IN_USE;

@@ -4,7 +4,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
-import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.HashSet;
 import java.util.List;
@@ -20,27 +20,22 @@ import java.util.stream.Stream;
  */
 final class CopyCheck {
 
-  /** Unanswered questions become less frequent, down to one in so many election timeouts. */
-  private static final int LONGEST_PAUSE = 8;
-
   /** The highest incarnation marks a server that has found itself to be a copy, also after a restart. */
   private static final long COPY = (1L << 53) - 1;
 
   private final Replica replica;
+  private final Probes probes;
   private final Leaving leaving;
   private final long process;
   private final Set<String> here = new HashSet<>();
   private String claimed = "";
-  private long nextQuestion;
-  private long pause;
 
   /** Creates the check; {@code process} is a random number that a copy does not have. */
-  CopyCheck(Replica replica, Leaving leaving, long process) {
+  CopyCheck(Replica replica, Probes probes, Leaving leaving, long process) {
     this.replica = replica;
+    this.probes = probes;
     this.leaving = leaving;
     this.process = process;
-    this.nextQuestion = replica.now();
-    this.pause = replica.options().getHeartbeatInterval();
     if (replica.fresh()) {
       // this incarnation began in this process
       here.add(replica.options().getAddress());
@@ -70,16 +65,17 @@ final class CopyCheck {
 
   /** When the next question is due. */
   long deadline() {
-    return isCopy() || claimed.isEmpty() && isHere(replica.loggedAddress()) ? Long.MAX_VALUE : nextQuestion;
+    return isCopy() ? Long.MAX_VALUE : Math.min(nextQuestion(replica.loggedAddress()), nextQuestion(claimed));
+  }
+
+  private long nextQuestion(String address) {
+    return isHere(address) ? Long.MAX_VALUE : probes.nextAllowed(address, Question.OWN_IDENTITY);
   }
 
   /** Asks at the addresses in question. They need not answer: the server may have moved here from one of them. */
   void ask() {
-    JoinRequest question = introduction(List.of());
-    Stream.of(replica.loggedAddress(), claimed).distinct().filter(address -> !isHere(address))
-      .forEach(address -> replica.send(new Ready.SendJoin(address, question)));
-    nextQuestion = replica.now() + pause;
-    pause = Math.min(2 * pause, LONGEST_PAUSE * replica.options().getMaxElectionTimeout());
+    Stream.of(replica.loggedAddress(), claimed).filter(address -> !isHere(address))
+      .forEach(address -> probes.ask(address, Question.OWN_IDENTITY, introduction(List.of())));
   }
 
   private boolean isHere(String address) {

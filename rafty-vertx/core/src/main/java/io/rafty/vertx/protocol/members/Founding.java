@@ -4,7 +4,6 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -34,7 +33,6 @@ final class Founding {
   static final long FIRST_TERM = 1;
 
   private final Replica replica;
-  private String hold = "";
 
   Founding(Replica replica) {
     this.replica = replica;
@@ -54,38 +52,13 @@ final class Founding {
     return new RecoveredLog(fresh, 0, recovered.termRuns(), recovered.configurations());
   }
 
-  /** Founds a cluster with one server, unless it must wait. Returns why it must; empty if it has founded one. */
-  String alone() {
-    if (hold.isEmpty()) {
+  /** Founds a cluster of this server alone. Returns why it must wait; empty if it has founded one. */
+  String withoutPeers(LoneStart lone) {
+    String objection = lone.objection();
+    if (objection.isEmpty()) {
       begin(new Configuration(replica.randomId(), List.of(self())));
     }
-    return hold;
-  }
-
-  /** This server must not found a cluster alone, for this reason; with an empty one, it may. */
-  void hold(String why) {
-    hold = why;
-  }
-
-  /** True if this server has founded its cluster, and has never had another member in it. */
-  boolean stayedAlone() {
-    Configuration own = replica.configuration();
-    // an operator who recovers or restores a cluster has chosen it over the old one
-    return own.everybody().size() == 1 && own.removed().isEmpty() && replica.member(replica.self()).isPresent()
-      && !replica.clusterId().contains(HardState.successorSuffix(""));
-  }
-
-  /** Another cluster has this server's id as a member, and expects it at this address. This holds until a restart. */
-  void claimedBy(String clusterId) {
-    if (replica.fresh()) {
-      hold = "cluster " + clusterId + " calls this server as its member, and has not said where it is: if this lasts,"
-        + " restart this server with the other servers in its peers";
-    } else {
-      replica.retire(ConditionKind.FOUNDED_SECOND_CLUSTER,
-        "this server has founded a second cluster, and has stopped serving: it is a member of cluster "
-        + clusterId + ", which lacks what this server has acknowledged. To join that cluster without those commands,"
-        + " move this data folder aside and restart. To keep this cluster instead, stop the other one, and restart");
-    }
+    return objection;
   }
 
   /**

@@ -97,7 +97,7 @@ public final class Greetings {
 
   void answered(String address, JoinResponse response) {
     if (stage != Stage.NOT_BEGUN) {
-      joinClient.followUp(address, response);
+      joinClient.hurryAdmission(address, response);
     }
     if (response.leaderAddress().isEmpty() && response.configuration().clusterId().equals(replica.clusterId())) {
       meet(response.server());

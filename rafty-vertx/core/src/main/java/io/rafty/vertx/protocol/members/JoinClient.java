@@ -1,19 +1,23 @@
 package io.rafty.vertx.protocol.members;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.protocol.members.Probes.Probe;
+import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.Progress;
-import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -29,12 +33,15 @@ final class JoinClient {
   /** A member asks the voters, and so many of the other servers in turn: in a large cluster, all may ask at once. */
   private static final int OTHERS_ASKED = 4;
 
+  private static final Set<Standing> UNDER_WAY =
+    Set.of(Standing.NOT_LEADER, Standing.PENDING, Standing.ACCEPTED, Standing.ADDRESS_IN_USE);
+
   private final Replica replica;
+  private final Probes probes;
   private final Founding founding;
+  private final LoneStart lone;
   private final CopyCheck copyCheck;
   private final Leaving leaving;
-  private final Map<String, JoinResponse> answers = new TreeMap<>();
-  private final Map<String, Long> answeredAt = new TreeMap<>();
   private final TreeSet<String> seeds = new TreeSet<>();
   private List<String> peers;
   private boolean seedsKnown;
@@ -45,18 +52,18 @@ final class JoinClient {
   private long notedAt;
   private long advisedAt = Progress.NEVER;
   private final TreeSet<String> asked = new TreeSet<>();
-  private final TreeSet<String> askedBack = new TreeSet<>();
   /** The voters that a leader has named. They are needed if that leader goes before this server has the log. */
   private List<String> namedVoters = List.of();
   private int othersTurn;
   private long termAskedToLeave;
-  private String followUpAddress = "";
-  private long followUpAt = Long.MAX_VALUE;
-  private long followUpPause;
+  /** The server at which the admission is under way, until it is asked again; otherwise empty. */
+  private String admitting = "";
 
-  JoinClient(Replica replica, Founding founding, CopyCheck copyCheck, Leaving leaving) {
+  JoinClient(Replica replica, Probes probes, LoneStart lone, CopyCheck copyCheck, Leaving leaving) {
     this.replica = replica;
-    this.founding = founding;
+    this.probes = probes;
+    this.founding = new Founding(replica);
+    this.lone = lone;
     this.copyCheck = copyCheck;
     this.leaving = leaving;
     this.nextRound = replica.now();
@@ -71,7 +78,7 @@ final class JoinClient {
     seedsKnown = true;
     seeds.clear();
     addresses.stream().filter(address -> !Addresses.same(address, self())).forEach(seeds::add);
-    answers.keySet().retainAll(seeds);
+    probes.forget(Question.ROUND, address -> !seeds.contains(address));
     peers = sortedPeers();
   }
 
@@ -129,28 +136,20 @@ final class JoinClient {
       replica.configuration().member(replica.leaderId()).ifPresent(leader -> {
         termAskedToLeave = replica.term();
         nextRound = replica.now() + replica.options().getHeartbeatInterval();
-        introduceTo(replica.membership().addressOf(leader));
+        probes.send(replica.membership().addressOf(leader), introduction());
       });
     }
   }
 
-  void introduceTo(String address) {
-    replica.send(new Ready.SendJoin(address, copyCheck.introduction(peers())));
+  JoinRequest introduction() {
+    return copyCheck.introduction(peers);
   }
 
-  /**
-   * Asks again soon if the admission of this server is under way, which takes a few round trips. The pauses grow, until
-   * the usual rounds are as quick.
-   */
-  void followUp(String address, JoinResponse response) {
-    boolean underWay = switch (response.standing()) {
-      case NOT_LEADER, PENDING, ACCEPTED, ADDRESS_IN_USE -> replica.log().lastIndex() == 0;
-      default -> false;
-    };
-    if (underWay && followUpAt == Long.MAX_VALUE && followUpPause < replica.options().getHeartbeatInterval()) {
-      followUpAddress = response.leaderAddress().isEmpty() ? address : response.leaderAddress();
-      followUpAt = replica.now() + followUpPause;
-      followUpPause += followUpPause / 2 + 1;
+  /** Does not wait for the next round if the admission of this server is under way. */
+  void hurryAdmission(String address, JoinResponse response) {
+    String leader = response.leaderAddress().isEmpty() ? address : response.leaderAddress();
+    if (UNDER_WAY.contains(response.standing()) && replica.log().lastIndex() == 0 && !leader.equals(self())) {
+      admitting = leader;
     }
   }
 
@@ -162,8 +161,13 @@ final class JoinClient {
   }
 
   long deadline() {
-    long next = needed() ? Math.min(nextRound, followUpAt) : Long.MAX_VALUE;
+    long next = needed() ? Math.min(nextRound, nextFollowUp()) : Long.MAX_VALUE;
     return knowsItself() ? Math.min(next, copyCheck.deadline()) : Long.MAX_VALUE;
+  }
+
+  private long nextFollowUp() {
+    return admitting.isEmpty() || replica.log().lastIndex() > 0 ? Long.MAX_VALUE
+      : probes.nextAllowed(admitting, Question.FOLLOW_UP);
   }
 
   /** True if this server has nothing to ask or to tell, until its configuration or its leader is lost. */
@@ -190,15 +194,12 @@ final class JoinClient {
     if (replica.now() >= copyCheck.deadline()) {
       copyCheck.ask();
     }
-    if (replica.now() >= followUpAt) {
-      followUpAt = Long.MAX_VALUE;
-      if (needed() && !followUpAddress.equals(self())) {
-        introduceTo(followUpAddress);
-      }
+    if (replica.now() >= nextFollowUp()) {
+      probes.ask(admitting, Question.FOLLOW_UP, introduction());
+      admitting = "";
     }
     if (needed() && replica.now() >= nextRound) {
       nextRound = replica.now() + interval();
-      askedBack.clear();
       if (!replica.mayBeACopy()) {
         introduce();
       }
@@ -216,7 +217,7 @@ final class JoinClient {
     if (!seedsKnown && replica.fresh()) {
       note("waiting for discovery to name other servers");
     } else if (replica.fresh() && seeds.isEmpty()) {
-      note(founding.alone());
+      note(founding.withoutPeers(lone));
     } else {
       ask();
     }
@@ -241,21 +242,28 @@ final class JoinClient {
     }
     asked.addAll(inTurn);
     asked.removeAll(List.of(self(), ""));
-    JoinRequest request = copyCheck.introduction(peers());
-    asked.forEach(target -> replica.send(new Ready.SendJoin(target, request)));
-  }
-
-  /**
-   * Does not wait for the next round if an introduction is news for this fresh server: its sender is up now, or has
-   * founded the cluster. Once a round for each, or two servers could keep prompting each other.
-   */
-  void askBack(JoinRequest request) {
-    for (String seed : seeds) {
-      boolean news = Addresses.same(seed, request.address()) && !(request.fresh() && answers.containsKey(seed));
-      if (news && knowsItself() && askedBack.add((request.fresh() ? "up " : "founded ") + seed)) {
-        introduceTo(seed);
+    JoinRequest request = introduction();
+    for (String target : asked) {
+      if (replica.fresh() && seeds.contains(target)) {
+        probes.ask(target, Question.ROUND, request);
+      } else {
+        probes.send(target, request);
       }
     }
+  }
+
+  /** Does not wait for the next round if an introduction is news for this fresh server. */
+  void askBack(JoinRequest request) {
+    for (String seed : seeds) {
+      if (Addresses.same(seed, request.address()) && knowsItself()
+        && !(request.fresh() && round(seed).flatMap(Probe::answer).isPresent())) {
+        probes.ask(seed, request.fresh() ? Question.STARTED : Question.FOUNDED, introduction());
+      }
+    }
+  }
+
+  private Optional<Probe> round(String seed) {
+    return probes.find(seed, Question.ROUND, ServerId.NONE);
   }
 
   /** A server has answered the introduction. */
@@ -295,16 +303,11 @@ final class JoinClient {
       namedVoters = response.configuration().members().stream().filter(member -> member.role().votes())
         .map(Member::address).toList();
     }
-    if (seeds.contains(address)) {
-      answers.put(address, response);
-      answeredAt.put(address, replica.now());
-    }
     switch (response.standing()) {
-      case FRESH, FOUNDED -> waiting(founding.together(peers(), answers, this::isRecent));
+      case FRESH, FOUNDED -> waiting(foundTogether());
       case ACCEPTED -> {
         replica.joinCluster(response.configuration().clusterId(), response.term());
-        followUpAt = Long.MAX_VALUE;
-        followUpPause = 0;
+        probes.forget(Question.FOLLOW_UP, any -> true);
       }
       case NOT_LEADER -> waiting(response.leaderAddress().isEmpty()
         ? "discovered a cluster that has no leader now"
@@ -318,9 +321,11 @@ final class JoinClient {
     }
   }
 
-  /** False for an old answer: that server may have lost its disk since, and have a new identity. */
-  private boolean isRecent(String address) {
-    return replica.recent(answeredAt.get(address));
+  /** An old answer founds no cluster: that server may have lost its disk since, and have a new identity. */
+  private String foundTogether() {
+    Map<String, JoinResponse> answers = new TreeMap<>();
+    probes.all(Question.ROUND).forEach(probe -> probe.answer().ifPresent(last -> answers.put(probe.address, last)));
+    return founding.together(peers, answers, seed -> replica.recent(round(seed).orElseThrow().answeredAt()));
   }
 
   private String unreachable() {

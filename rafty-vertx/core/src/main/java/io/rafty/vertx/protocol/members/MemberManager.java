@@ -9,8 +9,10 @@ import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
 import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.buffer.Buffer;
@@ -21,16 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who belongs to the cluster, and who votes. A server asks through {@link JoinClient}, {@link Founding} and {@link
  * Leaving}. A leader decides through {@link Admission}, {@link Departures}, {@link Promotion}, {@link Seats} and {@link
- * Reconfiguration}, all under the same {@link ChangeRules}.
+ * Reconfiguration}, all under the same {@link ChangeRules}. Both learn from {@link Probes} who is at an address.
  *
  * <p>Members seldom change. While none of these parts has work, the manager rests, and turns pass it by.
  */
 public final class MemberManager {
 
   private final Replica replica;
+  private final Probes probes;
   private final Leaving leaving;
   private final CopyCheck copyCheck;
-  private final Founding founding;
+  private final LoneStart lone;
   private final JoinClient joinClient;
   private final Greetings greetings;
   private final Seats seats;
@@ -54,13 +57,14 @@ public final class MemberManager {
   public MemberManager(Replica replica, ElectionTimer timer, long process, boolean known) {
     this.replica = replica;
     this.leaving = new Leaving(replica, known);
-    this.copyCheck = new CopyCheck(replica, leaving, process);
-    this.founding = new Founding(replica);
-    this.joinClient = new JoinClient(replica, founding, copyCheck, leaving);
+    this.probes = new Probes(replica);
+    this.copyCheck = new CopyCheck(replica, probes, leaving, process);
+    this.lone = new LoneStart(replica, probes);
+    this.joinClient = new JoinClient(replica, probes, lone, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
     this.rules = new ChangeRules(replica);
-    this.admission = new Admission(replica, rules, copyCheck);
+    this.admission = new Admission(replica, rules, probes, copyCheck);
     this.departures = new Departures(replica, rules, seats, leaving);
     this.reconfiguration = new Reconfiguration(replica, rules, seats);
     this.skipping = new Skipping(replica, rules, reconfiguration);
@@ -90,28 +94,32 @@ public final class MemberManager {
   /** Discovery has returned these addresses. */
   public void seeds(List<String> addresses) {
     restingIn = null;
-    joinClient.seeds(addresses);
+    lone.discovered(addresses);
+    joinClient.seeds(lone.seeds());
   }
 
-  /** Tells the server at that address where this one is. */
-  public void introduceTo(String address) {
-    joinClient.introduceTo(address);
+  /** Another cluster may know this server; {@code idleLeaders} is true while an idle one may have yet to call. */
+  public void listen(boolean idleLeaders) {
+    lone.listen(idleLeaders);
   }
 
-  /** True if this server knows no other one, and has no cluster or the one that it has founded. */
-  public boolean alone() {
-    return replica.fresh() ? joinClient.peers().size() == 1 : founding.stayedAlone();
+  /** A leader or candidate of another cluster has sent a message for the member {@code to}. */
+  public void called(String clusterId, ServerId to) {
+    lone.called(clusterId, to);
   }
 
-  /** This server must not found a cluster alone, for this reason; with an empty one, it may. */
-  public void holdFounding(String why) {
-    founding.hold(why);
+  /** Tells a member that has lost its disk where its leader is. Entries do not say that, and it may have no peers. */
+  public void invite(String address) {
+    probes.ask(address, Question.INVITATION, joinClient.introduction());
   }
 
-  /** Another cluster has this server's id as a member, and expects it at this address. */
-  public void claimedBy(String clusterId) {
-    restingIn = null;
-    founding.claimedBy(clusterId);
+  /** Asks the server at that address for its cluster. One that has called is not asked at each call. */
+  public void askForCluster(String address, boolean hasCalled) {
+    if (hasCalled) {
+      probes.ask(address, Question.CALLER, Probes.asStranger(replica.options()));
+    } else {
+      probes.send(address, Probes.asStranger(replica.options()));
+    }
   }
 
   /** Until its restart, this server neither leads nor campaigns, and has this reason as its note. */
@@ -153,6 +161,7 @@ public final class MemberManager {
   public void receive(long call, JoinRequest request, Optional<Leadership> leadership) {
     restingIn = null;
     leaving.introduced();
+    lone.introduced(request);
     if (leadership.isPresent() && departures.hold(call, request)) {
       news = true;
     } else {
@@ -161,21 +170,25 @@ public final class MemberManager {
     greetings.received(request, leadership);
   }
 
-  /** A server has answered an introduction, or a question whether it is at that address. */
-  public void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
+  /** A server has answered an introduction or a question, or has not. */
+  public void settled(Ready.SendJoin sent, Optional<JoinResponse> answer, Optional<Leadership> leadership) {
     restingIn = null;
+    probes.settle(sent, answer);
+    if (!Probes.isOfStranger(sent.message())) {
+      answer.ifPresentOrElse(response -> answered(sent.address(), response, leadership),
+        () -> copyCheck.settled(sent.address()));
+    } else if (lone.settled(sent.address(), answer)) {
+      joinClient.seeds(lone.seeds());
+    }
+  }
+
+  private void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
     news |= admission.hasApplicants();
     leaving.answered(response, copyCheck.isCopy());
     copyCheck.answered(address, response);
     admission.answered(address, response, leadership);
     joinClient.answered(address, response);
     greetings.answered(address, response);
-  }
-
-  /** The server at that address has not answered. */
-  public void lost(String address) {
-    restingIn = null;
-    copyCheck.settled(address);
   }
 
   /** An operator asks this leader to change the members, or to skip an entry. Throws if that is not possible. */

@@ -2,7 +2,7 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.RaftOptions;
 
-/** The waits of a leader that are multiples of the maximum election timeout, each with its reason. */
+/** The waits of the protocol that are multiples of the maximum election timeout, each with its reason. */
 public enum Threshold {
 
   /** Another member may take the place of one that is silent, or lags, for this long. A restart takes less. */
@@ -15,6 +15,8 @@ public enum Threshold {
   OFFER_PAUSE(20),
   /** A server leads for this long before it hands over because of its disk: the next disk may be as slow. */
   SETTLED(2),
+  /** An address that keeps giving the same answer, or none, is asked this seldom. */
+  PROBE_PAUSE(8),
   /** A leader without work for this long is idle. The pauses of a busy application are shorter. */
   IDLE(3);
 

@@ -12,6 +12,7 @@ import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.CoreBench;
+import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -33,6 +34,7 @@ class JoinClientTest {
     new RecoveredLog(new HardState(CoreBench.server("d"), Configuration.NO_CLUSTER, 0, ServerId.NONE), 0, List.of(),
       List.of()),
     Optional.empty(), 0, new SplittableRandom(1), 0);
+  private final Probes probes = new Probes(replica);
   private final JoinClient client = newClient();
 
   private String noteAfter(String id, Standing standing) {
@@ -107,14 +109,17 @@ class JoinClientTest {
   }
 
   private void isFresh(String id) {
-    client.answered("host-" + id, new JoinResponse(CoreBench.server(id), Standing.FRESH, Configuration.NONE, 0, "",
-      client.peers()));
+    JoinResponse fresh = new JoinResponse(CoreBench.server(id), Standing.FRESH, Configuration.NONE, 0, "",
+      client.peers());
+    probes.settle(new Ready.SendJoin("host-" + id, client.introduction()), Optional.of(fresh));
+    client.answered("host-" + id, fresh);
   }
 
   /** That server may have lost its disk since, and would be listed with an identity that nobody has. */
   @Test
   void noClusterIsFoundedOnAnOldAnswer() {
     client.seeds(List.of("host-a", "host-b"));
+    client.tick(false);
     isFresh("a");
     replica.now(2 * RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT);
     isFresh("b");
@@ -140,7 +145,8 @@ class JoinClientTest {
 
   private JoinClient newClient() {
     Leaving leaving = new Leaving(replica, true);
-    return new JoinClient(replica, new Founding(replica), new CopyCheck(replica, leaving, 1), leaving);
+    return new JoinClient(replica, probes, new LoneStart(replica, probes), new CopyCheck(replica, probes, leaving, 1),
+      leaving);
   }
 
   private static String noteOf(JoinClient client) {

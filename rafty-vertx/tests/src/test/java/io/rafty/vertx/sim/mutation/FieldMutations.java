@@ -22,10 +22,10 @@ final class FieldMutations {
   static List<Mutation> all() {
     return List.of(
       bug("A server without peers founds a cluster at once", "protocol/members/Founding",
-        "hold.isEmpty()", "true", LoneStartTest::new,
+        "objection.isEmpty()", "true", LoneStartTest::new,
         LoneStartTest::itJoinsTheClusterThatCallsIt),
-      bug("A server without peers does not wait for an idle leader", "node/peers/LoneStart",
-        "HEARTBEATS + options.getIdleSlowdown()", "HEARTBEATS", LoneStartTest::new,
+      bug("A server without peers does not wait for an idle leader", "protocol/members/LoneStart",
+        "idleLeaders ? options.getIdleSlowdown() : 0", "0", LoneStartTest::new,
         LoneStartTest::itWaitsForTheCallOfAnIdleLeader),
       bug("A second cluster goes on leading", "protocol/RaftCore",
         "!replica.retirement().isEmpty()", "false",

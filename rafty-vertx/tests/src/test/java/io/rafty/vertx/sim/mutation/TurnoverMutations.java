@@ -37,7 +37,7 @@ final class TurnoverMutations {
       calm("A learner never forgets its leader", "protocol/RaftCore", "if (!electionTimer.asksInDoubt()) {",
         "if (!electionTimer.asksInDoubt() && replica.mayCampaign()) {"),
       calm("A new server waits a heartbeat for each step", "protocol/members/Greetings",
-        "      joinClient.followUp(address, response);\n", ""),
+        "      joinClient.hurryAdmission(address, response);\n", ""),
       calm("The answer of a learner waits for the next heartbeat", "protocol/raft/Followers",
         "      touched.add(server.name());\n", ""));
   }
