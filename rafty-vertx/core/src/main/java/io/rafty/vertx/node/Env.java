@@ -2,7 +2,6 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -47,50 +46,23 @@ public interface Env {
   /** Runs a task on the node's thread, after the current task and all earlier ones. May be called from any thread. */
   void execute(Runnable task);
 
-  /**
-   * The same for a caller that waits for a result, which the task will bring about. Returns that result.
-   *
-   * @throws RejectedExecutionException if the environment has ended
-   */
+  /** The same for a caller that waits for a result of the task. Returns it, or a rejection if Vert.x is closed. */
   default <T> Future<T> execute(Runnable task, Future<T> result) {
-    execute(task);
-    return result;
-  }
-
-  /**
-   * Runs work on the node's thread, and completes the result on the caller's context, if there is one. Does not throw:
-   * the result fails if Vert.x is closed.
-   */
-  default <T> Future<T> call(Supplier<Future<T>> work) {
-    return callsAtOnce() ? work.get() : call(promiseForCaller(), work);
-  }
-
-  /** The same for a caller that is on another thread, with a promise for the result. */
-  default <T> Future<T> call(Promise<T> promise, Supplier<Future<T>> work) {
-    Context caller = Vertx.currentContext();
     try {
-      execute(() -> work.get().onComplete(result -> back(caller, () -> promise.handle(result))));
+      execute(task);
+      return result;
     } catch (RejectedExecutionException closed) {
       return Future.failedFuture(new RejectedException(Reason.STOPPED, "Vert.x is closed"));
     }
-    return promise.future();
   }
 
-  /** Runs a caller's handlers in a task of their own: the node may be in the middle of a turn on the same thread. */
-  private static void back(Context caller, Runnable end) {
-    try {
-      if (caller != null) {
-        caller.runOnContext(nothing -> end.run());
-        return;
-      }
-    } catch (RejectedExecutionException closed) {
-      // the caller's context is closed, so the result is given on this thread
+  /** Runs work on the node's thread, and completes the result on the caller's context, if there is one. */
+  default <T> Future<T> call(Supplier<Future<T>> work) {
+    if (callsAtOnce()) {
+      return work.get();
     }
-    try {
-      end.run();
-    } catch (RejectedExecutionException closed) {
-      // handlers that belong to the closed context can no longer run
-    }
+    CallerPromise<T> caller = new CallerPromise<>(promiseForCaller(), Vertx.currentContext());
+    return execute(() -> work.get().onComplete(caller), caller.future());
   }
 
   /**

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The shares of the heap that the groups of a server have in common: the limits of a node fit the heap once, but not
- * once for each group. May be called from any thread.
+ * once for each group. {@link RequestLimits} counts them here, and decides. May be called from any thread.
  */
 public final class GroupMemory {
 

@@ -4,127 +4,131 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.options.FixedLimits;
-import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Envelope;
-import io.rafty.vertx.session.Machines;
-import io.vertx.core.Future;
+import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.buffer.Buffer;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Limits the number and the bytes of the requests that are open at this server; a request beyond them is rejected at
- * once. A leader also limits the uncommitted bytes in its log, and a connection the bytes on their way to another
- * server. Urgent commands, operators and the reads of other servers each have a reserve of their own.
+ * Decides whether the node has memory for a request. A request takes memory in the inbox, then while it is open, and a
+ * command also as an uncommitted entry. Each of the three is limited by the options, and by what the other groups of
+ * the server hold. Beyond the limits lies one reserve, for small requests that cannot wait.
+ *
+ * <p>Only the methods for the inbox may be called from other threads than the node's.
  */
 public final class RequestLimits {
 
-  /** How many bytes a request may have that is admitted beyond the limit, as one of the urgent ones. */
-  public static final int URGENT_BYTES = 1024;
+  /** The bytes of the largest command that can be urgent: enough to renew a lock or a session. */
+  static final int URGENT_BYTES = 1024;
+
+  /** Who may use the reserve. Each reaches further into it than the one before, which so cannot crowd it out. */
+  public enum Priority {
+    /** A command that its state machine calls urgent. */
+    URGENT(URGENT_BYTES, FixedLimits.URGENT_REQUESTS, 0, 0),
+    /** Another server's request for the read index, which stands for all its reads of one turn. */
+    READ_INDEX(URGENT_BYTES, FixedLimits.RESERVED_REQUESTS, URGENT.requests, URGENT.bytes),
+    /** An operator must be able to act on a server that is full. */
+    OPERATOR(FixedLimits.OPERATION_BYTES, FixedLimits.RESERVED_REQUESTS, READ_INDEX.requests, READ_INDEX.bytes);
+
+    private final int largest;
+    private final int requests;
+    private final long bytes;
+
+    Priority(int largest, int ownRequests, int requestsBefore, long bytesBefore) {
+      this.largest = largest;
+      this.requests = requestsBefore + ownRequests;
+      this.bytes = bytesBefore + (long) ownRequests * largest;
+    }
+  }
 
   private final RaftOptions options;
-  private final Machines machines;
-  private final RaftCore core;
+  private final SessionMachine machine;
   private final GroupMemory.Parts shared;
+  private final Supplier<String> leaderId;
   private final IntSupplier lingering;
+  private final AtomicLong inboxBytes = new AtomicLong();
   private int open;
   private long bytes;
-  private int operations;
-  private int readIndexes;
 
-  /** {@code lingering} counts the requests that are still open, although their callers may have given up. */
-  public RequestLimits(NodeContext context, RaftCore core, GroupMemory.Parts shared, IntSupplier lingering) {
-    this.shared = shared;
+  /**
+   * Creates the limits of one node.
+   *
+   * @param leaderId  the leader that a rejection names; called from any thread
+   * @param lingering counts the requests that are still being carried out, although their callers may have given up
+   */
+  public RequestLimits(NodeContext context, GroupMemory.Parts shared, Supplier<String> leaderId,
+                       IntSupplier lingering) {
     this.options = context.options();
-    this.machines = context.machines();
-    this.core = core;
+    this.machine = context.machine();
+    this.shared = shared;
+    this.leaderId = leaderId;
     this.lingering = lingering;
   }
 
-  /** Rejects a command or a read that needs the cluster, if this server serves no more. */
-  public void admitToCluster() {
-    if (!core.retirement().isEmpty()) {
-      throw new RejectedException(Reason.STOPPED, core.retirement());
+  /**
+   * Why a request must not be copied into the inbox; empty if it may. Only the node's thread can ask whether a command
+   * is urgent, so all that are small enough may use the reserve here.
+   */
+  public Optional<RejectedException> refusalAtInbox(int length) {
+    long waiting = inboxBytes.get();
+    long reserve = length <= Priority.URGENT.largest ? Priority.URGENT.bytes : 0;
+    if (length > options.getMaxCommandBytes()) {
+      return Optional.of(tooLarge(length));
+    }
+    if (waiting >= options.getMaxPendingBytes() + reserve) {
+      return Optional.of(overloaded("requests of " + waiting + " bytes wait for the node's thread; option"
+        + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
+    }
+    return shared.inbox().lacks(length - reserve) ? Optional.of(shared.inbox().refusal(leaderId.get()))
+      : Optional.empty();
+  }
+
+  /** So many bytes were copied into the inbox or, if negative, have left it. */
+  public void countInbox(long copied) {
+    inboxBytes.addAndGet(copied);
+    shared.inbox().add(0, copied);
+  }
+
+  /** Rejects a query that would exceed the limits. */
+  public void admit(Buffer query) {
+    if (!hasRoom(query, 0)) {
+      throw refusal(query);
     }
   }
 
-  /** Admits a request that needs a working state machine. */
-  public void admit(String name, Buffer body, BooleanSupplier urgent) {
-    admitToMachine(name);
-    admit(body, 0, urgent);
-  }
-
-  /** Rejects a request if its state machine is missing or has failed. */
-  public void admitToMachine(String name) {
-    if (!machines.has(name)) {
-      throw unknownMachine(name);
-    }
-    if (core.appliedState().failedAt() > 0) {
-      throw core.appliedState().refusal();
+  /** Rejects a command for the state machine {@code name} that would exceed the limits, unless it is urgent. */
+  public void admit(String name, Buffer command) {
+    if (!hasRoom(command, 0) && !(fitsReserve(Priority.URGENT, command.length()) && machine.isUrgent(name, command))) {
+      throw refusal(command);
     }
   }
 
-  /** Begins the request of an operator, who must be able to act on a server that is full. */
-  public <T> Future<T> operate(Buffer body, Supplier<Future<T>> operation) {
-    if (operations >= FixedLimits.RESERVED_REQUESTS || body.length() > FixedLimits.OPERATION_BYTES) {
-      admit(body, 0, () -> false);
+  /** The same for a command that another server has forwarded, in these bytes. */
+  public void admit(Envelope command, Buffer body) {
+    if (!hasRoom(body, Envelope.MAX_OVERHEAD)
+      && !(fitsReserve(Priority.URGENT, body.length() - Envelope.MAX_OVERHEAD) && machine.isUrgent(command))) {
+      throw refusal(body);
     }
-    Future<T> outcome = operation.get();
-    operations++;
-    return outcome.onComplete(over -> operations--);
   }
 
-  /** Begins another server's request for the read index, which stands for all its reads of one turn. */
-  public Future<Buffer> confirmReads(Buffer body, Supplier<Future<Buffer>> readIndex) {
-    if (readIndexes >= FixedLimits.RESERVED_REQUESTS || body.length() > URGENT_BYTES) {
-      admit(body, 0, () -> false);
+  /** Rejects a request that is no command, if it would exceed the reserve, too. It may be larger than a command. */
+  public void admit(Priority priority, Buffer body) {
+    if (!fitsReserve(priority, body.length())) {
+      admit(body);
     }
-    Future<Buffer> outcome = readIndex.get();
-    readIndexes++;
-    return outcome.onComplete(over -> readIndexes--);
-  }
-
-  public RejectedException unknownMachine(String name) {
-    return new RejectedException(Reason.NO_SUCH_MACHINE, "server '" + options.getNodeId() + "' has no state machine '"
-      + name + "': check the name, and that all servers run a version that has it", core.leaderId());
   }
 
   /**
-   * Rejects a request that would exceed the limits. One that is larger than the whole limit is admitted when no other
-   * is open.
-   *
-   * @param overhead  by how many bytes the body may exceed the largest command
-   * @param urgent    whether the request cannot wait; only called if it would be rejected otherwise
+   * True within the limits, which admit one request of any valid size when no other is open. Throws if the body exceeds
+   * the largest command by more than {@code overhead}.
    */
-  public void admit(Buffer body, int overhead, BooleanSupplier urgent) {
+  private boolean hasRoom(Buffer body, int overhead) {
     if (body.length() > options.getMaxCommandBytes() + overhead) {
-      throw new RejectedException(Reason.TOO_LARGE, "the command has " + body.length()
-        + " bytes; option maxCommandBytes allows " + options.getMaxCommandBytes(), core.leaderId());
+      throw tooLarge(body.length());
     }
-    if (hasRoom(body)) {
-      return;
-    }
-    int requests = open();
-    if (requests < options.getMaxPendingRequests() + FixedLimits.URGENT_REQUESTS
-      && body.length() <= URGENT_BYTES + overhead && urgent.getAsBoolean()) {
-      return;
-    }
-    if (requests >= options.getMaxPendingRequests()) {
-      throw new RejectedException(Reason.OVERLOADED, requests
-        + " requests are open; option maxPendingRequests allows " + options.getMaxPendingRequests()
-        + ". Retry a little later", core.leaderId());
-    }
-    if (hasOwnBytes(body)) {
-      throw shared.requests().refusal(core.leaderId());
-    }
-    throw new RejectedException(Reason.OVERLOADED, "requests of " + bytes + " bytes are open, and this one has "
-      + body.length() + "; option maxPendingBytes allows " + options.getMaxPendingBytes()
-      + ". Retry a little later", core.leaderId());
-  }
-
-  /** True if a request need not be urgent to be admitted. */
-  public boolean hasRoom(Buffer body) {
     return open() < options.getMaxPendingRequests() && hasOwnBytes(body) && !shared.requests().lacks(body.length());
   }
 
@@ -132,33 +136,20 @@ public final class RequestLimits {
     return bytes == 0 || bytes + body.length() <= options.getMaxPendingBytes();
   }
 
-  /** Counts an entry that a leader is about to append, or rejects it if the groups of this server hold too many. */
-  public void admitEntry(int length, BooleanSupplier urgent) {
-    if (shared.entries().lacks(length) && !(length <= URGENT_BYTES + Envelope.MAX_OVERHEAD && urgent.getAsBoolean())) {
-      throw shared.entries().refusal(core.leaderId());
+  /** The reserve begins behind the largest command, if that alone exceeds the limit. */
+  private boolean fitsReserve(Priority priority, int length) {
+    return length <= priority.largest && open < options.getMaxPendingRequests() + priority.requests
+      && bytes <= Math.max(options.getMaxPendingBytes(), options.getMaxCommandBytes()) + priority.bytes;
+  }
+
+  private RejectedException refusal(Buffer body) {
+    if (open() >= options.getMaxPendingRequests()) {
+      return overloaded(open() + " requests are open; option maxPendingRequests allows "
+        + options.getMaxPendingRequests() + ". Retry a little later");
     }
-    shared.entries().add(0, length);
-  }
-
-  /** Tells the other groups what this one's entries take. Those that the log has too give way to new ones. */
-  public void countEntries() {
-    if (shared.entries().isTight()) {
-      core.releaseEntries();
-    }
-    shared.entries().set(core.entryBytes());
-  }
-
-  /** The node is about to stop. */
-  public void forgetEntries() {
-    shared.entries().set(0);
-  }
-
-  public int open() {
-    return Math.max(open, lingering.getAsInt());
-  }
-
-  public long bytes() {
-    return bytes;
+    return hasOwnBytes(body) ? shared.requests().refusal(leaderId.get())
+      : overloaded("requests of " + bytes + " bytes are open, and this one has " + body.length()
+        + "; option maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later");
   }
 
   /** Counts a request as open until {@link #leave} is called. */
@@ -175,10 +166,46 @@ public final class RequestLimits {
     shared.requests().add(-1, -body.length());
   }
 
-  /** Counts a request as open until its outcome is known. */
-  public <T> Future<T> hold(Buffer body, Future<T> outcome) {
-    enter(body);
-    outcome.onComplete(over -> leave(body));
-    return outcome;
+  public int open() {
+    return Math.max(open, lingering.getAsInt());
+  }
+
+  public long bytes() {
+    return bytes;
+  }
+
+  /**
+   * Counts the entry that a leader is about to append behind so many uncommitted bytes, or rejects it. An entry takes
+   * more memory than its request, so many small commands reach this limit before that of the open requests.
+   */
+  public void admitEntry(Envelope command, long uncommitted) {
+    boolean full = uncommitted > options.getMaxPendingBytes();
+    if ((full || shared.entries().lacks(command.length()))
+      && !(command.length() - Envelope.MAX_OVERHEAD <= Priority.URGENT.largest
+        && uncommitted <= options.getMaxPendingBytes() + Priority.URGENT.bytes && machine.isUrgent(command))) {
+      throw !full ? shared.entries().refusal(leaderId.get())
+        : overloaded(uncommitted + " bytes wait to be committed; option maxPendingBytes allows "
+          + options.getMaxPendingBytes() + ". Retry a little later");
+    }
+    shared.entries().add(0, command.length());
+  }
+
+  /** True if the entries that the log has too should leave the memory, so that the groups have room for new ones. */
+  public boolean areEntriesTight() {
+    return shared.entries().isTight();
+  }
+
+  /** Tells the other groups how many bytes all entries of this one take in memory. */
+  public void countEntries(long entryBytes) {
+    shared.entries().set(entryBytes);
+  }
+
+  private RejectedException tooLarge(int length) {
+    return new RejectedException(Reason.TOO_LARGE, "the command has " + length
+      + " bytes; option maxCommandBytes allows " + options.getMaxCommandBytes(), leaderId.get());
+  }
+
+  private RejectedException overloaded(String why) {
+    return new RejectedException(Reason.OVERLOADED, why, leaderId.get());
   }
 }

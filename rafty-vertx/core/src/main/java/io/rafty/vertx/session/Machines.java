@@ -60,6 +60,11 @@ public final class Machines {
     return get(name).machine();
   }
 
+  /** Asks the state machine of that name a query. */
+  public Future<Buffer> query(String name, Buffer query) {
+    return get(name).machine().query(query);
+  }
+
   public List<String> names() {
     return List.copyOf(byName.keySet());
   }

@@ -276,6 +276,11 @@ public final class SessionMachine implements StateMachine {
     return Guard.value(() -> machines.named(name).isUrgent(command), false);
   }
 
+  /** Whether the command in an envelope is urgent. */
+  public boolean isUrgent(Envelope command) {
+    return isUrgent(command.machine(), command.command());
+  }
+
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
   private Future<Answer> through(long index, String name, Buffer inRun) {
     if (!skipped.isEmpty() && skipped.contains(index)) {

@@ -4,8 +4,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.sim.SimClock;
 import io.rafty.vertx.sim.SimEnv;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** The environment of a node that a test calls directly: time passes during the call, until its Future is complete. */
@@ -25,17 +23,6 @@ final class ServerEnv extends SimEnv {
   @Override
   public boolean inContext() {
     return simulation.isStepping() && super.inContext();
-  }
-
-  @Override
-  public <T> Future<T> call(Promise<T> promise, Supplier<Future<T>> work) {
-    if (simulation.isStepping()) {
-      return super.call(promise, work);
-    }
-    if (crashed) {
-      return Future.failedFuture(ended());
-    }
-    return simulation.complete(() -> super.call(promise, work));
   }
 
   @Override

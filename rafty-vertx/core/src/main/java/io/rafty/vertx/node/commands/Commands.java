@@ -11,8 +11,8 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.RequestLimits.Priority;
 import io.rafty.vertx.node.peers.Peers;
-import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
@@ -32,15 +32,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Commands, from their caller to the protocol and back to their answer. The {@link RequestTable} of a state machine
  * numbers and retries them; this class routes each attempt to the protocol if this server is the leader, and otherwise
  * to the leader. In the leader's log, a command waits among the {@link Proposals} until it is applied. The requests of
- * operators take the same way.
+ * operators, and those for the read index, take the same way.
  */
 public final class Commands implements Feature, RequestTable.Performer {
 
@@ -58,6 +55,8 @@ public final class Commands implements Feature, RequestTable.Performer {
   private final Map<String, RequestTable> tables = new HashMap<>();
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
   private final RequestTable operations;
+  /** Requests for the read index. A table takes memory for all requests after its oldest, so they have their own. */
+  private final RequestTable readIndexes;
   private long termOfLeader;
   private boolean armed;
 
@@ -73,45 +72,74 @@ public final class Commands implements Feature, RequestTable.Performer {
     this.peers = peers;
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
-    this.overload = new Overload(options, pace);
+    this.overload = new Overload(options, pace, machine::isUrgent);
     this.gathering = new Gathering(busyLeaders, options);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
+    this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
 
   /** Rejects a command for the state machine {@code name}, or returns the table that will take it to the leader. */
   public RequestTable admit(String name, Buffer command) {
-    limits.admitToCluster();
-    limits.admit(name, command, limits.hasRoom(command) ? () -> false : () -> machine.isUrgent(name, command));
+    refuseIfRetired();
+    refuseWithoutMachine(name);
+    limits.admit(name, command);
     RequestTable known = tables.get(name);
     return known != null ? known
       : tables.computeIfAbsent(name, added -> new RequestTable(name, context, limits, this));
   }
 
+  /** Rejects a command or a read that needs the cluster, if this server serves no more. */
+  public void refuseIfRetired() {
+    if (!core.retirement().isEmpty()) {
+      throw new RejectedException(Reason.STOPPED, core.retirement());
+    }
+  }
+
+  /** Rejects a request if its state machine is missing or has failed. */
+  public void refuseWithoutMachine(String name) {
+    if (!context.machines().has(name)) {
+      throw unknownMachine(name);
+    }
+    if (core.appliedState().failedAt() > 0) {
+      throw core.appliedState().refusal();
+    }
+  }
+
+  private RejectedException unknownMachine(String name) {
+    return new RejectedException(Reason.NO_SUCH_MACHINE, "server '" + options.getNodeId() + "' has no state machine '"
+      + name + "': check the name, and that all servers run a version that has it", core.leaderId());
+  }
+
   /** A request of an operator. */
   public Future<Buffer> operate(Kind kind, Buffer body) {
-    return limits.operate(body, () -> operations.request(kind, body));
+    limits.admit(Priority.OPERATOR, body);
+    return operations.request(kind, body);
+  }
+
+  /** The table that takes this server's requests for the read index to the leader. */
+  public RequestTable readIndexes() {
+    return readIndexes;
   }
 
   /** A request forwarded by another server. */
   public Future<Buffer> forwarded(CommandRequest request) {
     Promise<Buffer> outcome = context.env().promise();
+    Buffer body = request.body();
     if (request.kind() == Kind.COMMAND) {
-      Envelope envelope = Envelope.read(request.body()).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
+      Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
         "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
       if (!context.machines().canApply(envelope.machine())) {
-        throw limits.unknownMachine(envelope.machine());
+        throw unknownMachine(envelope.machine());
       }
-      limits.admit(request.body(), Envelope.MAX_OVERHEAD, new Urgency().of(envelope));
+      limits.admit(envelope, body);
       gather(context.now(), envelope, request.hops(),
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
-      return limits.hold(request.body(), outcome.future());
+    } else {
+      limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
+      operate(context.now(), request.kind(), body, request.hops(), outcome);
     }
-    Supplier<Future<Buffer>> begin = () -> {
-      operate(context.now(), request.kind(), request.body(), request.hops(), outcome);
-      return limits.hold(request.body(), outcome.future());
-    };
-    return request.kind() == Kind.READ_INDEX ? limits.confirmReads(request.body(), begin)
-      : limits.operate(request.body(), begin);
+    limits.enter(body);
+    return outcome.future().onComplete(over -> limits.leave(body));
   }
 
   @Override
@@ -165,7 +193,6 @@ public final class Commands implements Feature, RequestTable.Performer {
     List<Envelope> admitted = new ArrayList<>(commands.size());
     // callers may act on a rejection at once, so they get it when the log is in order again
     List<Runnable> rejections = new ArrayList<>();
-    Urgency urgency = new Urgency();
     long index = core.lastIndex();
     long waiting = core.uncommittedBytes();
     long time = timeForEntries(now);
@@ -177,7 +204,10 @@ public final class Commands implements Feature, RequestTable.Performer {
           rejections.add(() -> command.handler().succeed(refusal.get()));
           continue;
         }
-        admitToLog(now, envelope, urgency.of(envelope), admitted.size(), waiting);
+        core.admit(0, 0);
+        overload.admitToMachine(now, core.appliedState().backlog() + admitted.size(), proposals.deadline(), envelope);
+        overload.admitToCommit(now, core.term(), waiting, envelope);
+        limits.admitEntry(envelope, waiting);
       } catch (RejectedException e) {
         rejections.add(() -> command.handler().fail(e));
         continue;
@@ -249,22 +279,6 @@ public final class Commands implements Feature, RequestTable.Performer {
     return refusal;
   }
 
-  /** Rejects a command behind so many others of its turn, and so many bytes that wait to be committed. */
-  private void admitToLog(long now, Envelope envelope, BooleanSupplier urgent, int before, long waiting) {
-    if (core.takesCommands()) {
-      overload.admitToMachine(now, core.appliedState().backlog() + before, proposals.deadline(), urgent);
-      overload.admitToCommit(now, core.term(), waiting, urgent);
-    }
-    long most = options.getMaxPendingBytes();
-    // An entry takes more memory than its request. So the limit for requests does not keep this room for urgent ones.
-    if (waiting > most && envelope.length() <= RequestLimits.URGENT_BYTES + Envelope.MAX_OVERHEAD
-      && urgent.getAsBoolean()) {
-      most += (long) FixedLimits.URGENT_REQUESTS * RequestLimits.URGENT_BYTES;
-    }
-    core.admit(waiting, most);
-    limits.admitEntry(envelope.length(), urgent);
-  }
-
   /** The commands that are gathered, or wait in the log. */
   public int open() {
     return gathering.size() + proposals.size();
@@ -290,7 +304,10 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   @Override
   public void turn(Ready ready) {
-    limits.countEntries();
+    if (limits.areEntriesTight()) {
+      core.releaseEntries();
+    }
+    limits.countEntries(core.entryBytes());
     if (gathering.size() > 0) {
       // they may have come while this turn began, or its end may have changed the role
       wakeWhenDue(context.now());
@@ -321,29 +338,14 @@ public final class Commands implements Feature, RequestTable.Performer {
     gathering.busy(false);
     gathering.release().forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
     proposals.abandon(why);
-    limits.forgetEntries();
+    limits.countEntries(0);
   }
 
   /** A copy, since a caller that gets its answer may make the first command for another state machine. */
   private List<RequestTable> allTables() {
     List<RequestTable> all = new ArrayList<>(tables.values());
     all.add(operations);
+    all.add(readIndexes);
     return all;
-  }
-
-  /** Asks the state machine about one command after the other, and only about those that would be rejected. */
-  private final class Urgency implements BooleanSupplier {
-
-    private @Nullable Envelope envelope;
-
-    private Urgency of(Envelope next) {
-      envelope = next;
-      return this;
-    }
-
-    @Override
-    public boolean getAsBoolean() {
-      return envelope != null && machine.isUrgent(envelope.machine(), envelope.command());
-    }
   }
 }

@@ -4,7 +4,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Pace;
-import java.util.function.BooleanSupplier;
+import io.rafty.vertx.session.Envelope;
+import java.util.function.Predicate;
 
 /**
  * Keeps commands out of a leader's log that would be answered too late: they would cost their time, and answer nobody.
@@ -24,6 +25,7 @@ final class Overload {
 
   private final String nodeId;
   private final Pace pace;
+  private final Predicate<Envelope> urgent;
   private final long timeout;
   private final long shortQueue;
   private long term;
@@ -44,8 +46,9 @@ final class Overload {
   private long commitsFullAt = Long.MIN_VALUE / 2;
   private long machineFullAt = Long.MIN_VALUE / 2;
 
-  Overload(RaftOptions options, Pace pace) {
+  Overload(RaftOptions options, Pace pace, Predicate<Envelope> urgent) {
     this.pace = pace;
+    this.urgent = urgent;
     this.nodeId = options.getNodeId();
     this.timeout = options.getRequestTimeout();
     this.shortQueue = Math.min(SHORT_QUEUE_MILLIS, timeout / SPARE);
@@ -56,7 +59,7 @@ final class Overload {
    *
    * @param oldestDeadline when the oldest command in the log times out
    */
-  void admitToMachine(long now, long backlog, long oldestDeadline, BooleanSupplier urgent) {
+  void admitToMachine(long now, long backlog, long oldestDeadline, Envelope command) {
     long wait = pace.waitBehind(backlog);
     if (backlog < ALWAYS || wait <= shortQueue) {
       return;
@@ -65,7 +68,7 @@ final class Overload {
     long worst = pace.worstWaitBehind(backlog);
     // if even the worst estimate was too low, the oldest command is about to time out
     boolean full = worst > timeout - spare || oldestDeadline - now < spare / 2;
-    if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.getAsBoolean()) {
+    if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.test(command)) {
       machineFullAt = now;
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + backlog
         + " entries wait to be applied, which takes about " + wait + " ms"
@@ -82,7 +85,7 @@ final class Overload {
    * a slower one after it while the queue moves and grows, and more bytes than its speed would carry within the
    * timeout. Or it takes a command that has waited in the queue for nearly its whole timeout.
    */
-  void admitToCommit(long now, long inTerm, long waiting, BooleanSupplier urgent) {
+  void admitToCommit(long now, long inTerm, long waiting, Envelope command) {
     movedAt = moved ? now : movedAt;
     moved = false;
     // a small command that has not waited says nothing about the speed for large ones
@@ -95,7 +98,7 @@ final class Overload {
     }
     long wait = overloaded ? waiting * took / carried : waiting * (now - since) / Math.max(1, bytes + behind - waiting);
     long most = overloaded ? Math.min(Math.max(shortQueue, 2 * unqueued), timeout / 2) : timeout - timeout / SPARE;
-    if (wait > most && !urgent.getAsBoolean()) {
+    if (wait > most && !urgent.test(command)) {
       commitsFullAt = now;
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the links or disks are overloaded: " + waiting
         + " bytes wait to be committed, which takes about " + wait + " ms. Retry a little later", nodeId);

@@ -31,6 +31,13 @@ import java.util.stream.LongStream;
  */
 public final class RequestTable {
 
+  /** What is known about a request that has not succeeded yet. */
+  public interface Attempts {
+
+    /** The failure that says most about the request; empty as long as no attempt has failed. */
+    Optional<Throwable> latestFailure();
+  }
+
   /** Takes requests to the leader. */
   interface Performer {
 
@@ -57,7 +64,7 @@ public final class RequestTable {
   }
 
   private static final int SMALLEST = 16;
-  private static final Buffer RELEASED = Buffer.buffer();
+  private static final Buffer EMPTY = Buffer.buffer();
   private static final Completable<Buffer> NOBODY = (result, failure) -> { };
 
   private final Env env;
@@ -99,6 +106,15 @@ public final class RequestTable {
     return outcome.future();
   }
 
+  /**
+   * A request for the read index. The limits count the reads that it stands for instead.
+   *
+   * @param waits false if the reads find the leader themselves, so that the first failure ends the request
+   */
+  public Attempts readIndex(long now, boolean waits, Completable<Buffer> caller) {
+    return make(now, Kind.READ_INDEX, EMPTY, Optional.empty(), waits, 0, caller);
+  }
+
   /** A command. If sessions are switched off, it is not sent again after an answer was lost. */
   public void request(long now, Buffer command, Completable<Buffer> caller) {
     if (options.getSessionTimeout() == 0) {
@@ -132,9 +148,11 @@ public final class RequestTable {
     make(now, Kind.COMMAND, command.command(), Optional.of(identity), false, command.since(), caller);
   }
 
-  private void make(long now, Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long since,
+  private Attempts make(long now, Kind kind, Buffer body, Optional<Identity> identity, boolean waits, long since,
     Completable<Buffer> caller) {
-    limits.enter(body);
+    if (kind != Kind.READ_INDEX) {
+      limits.enter(body);
+    }
     PendingRequest request = new PendingRequest(kind, body, identity, waits, next, since,
       now + options.getRequestTimeout(), caller);
     if (next - lowest == open.length) {
@@ -143,6 +161,7 @@ public final class RequestTable {
     open[at(next++)] = request;
     attempt(now, request);
     arm();
+    return request;
   }
 
   private void grow() {
@@ -170,15 +189,23 @@ public final class RequestTable {
         if (failure == null) {
           request.end(result);
         } else {
-          attemptFailed(request, failure);
+          attemptFailed(request, request.kind == Kind.READ_INDEX ? asRejection(failure) : failure);
         }
       });
     }
   }
 
+  /** A request for the read index changes nothing, so its outcome is never unknown. */
+  private static Throwable asRejection(Throwable failure) {
+    return failure instanceof RejectedException ? failure
+      : new RejectedException(Reason.NOT_CONFIRMED, "the leader did not confirm the read: retry a little later");
+  }
+
   /** A request has ended; its caller is notified next. */
   private void ended(PendingRequest request) {
-    limits.leave(request.body);
+    if (request.kind != Kind.READ_INDEX) {
+      limits.leave(request.body);
+    }
     open[at(request.place)] = null;
     while (lowest < next && open[at(lowest)] == null) {
       lowest++;
@@ -234,6 +261,7 @@ public final class RequestTable {
       case NOT_LEADER -> options.getMaxHops() > 0 && request.repeatable();
       case NO_LEADER, TOO_MANY_HOPS -> request.waits;
       case TRANSFERRING -> request.waits && request.kind == Kind.COMMAND;
+      case NOT_CONFIRMED -> request.waits && request.kind == Kind.READ_INDEX;
       case CHANGE_IN_PROGRESS -> request.kind == Kind.CHANGE;
       // after an election, all requests that waited for a leader reach it at once
       case OVERLOADED -> request.waits && request.attempts > 1;
@@ -289,7 +317,7 @@ public final class RequestTable {
    * ends, it releases command, result and caller, because a repeated attempt may keep the request itself in memory for
    * seconds.
    */
-  private final class PendingRequest implements Completable<Answer> {
+  private final class PendingRequest implements Completable<Answer>, Attempts {
 
     private final Kind kind;
     private final Optional<Identity> identity;
@@ -363,6 +391,11 @@ public final class RequestTable {
       }
     }
 
+    @Override
+    public Optional<Throwable> latestFailure() {
+      return latest;
+    }
+
     /** True if no attempt was carried out. */
     boolean allRejected() {
       return rejected == attempts;
@@ -370,7 +403,7 @@ public final class RequestTable {
 
     /** Whether the request can safely be sent again when the outcome of an attempt is unknown. */
     boolean repeatable() {
-      return identity.isPresent();
+      return identity.isPresent() || (kind == Kind.READ_INDEX && waits);
     }
 
     /**
@@ -408,7 +441,7 @@ public final class RequestTable {
       ended(this);
       Completable<Buffer> waiting = caller;
       caller = NOBODY;
-      body = RELEASED;
+      body = EMPTY;
       return waiting;
     }
 

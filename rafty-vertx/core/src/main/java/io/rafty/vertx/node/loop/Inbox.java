@@ -1,8 +1,10 @@
 package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.CallerPromise;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.GroupMemory;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -10,15 +12,18 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the application's commands and reads from any thread to the node's, and their answers back. Those that a
- * thread makes in a row while the node is busy share one task, and each has only the promise that its caller sees.
+ * Takes every call from any thread to the node's, in the order of its thread, and the answer back. Commands and reads
+ * that a thread makes in a row while the node is busy share one task, and each has only the promise that its caller
+ * sees. Whatever the node throws fails the call; anything but a rejection is a bug, and stops the node.
  */
 final class Inbox {
 
@@ -27,58 +32,110 @@ final class Inbox {
     void begin(NodeLoop loop, long now, Completable<Buffer> caller);
   }
 
-  /** Begins the requests, on the node's thread. Throws nothing. */
-  interface Receiver {
-    void begin(long now, RequestKind kind, Work work, Completable<Buffer> caller);
-  }
-
   private final Env env;
-  private final GroupMemory.Part shared;
-  private final Receiver receiver;
+  private final RequestLimits limits;
+  private final Instrumentation instrumentation;
+  private final Supplier<NodeLoop> loop;
+  private final Consumer<Throwable> broken;
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
-  /** The bytes that were copied for requests which have not begun: the node's own limits do not count them yet. */
-  private final AtomicLong waiting = new AtomicLong();
 
-  Inbox(Env env, GroupMemory.Part shared, Receiver receiver) {
-    this.shared = shared;
+  /** {@code loop} throws a rejection unless the node runs. */
+  Inbox(Env env, RequestLimits limits, Instrumentation instrumentation, Supplier<NodeLoop> loop,
+        Consumer<Throwable> broken) {
     this.env = env;
-    this.receiver = receiver;
+    this.limits = limits;
+    this.instrumentation = instrumentation;
+    this.loop = loop;
+    this.broken = broken;
   }
 
-  long waitingBytes() {
-    return waiting.get();
+  /** Runs work on the node's thread. Its result completes on the caller's context, if there is one. */
+  <T> Future<T> call(Supplier<Future<T>> work) {
+    return env.callsAtOnce() ? guarded(work) : schedule(work, env.promiseForCaller());
   }
 
-  /** Makes a request, for which so many bytes were copied. Its result completes on the caller's context, if any. */
-  Future<Buffer> add(RequestKind kind, int copied, Work work) {
+  /** The same for results that a caller without a context, such as a main method, may use after Vert.x was closed. */
+  Future<Void> callForEnd(Supplier<Future<Void>> work) {
+    Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
+    if (env.inContext()) {
+      guarded(work).onComplete(promise);
+      return promise.future();
+    }
+    return schedule(work, promise);
+  }
+
+  private <T> Future<T> schedule(Supplier<Future<T>> work, Promise<T> promise) {
+    last = null;
+    CallerPromise<T> caller = new CallerPromise<>(promise, Vertx.currentContext());
+    return env.execute(() -> guarded(work).onComplete(caller), caller.future());
+  }
+
+  private <T> Future<T> guarded(Supplier<Future<T>> work) {
+    try {
+      return work.get();
+    } catch (Throwable thrown) {
+      if (!(thrown instanceof RejectedException)) {
+        broken.accept(thrown);
+      }
+      return Future.failedFuture(thrown);
+    }
+  }
+
+  /**
+   * Makes a request with a copy of its body: the node reads it in a later turn, but the caller may reuse its buffer at
+   * once. One for which there is no room is not copied, but reaches the node all the same: its meters must count it.
+   */
+  Future<Buffer> requestWithCopy(RequestKind kind, Buffer body, Function<Buffer, Work> work) {
+    int length = body.length();
+    Optional<RejectedException> refusal = limits.refusalAtInbox(length);
+    return refusal.isPresent() ? request(kind, 0, (node, now, caller) -> caller.fail(refusal.get()))
+      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
+  }
+
+  /** Makes a command or a read, for which so many bytes were copied. It is observed from call to answer. */
+  Future<Buffer> request(RequestKind kind, int copied, Work work) {
+    Env.Span span = instrumentation.span(kind);
+    if (span == Env.Span.NONE) {
+      return add(kind, copied, work);
+    }
+    AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
+    return add(kind, copied, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
+      position.set(node.position());
+      caller.complete(result, failure);
+    })).onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
+  }
+
+  private Future<Buffer> add(RequestKind kind, int copied, Work work) {
     if (env.callsAtOnce()) {
       Request request = new Request(kind, copied, work, env.promise(), null);
-      receiver.begin(env.now(), kind, work, request);
-      return request.promise.future();
+      begin(env.now(), request);
+      return request.future();
     }
-    waiting.addAndGet(copied);
-    shared.add(0, copied);
+    limits.countInbox(copied);
     Request request = new Request(kind, copied, work, env.promiseForCaller(), Vertx.currentContext());
-    Task task = last;
-    return task != null && task.takes(request) ? request.promise.future() : schedule(request);
-  }
-
-  /** Takes any other call from another thread to the node's. That thread's later requests do not overtake it. */
-  <T> Future<T> call(Promise<T> promise, Supplier<Future<T>> work) {
-    last = null;
-    return env.call(promise, work);
-  }
-
-  private Future<Buffer> schedule(Request request) {
+    Task open = last;
+    if (open != null && open.takes(request)) {
+      return request.future();
+    }
     Task task = new Task(request);
+    Future<Buffer> result = env.execute(task, request.future());
+    // an environment that has refused the request will not run the task
+    last = result.isComplete() ? null : task;
+    return result;
+  }
+
+  private void begin(long now, Request request) {
+    Completable<Buffer> caller = request;
     try {
-      Future<Buffer> result = env.execute(task, request.promise.future());
-      // an environment that has refused the request will not run the task
-      last = result.isComplete() ? null : task;
-      return result;
-    } catch (RejectedExecutionException closed) {
-      return Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed"));
+      NodeLoop running = loop.get();
+      caller = instrumentation.observed(request.kind, request);
+      request.work.begin(running, now, caller);
+    } catch (RejectedException rejected) {
+      caller.fail(rejected);
+    } catch (Throwable thrown) {
+      broken.accept(thrown);
+      request.fail(thrown);
     }
   }
 
@@ -119,55 +176,24 @@ final class Inbox {
         oldest = request.next;
         request.next = null;
         begun += request.copied;
-        receiver.begin(now, request.kind, request.work, request);
+        begin(now, request);
       }
-      waiting.addAndGet(-begun);
-      shared.add(0, -begun);
+      limits.countInbox(-begun);
     }
   }
 
-  private static final class Request implements Completable<Buffer> {
+  private static final class Request extends CallerPromise<Buffer> {
 
     private final RequestKind kind;
     private final int copied;
     private final Work work;
-    private final Promise<Buffer> promise;
-    /** The caller's context, unless it is the node's own. */
-    private final @Nullable Context caller;
     private @Nullable Request next;
 
     private Request(RequestKind kind, int copied, Work work, Promise<Buffer> promise, @Nullable Context caller) {
+      super(promise, caller);
       this.kind = kind;
       this.copied = copied;
       this.work = work;
-      this.promise = promise;
-      this.caller = caller;
-    }
-
-    /** Runs a caller's handlers in a task of their own: the node may be in the middle of a turn on the same thread. */
-    @Override
-    public void complete(@Nullable Buffer result, @Nullable Throwable failure) {
-      try {
-        if (caller != null) {
-          caller.runOnContext(nothing -> end(result, failure));
-          return;
-        }
-      } catch (RejectedExecutionException closed) {
-        // the caller's context is closed, so the result is given on this thread
-      }
-      end(result, failure);
-    }
-
-    private void end(@Nullable Buffer result, @Nullable Throwable failure) {
-      try {
-        if (failure == null) {
-          promise.tryComplete(result);
-        } else {
-          promise.tryFail(failure);
-        }
-      } catch (RejectedExecutionException closed) {
-        // handlers that belong to the closed context can no longer run
-      }
     }
   }
 }

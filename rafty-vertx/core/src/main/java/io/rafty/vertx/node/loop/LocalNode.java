@@ -18,9 +18,9 @@ import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
@@ -32,13 +32,10 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements;
-import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -46,12 +43,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * The public side of a node: its life cycle, and the way from any thread to the node's thread and back. {@link
+ * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link Inbox}, and {@link
  * NodeLoop} has what the node does while it runs.
  */
 public final class LocalNode implements RaftNode {
@@ -70,6 +64,7 @@ public final class LocalNode implements RaftNode {
   private final Instrumentation instrumentation;
   private final LogLines lines;
   private final MachineLife life;
+  private final RequestLimits limits;
   private final Inbox inbox;
   private final RaftEndpoint endpoint;
   private final ReplicatedMachine requests;
@@ -113,16 +108,18 @@ public final class LocalNode implements RaftNode {
     this.peerCache = new PeerCache(peers, (address, why) -> tell(ConditionKind.CONNECTION_FAILING, address, why));
     this.instrumentation = new Instrumentation(env, lines, id, group());
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
-    this.inbox = new Inbox(env, hosting.memory().inbox(), this::begin);
+    this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),
+      () -> loop.isPresent() ? loop.get().lingering() : 0);
+    this.inbox = new Inbox(env, limits, instrumentation, this::loop, this::fail);
     this.requests = machine(StateMachines.UNNAMED);
-    this.endpoint = new NodeEndpoint(this, inspection);
+    this.endpoint = new NodeEndpoint(this, inbox, inspection);
     onEvent(inspection::told);
     this.home = env.whenOver(this::halt);
   }
 
   @Override
   public Future<Void> start() {
-    return enter(() -> {
+    return inbox.call(() -> {
       if (lifecycle != Lifecycle.NEW) {
         return Future.failedFuture(new IllegalStateException("node '" + options.getNodeId()
           + "' was started before: create a new one"));
@@ -132,7 +129,8 @@ public final class LocalNode implements RaftNode {
         if (!options.isWitness()) {
           life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
         }
-        loop = Optional.of(new NodeLoop(context, hosting, peerCache, announcer, instrumentation, inspection, begin));
+        loop = Optional.of(new NodeLoop(context, hosting, limits, peerCache, announcer, instrumentation, inspection,
+          begin));
         lifecycle = Lifecycle.RUNNING;
         loop.get().begin();
         started.tryComplete();
@@ -150,7 +148,7 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public Future<Void> stop() {
-    return outlast(() -> {
+    return inbox.callForEnd(() -> {
       if (stopped.isEmpty()) {
         Future<?> handedOver = lifecycle == Lifecycle.RUNNING ? loop.orElseThrow().farewell().handOver()
           : Future.succeededFuture();
@@ -162,9 +160,9 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public Future<Void> leave(long timeoutMillis) {
-    return outlast(() -> {
+    return inbox.callForEnd(() -> {
       if (left.isEmpty()) {
-        left = Optional.of(running(node -> node.farewell().leave(timeoutMillis)).eventually(this::halt));
+        left = Optional.of(inbox.call(() -> loop().farewell().leave(timeoutMillis)).eventually(this::halt));
       }
       return left.get();
     });
@@ -172,7 +170,7 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public Future<Void> ended() {
-    return outlast(ended::future);
+    return inbox.callForEnd(ended::future);
   }
 
   private Future<Void> halt() {
@@ -285,12 +283,12 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public ReplicatedMachine machine(String name) {
-    return new MachineRequests(Objects.requireNonNull(name, "name"), this);
+    return new MachineRequests(Objects.requireNonNull(name, "name"), this, inbox);
   }
 
   @Override
   public Future<SnapshotStore.Reader> snapshot() {
-    return running(NodeLoop::snapshot);
+    return inbox.call(() -> loop().snapshot());
   }
 
   @Override
@@ -300,15 +298,15 @@ public final class LocalNode implements RaftNode {
     } catch (IllegalArgumentException e) {
       return Future.failedFuture(new RejectedException(Reason.MALFORMED, e.getMessage()));
     }
-    return running(node -> node.commands().operate(Kind.CHANGE, change.toJson().toBuffer()))
-      .map(Configuration::fromBuffer);
+    return operate(Kind.CHANGE, change.toJson().toBuffer()).map(Configuration::fromBuffer);
   }
 
   @Override
   public Future<Configuration> skip(long index) {
-    return running(node -> inspection.nobodyHasApplied(index, announcer.latest().configuration()))
-      .compose(nobody -> running(node -> node.commands().operate(Kind.CHANGE, MemberManager.skipRequest(index))))
-      .map(Configuration::fromBuffer);
+    return inbox.call(() -> {
+      refuseUnlessRunning();
+      return inspection.nobodyHasApplied(index, announcer.latest().configuration());
+    }).compose(nobody -> operate(Kind.CHANGE, MemberManager.skipRequest(index))).map(Configuration::fromBuffer);
   }
 
   @Override
@@ -319,7 +317,11 @@ public final class LocalNode implements RaftNode {
   @Override
   public Future<String> transferLeadership(String memberId) {
     Objects.requireNonNull(memberId, "memberId");
-    return running(node -> node.commands().operate(Kind.TRANSFER, Buffer.buffer(memberId))).map(Buffer::toString);
+    return operate(Kind.TRANSFER, Buffer.buffer(memberId)).map(Buffer::toString);
+  }
+
+  private Future<Buffer> operate(Kind kind, Buffer body) {
+    return inbox.call(() -> loop().commands().operate(kind, body));
   }
 
   @Override
@@ -342,14 +344,14 @@ public final class LocalNode implements RaftNode {
   @Override
   public Future<NodeVitals> vitals() {
     NodeState latest = announcer.latest();
-    return latest.running() ? enter(() -> Future.succeededFuture(loop.orElseThrow().vitals()))
+    return latest.running() ? inbox.call(() -> Future.succeededFuture(loop.orElseThrow().vitals()))
       : Future.succeededFuture(NodeVitals.notRunning(latest));
   }
 
   @Override
   public Future<JsonObject> inspect(String memberId) {
     Objects.requireNonNull(memberId, "memberId");
-    return enter(() -> {
+    return inbox.call(() -> {
       boolean running = lifecycle == Lifecycle.RUNNING;
       if (memberId.equals(options.getNodeId())) {
         return running ? inspection.own(loop.orElseThrow().vitals())
@@ -392,96 +394,16 @@ public final class LocalNode implements RaftNode {
     return this;
   }
 
-  /** Runs work on the thread of a running node, from any thread. */
-  <T> Future<T> running(Function<NodeLoop, Future<T>> work) {
-    return env.callsAtOnce() ? whileRunning(work) : inbox.call(env.promiseForCaller(), () -> whileRunning(work));
+  /** The running node, for work on its thread. Throws a rejection unless it runs. */
+  NodeLoop loop() {
+    refuseUnlessRunning();
+    return loop.orElseThrow();
   }
 
-  private <T> Future<T> whileRunning(Function<NodeLoop, Future<T>> work) {
-    try {
-      return lifecycle == Lifecycle.RUNNING ? work.apply(loop.orElseThrow()) : Future.failedFuture(notRunning());
-    } catch (Throwable e) {
-      return failed(e);
-    }
-  }
-
-  /** The same for a request of the application, which is observed from call to answer. */
-  Future<Buffer> observe(RequestKind kind, int copied, Inbox.Work work) {
-    Env.Span span = instrumentation.span(kind);
-    if (span == Env.Span.NONE) {
-      return inbox.add(kind, copied, work);
-    }
-    AtomicReference<Map<String, String>> position = new AtomicReference<>(Map.of());
-    return inbox.add(kind, copied, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
-      position.set(node.position());
-      caller.complete(result, failure);
-    })).onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
-  }
-
-  /** The bytes that were copied for requests on their way to the node's thread. */
-  long waitingBytes() {
-    return inbox.waitingBytes();
-  }
-
-  /** The same, as a part of what all groups of the server have waiting. */
-  GroupMemory.Part sharedInbox() {
-    return hosting.memory().inbox();
-  }
-
-  /** The options themselves, which must not be changed. */
-  RaftOptions limits() {
-    return options;
-  }
-
-  private void begin(long now, RequestKind kind, Inbox.Work work, Completable<Buffer> caller) {
+  private void refuseUnlessRunning() {
     if (lifecycle != Lifecycle.RUNNING) {
-      caller.fail(notRunning());
-      return;
+      throw new RejectedException(Reason.STOPPED,
+        "node '" + options.getNodeId() + "' is not running: " + announcer.latest().note());
     }
-    Completable<Buffer> observed = instrumentation.observed(kind, caller);
-    try {
-      work.begin(loop.orElseThrow(), now, observed);
-    } catch (RejectedException e) {
-      observed.fail(e);
-    } catch (Throwable e) {
-      fail(e);
-      caller.fail(e);
-    }
-  }
-
-  private RejectedException notRunning() {
-    return new RejectedException(Reason.STOPPED,
-      "node '" + options.getNodeId() + "' is not running: " + announcer.latest().note());
-  }
-
-  /** Runs work on the node's thread, and completes the result on the caller's context, if there is one. */
-  private <T> Future<T> enter(Supplier<Future<T>> work) {
-    return env.callsAtOnce() ? guarded(work) : inbox.call(env.promiseForCaller(), () -> guarded(work));
-  }
-
-  /** The same for results that a caller without a context, such as a main method, may use after Vert.x was closed. */
-  private Future<Void> outlast(Supplier<Future<Void>> work) {
-    Promise<Void> promise = Vertx.currentContext() == null ? Promise.promise() : env.promiseForCaller();
-    if (env.inContext()) {
-      guarded(work).onComplete(promise);
-      return promise.future();
-    }
-    return inbox.call(promise, () -> guarded(work));
-  }
-
-  private <T> Future<T> guarded(Supplier<Future<T>> work) {
-    try {
-      return work.get();
-    } catch (Throwable e) {
-      return failed(e);
-    }
-  }
-
-  /** Anything but a rejection is a bug of the node. */
-  private <T> Future<T> failed(Throwable thrown) {
-    if (!(thrown instanceof RejectedException)) {
-      fail(thrown);
-    }
-    return Future.failedFuture(thrown);
   }
 }

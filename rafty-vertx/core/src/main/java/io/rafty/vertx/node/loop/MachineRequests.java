@@ -1,10 +1,6 @@
 package io.rafty.vertx.node.loop;
 
-import io.rafty.vertx.Member;
-import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
-import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
@@ -13,18 +9,13 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 import java.util.function.Function;
 
-/**
- * The application's requests to one of the node's state machines. The node reads a command or query in a later turn,
- * but the caller may reuse its buffer at once, so each is copied on the caller's thread.
- */
-record MachineRequests(String name, LocalNode node) implements ReplicatedMachine {
-
-  /** Only the node can tell which requests are urgent, so all that are small enough get this room beyond the limit. */
-  private static final long URGENT_ROOM = (long) FixedLimits.URGENT_REQUESTS * RequestLimits.URGENT_BYTES;
+/** The application's requests to one of the node's state machines. */
+record MachineRequests(String name, LocalNode node, Inbox inbox) implements ReplicatedMachine {
 
   @Override
   public Future<Buffer> request(Buffer command) {
-    return make(RequestKind.COMMAND, Objects.requireNonNull(command, "command"), own -> new Command(name, own));
+    return inbox.requestWithCopy(RequestKind.COMMAND, Objects.requireNonNull(command, "command"),
+      own -> new Command(name, own));
   }
 
   @Override
@@ -48,49 +39,25 @@ record MachineRequests(String name, LocalNode node) implements ReplicatedMachine
       return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
         + Envelope.MAX_KEY_LENGTH + " printable ASCII characters without spaces, not '" + key + "'"));
     }
-    return make(RequestKind.COMMAND, command, work);
+    return inbox.requestWithCopy(RequestKind.COMMAND, command, work);
   }
 
   @Override
   public Future<Buffer> read(Buffer query) {
-    return make(RequestKind.READ, Objects.requireNonNull(query, "query"),
+    return inbox.requestWithCopy(RequestKind.READ, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().read(name, own, 0, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
-    return make(RequestKind.STALE_READ, Objects.requireNonNull(query, "query"),
+    return inbox.requestWithCopy(RequestKind.STALE_READ, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().read(name, own, maxAgeMillis, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readLocal(Buffer query) {
-    return make(RequestKind.LOCAL_READ, Objects.requireNonNull(query, "query"),
+    return inbox.requestWithCopy(RequestKind.LOCAL_READ, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().local(name, own).onComplete(caller));
-  }
-
-  /** A request that is to be rejected is not copied, but reaches the node all the same: its meters must count it. */
-  private Future<Buffer> make(RequestKind kind, Buffer body, Function<Buffer, Inbox.Work> work) {
-    int length = body.length();
-    if (length > node.limits().getMaxCommandBytes()) {
-      return node.observe(kind, 0, work.apply(body));
-    }
-    long waiting = node.waitingBytes();
-    long reserve = length <= RequestLimits.URGENT_BYTES ? URGENT_ROOM : 0;
-    if (waiting >= node.limits().getMaxPendingBytes() + reserve) {
-      return node.observe(kind, 0, (loop, now, caller) -> caller.fail(overloaded(waiting)));
-    }
-    if (node.sharedInbox().lacks(length - reserve)) {
-      RejectedException full = node.sharedInbox().refusal(node.state().leaderId().orElse(Member.NO_ID));
-      return node.observe(kind, 0, (loop, now, caller) -> caller.fail(full));
-    }
-    return node.observe(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
-  }
-
-  private RejectedException overloaded(long waiting) {
-    return new RejectedException(RejectedException.Reason.OVERLOADED, "requests of " + waiting
-      + " bytes wait for the node's thread; option maxPendingBytes allows " + node.limits().getMaxPendingBytes()
-      + ". Retry a little later", node.state().leaderId().orElse(Member.NO_ID));
   }
 
   /** The most frequent request. A lambda would cost a call into the JVM until it is fully compiled. */

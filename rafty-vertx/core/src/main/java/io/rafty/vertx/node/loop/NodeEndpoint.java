@@ -19,26 +19,27 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /** Requests from other servers and from clients, passed to the node's thread. */
-record NodeEndpoint(LocalNode node, Inspection inspection) implements RaftEndpoint {
+record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implements RaftEndpoint {
 
   @Override
   public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    return node.running(loop -> loop.appendEntries(request));
+    return inbox.call(() -> node.loop().appendEntries(request));
   }
 
   @Override
   public Future<RequestVoteResponse> requestVote(RequestVote request) {
-    return node.running(loop -> loop.requestVote(request));
+    return inbox.call(() -> node.loop().requestVote(request));
   }
 
   @Override
   public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-    return node.running(loop -> loop.snapshots().receive(request));
+    return inbox.call(() -> node.loop().snapshots().receive(request));
   }
 
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
-    Future<Buffer> answer = node.running(loop -> {
+    Future<Buffer> answer = inbox.call(() -> {
+      NodeLoop loop = node.loop();
       loop.refuseForeign(request.clusterId());
       return request.kind() == CommandRequest.Kind.INSPECT ? inspected(loop, request)
         : loop.commands().forwarded(request);
@@ -57,26 +58,26 @@ record NodeEndpoint(LocalNode node, Inspection inspection) implements RaftEndpoi
 
   @Override
   public Future<JoinResponse> join(JoinRequest request) {
-    return node.running(loop -> loop.join(request));
+    return inbox.call(() -> node.loop().join(request));
   }
 
   @Override
   public void disconnected(String serverId) {
-    node.running(loop -> {
-      loop.disconnected(serverId);
+    inbox.call(() -> {
+      node.loop().disconnected(serverId);
       return Future.succeededFuture();
     });
   }
 
   @Override
   public Future<Buffer> request(String machine, ClientCommand command) {
-    return node.observe(RequestKind.COMMAND, 0,
+    return inbox.request(RequestKind.COMMAND, 0,
       (loop, now, caller) -> loop.commands().admit(machine, command.command()).request(now, command, caller));
   }
 
   @Override
   public Future<Buffer> read(String machine, Buffer query, long maxAgeMillis) {
-    return node.observe(maxAgeMillis > 0 ? RequestKind.STALE_READ : RequestKind.READ, 0,
+    return inbox.request(maxAgeMillis > 0 ? RequestKind.STALE_READ : RequestKind.READ, 0,
       (loop, now, caller) -> loop.reads().read(machine, query, maxAgeMillis, false).onComplete(caller));
   }
 }

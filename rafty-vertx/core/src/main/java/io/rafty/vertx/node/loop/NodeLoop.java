@@ -64,7 +64,7 @@ final class NodeLoop {
   private long alarm = Long.MAX_VALUE;
   private Env.Timer timer = () -> { };
 
-  NodeLoop(NodeContext context, Hosting hosting, PeerCache peerCache, Announcer announcer,
+  NodeLoop(NodeContext context, Hosting hosting, RequestLimits limits, PeerCache peerCache, Announcer announcer,
            Instrumentation instrumentation, Inspection inspection, Start.Beginning beginning) {
     this.context = context;
     this.env = context.env();
@@ -74,13 +74,13 @@ final class NodeLoop {
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().opening());
     Pace pace = new Pace(env, context.options());
-    this.limits = new RequestLimits(context, core, hosting.memory(), this::lingering);
+    this.limits = limits;
     this.replies = new PendingReplies(context, core);
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
       this::tick);
     this.events = new Events(context, core, announcer);
     this.commands = new Commands(context, core, limits, pace, replies, peers, hosting.busyLeaders());
-    this.reads = new Reads(context, core, limits, replies, peers);
+    this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
     this.applier = new Applier(context, core, pace, commands, reads, snapshots, events, inspection);
     this.farewell = new Farewell(context, core, commands);
@@ -227,7 +227,8 @@ final class NodeLoop {
     return promise.future();
   }
 
-  private int lingering() {
+  /** The requests that are still being carried out, although their callers may have given up. */
+  int lingering() {
     return commands.open() + peers.forwarded() + reads.size();
   }
 

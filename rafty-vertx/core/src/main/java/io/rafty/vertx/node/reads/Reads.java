@@ -2,16 +2,14 @@ package io.rafty.vertx.node.reads;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.RequestTable;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.vertx.core.Future;
@@ -20,12 +18,11 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads that wait for this server's state machine (dissertation, section 6.4). All reads of one turn share one request
@@ -37,99 +34,62 @@ public final class Reads implements Feature {
   /** After so many bytes of answers, the event loop gets a turn to send them: until then they are in memory. */
   private static final int AT_ONCE = 1 << 20;
 
-  /** Reasons that pass by themselves, so that a retry makes sense. */
-  private static final Set<Reason> PASSING = EnumSet.of(Reason.NO_LEADER, Reason.NOT_LEADER, Reason.TOO_MANY_HOPS,
-    Reason.TRANSFERRING, Reason.NOT_CONFIRMED);
+  private static final RequestTable.Attempts NO_ATTEMPTS = Optional::empty;
 
   private static final class Read {
 
-    private static final Buffer RELEASED = Buffer.buffer();
-    private static final Supplier<Future<Buffer>> NO_ANSWER = Future::succeededFuture;
-    private static final Promise<Buffer> NOBODY = Promise.promise();
-
-    private final boolean waits;
-    private Buffer query;
-    private Supplier<Future<Buffer>> answer;
-    private Promise<Buffer> caller;
+    private final Promise<Buffer> caller;
+    private final Buffer query;
+    private final Supplier<Future<Buffer>> answer;
     private Calls.Call call;
-    private boolean confirmed;
-    private Optional<RejectedException> latest = Optional.empty();
+    /** The request for the read index, while the read waits for it. */
+    private RequestTable.Attempts confirmation = NO_ATTEMPTS;
 
-    private Read(Promise<Buffer> caller, Buffer query, Supplier<Future<Buffer>> answer, boolean waits) {
+    private Read(Promise<Buffer> caller, Buffer query, Supplier<Future<Buffer>> answer) {
       this.caller = caller;
       this.query = query;
       this.answer = answer;
-      this.waits = waits;
     }
 
     private boolean over() {
-      return caller == NOBODY;
+      return caller.future().isComplete();
     }
-
-    /** Returns false if the read was confirmed before: after a change of leader, several leaders may answer. */
-    private boolean confirm() {
-      boolean first = !confirmed;
-      confirmed = true;
-      return first;
-    }
-
-    /** Ends the read. It holds nothing from then on, because an earlier leader may still owe an answer about it. */
-    private Promise<Buffer> release() {
-      Promise<Buffer> waiting = caller;
-      caller = NOBODY;
-      query = RELEASED;
-      answer = NO_ANSWER;
-      return waiting;
-    }
-  }
-
-  /** Reads that share one request for the read index. */
-  private record Question(long askedAt, List<Read> reads) {
   }
 
   private final Env env;
   private final NodeContext context;
   private final RaftCore core;
-  private final PendingReplies replies;
-  private final Peers peers;
+  private final Commands commands;
   private final RequestLimits limits;
   private final Calls calls;
-  private final List<Read> unconfirmed = new ArrayList<>();
-  private final List<Read> postponed = new ArrayList<>();
-  private final List<Question> questions = new ArrayList<>();
+  /** The reads of this turn that wait for a leader if there is none, and those that do not. */
+  private final List<Read> patient = new ArrayList<>();
+  private final List<Read> impatient = new ArrayList<>();
   private final TreeMap<Long, List<Read>> waiting = new TreeMap<>();
   private long appliedTo;
-  private long termOfLeader;
   private boolean applying;
   private boolean pausing;
   private long answeredBytes;
   private long confirmedAt = Long.MIN_VALUE / 2;
   private long confirmedIndex;
-  private Optional<RejectedException> stopped = Optional.empty();
+  private Optional<Throwable> stopped = Optional.empty();
 
-  public Reads(NodeContext context, RaftCore core, RequestLimits limits, PendingReplies replies, Peers peers) {
+  public Reads(NodeContext context, RaftCore core, RequestLimits limits, Commands commands) {
     this.context = context;
     this.env = context.env();
     this.core = core;
     this.limits = limits;
-    this.replies = replies;
-    this.peers = peers;
+    this.commands = commands;
     this.appliedTo = core.lastApplied();
     this.calls = new Calls(context.options().getRequestTimeout());
   }
 
-  /** Rejects a query that this server cannot answer, or returns its state machine. */
-  private StateMachine admit(String name, Buffer query) {
-    refuseAsWitness();
-    limits.admit(name, query, () -> false);
-    return context.machines().named(name);
-  }
-
-  private void refuseAsWitness() {
+  private void refuseWithoutState(String name) {
     if (context.options().isWitness()) {
       throw new RejectedException(Reason.NOT_CONFIRMED, "server '" + context.options().getNodeId()
         + "' is a witness and keeps no state: ask another server", core.leaderId());
     }
+    commands.refuseWithoutMachine(name);
   }
 
   /** The number of reads that are not answered yet. */
@@ -139,17 +99,14 @@ public final class Reads implements Feature {
 
   /** Runs an operator's {@code work} once the state machine contains all that was acknowledged before this call. */
   public Future<Buffer> barrier(Runnable work) {
-    refuseAsWitness();
-    limits.admitToMachine(StateMachines.UNNAMED);
-    return limits.operate(Buffer.buffer(), () -> linearizable(Buffer.buffer(), () -> {
+    Buffer nothing = Buffer.buffer();
+    refuseWithoutState(StateMachines.UNNAMED);
+    limits.admit(RequestLimits.Priority.OPERATOR, nothing);
+    Read read = begin(nothing, () -> {
       work.run();
-      return Future.succeededFuture(Buffer.buffer());
-    }, true));
-  }
-
-  private Future<Buffer> linearizable(Buffer query, Supplier<Future<Buffer>> answer, boolean waits) {
-    Read read = begin(query, answer, waits);
-    unconfirmed.add(read);
+      return Future.succeededFuture(nothing);
+    });
+    patient.add(read);
     return read.caller.future();
   }
 
@@ -160,118 +117,88 @@ public final class Reads implements Feature {
    * @param waits whether the read waits for a leader if there is none
    */
   public Future<Buffer> read(String name, Buffer query, long maxAgeMillis, boolean waits) {
-    limits.admitToCluster();
-    StateMachine machine = admit(name, query);
+    commands.refuseIfRetired();
+    Read read = admit(name, query);
     if (env.now() - confirmedAt >= maxAgeMillis) {
-      return linearizable(query, () -> machine.query(query), waits);
+      (waits ? patient : impatient).add(read);
+    } else {
+      await(List.of(read), confirmedIndex);
     }
-    Read read = begin(query, () -> machine.query(query), waits);
-    await(List.of(read), confirmedIndex);
     return read.caller.future();
   }
 
   public Future<Buffer> local(String name, Buffer query) {
-    StateMachine machine = admit(name, query);
-    Read read = begin(query, () -> machine.query(query), false);
+    Read read = admit(name, query);
     await(List.of(read), 0);
     return read.caller.future();
   }
 
-  private Read begin(Buffer query, Supplier<Future<Buffer>> answer, boolean waits) {
-    Read read = new Read(env.promise(), query, answer, waits);
+  private Read admit(String name, Buffer query) {
+    refuseWithoutState(name);
+    limits.admit(query);
+    return begin(query, () -> context.machines().query(name, query));
+  }
+
+  private Read begin(Buffer query, Supplier<Future<Buffer>> answer) {
+    Read read = new Read(env.promise(), query, answer);
     limits.enter(query);
     read.call = calls.begin(env.now(), () -> {
       limits.leave(query);
-      read.release().fail(stopped.or(() -> read.latest).orElseGet(() -> new RejectedException(Reason.NOT_CONFIRMED,
-        "the read was not confirmed and answered in time: retry a little later")));
+      read.caller.fail(stopped.or(read.confirmation::latestFailure).orElseGet(Reads::tooLate));
     });
     context.wake();
     return read;
   }
 
-  /** Returns false if the read was over already. */
-  private boolean end(Read read) {
-    boolean open = calls.end(read.call);
-    if (open) {
-      limits.leave(read.query);
-    }
-    return open;
+  private static RejectedException tooLate() {
+    return new RejectedException(Reason.NOT_CONFIRMED,
+      "the read was not confirmed and answered in time: retry a little later");
   }
 
-  /** Requests one read index for all reads that have arrived since the last turn. */
+  private void end(Read read, @Nullable Buffer result, @Nullable Throwable failure) {
+    if (calls.end(read.call)) {
+      limits.leave(read.query);
+      read.caller.complete(result, failure);
+    }
+  }
+
   @Override
   public void beforeTurn() {
-    if (unconfirmed.isEmpty()) {
+    confirm(patient, true);
+    confirm(impatient, false);
+  }
+
+  /** Requests one read index for the reads that have arrived since the last turn. Each attempt begins after them. */
+  private void confirm(List<Read> arrived, boolean waits) {
+    if (arrived.isEmpty()) {
       return;
     }
-    Question question = new Question(env.now(), new ArrayList<>(unconfirmed));
-    unconfirmed.clear();
-    questions.add(question);
-    context.back(ask(), index -> {
-      questions.removeIf(each -> each == question);
-      confirmed(question, index);
-    }, failure -> {
-      questions.removeIf(each -> each == question);
-      reject(question.reads(), failure);
-    });
+    List<Read> reads = List.copyOf(arrived);
+    arrived.clear();
+    long askedAt = env.now();
+    Promise<Buffer> answer = Promise.promise();
+    RequestTable.Attempts attempts = commands.readIndexes().readIndex(askedAt, waits, answer);
+    reads.forEach(read -> read.confirmation = attempts);
+    context.back(answer.future().map(index -> index.getLong(0)), index -> confirmed(reads, askedAt, index),
+      failure -> reads.forEach(read -> end(read, null, failure instanceof RejectedException ? failure : tooLate())));
   }
 
-  private Future<Long> ask() {
-    try {
-      return core.isLeader() ? replies.readIndex()
-        : peers.forward(CommandRequest.Kind.READ_INDEX, Buffer.buffer(), 0).map(index -> index.getLong(0));
-    } catch (RejectedException e) {
-      return Future.failedFuture(e);
-    }
-  }
-
-  private void confirmed(Question question, long index) {
-    if (question.askedAt() > confirmedAt) {
-      confirmedAt = question.askedAt();
+  private void confirmed(List<Read> reads, long askedAt, long index) {
+    if (askedAt > confirmedAt) {
+      confirmedAt = askedAt;
       confirmedIndex = index;
     }
-    question.reads().removeIf(read -> read.over() || !read.confirm());
-    await(question.reads(), index);
+    reads.forEach(read -> read.confirmation = NO_ATTEMPTS);
+    await(reads, index);
     settle();
   }
 
-  /** Rejects reads that the leader did not confirm. If they can wait, the next leader may confirm them. */
-  private void reject(List<Read> batch, Throwable failure) {
-    RejectedException why = failure instanceof RejectedException rejected ? rejected
-      : new RejectedException(Reason.NOT_CONFIRMED, "the leader did not confirm the read: retry a little later");
-    boolean passes = PASSING.contains(why.reason())
-      && (why.reason() != Reason.NOT_LEADER || context.options().getMaxHops() > 0);
-    batch.forEach(read -> {
-      if (read.over() || read.confirmed) {
-        return;
-      }
-      if (passes && read.waits) {
-        read.latest = Optional.of(why);
-        postponed.add(read);
-      } else if (end(read)) {
-        read.release().fail(why);
-      }
-    });
-  }
-
-  /** Asks a new leader for all reads that the previous one has not confirmed. The first answer counts. */
+  /** Reads that have arrived while this turn began need another one. */
   @Override
   public void turn(Ready ready) {
-    if (core.knowsLeaderAfter(termOfLeader)) {
-      termOfLeader = core.term();
-      questions.forEach(question -> question.reads().stream()
-        .filter(read -> read.waits && !read.confirmed && !read.over()).forEach(unconfirmed::add));
-      again();
-    }
-    if (!unconfirmed.isEmpty()) {
+    if (!patient.isEmpty() || !impatient.isEmpty()) {
       context.wake();
     }
-  }
-
-  /** Asks again, in the next turn, for reads that were not confirmed. */
-  private void again() {
-    unconfirmed.addAll(postponed);
-    postponed.clear();
   }
 
   private void await(List<Read> reads, long index) {
@@ -309,14 +236,8 @@ public final class Reads implements Feature {
     context.ask(read.answer, result -> {
       Buffer given = result == null ? Buffer.buffer() : result;
       answeredBytes += given.length();
-      if (end(read)) {
-        read.release().complete(given);
-      }
-    }, failure -> {
-      if (end(read)) {
-        read.release().fail(failure);
-      }
-    });
+      end(read, given, null);
+    }, failure -> end(read, null, failure));
   }
 
   /** The state machine is about to change: no read may see it until {@link #applied} is called. */
@@ -340,7 +261,6 @@ public final class Reads implements Feature {
       waiting.values().forEach(reads -> reads.removeIf(Read::over));
       waiting.values().removeIf(List::isEmpty);
     }
-    again();
   }
 
   @Override

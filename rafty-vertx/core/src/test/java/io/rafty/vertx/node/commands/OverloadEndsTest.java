@@ -7,6 +7,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.session.Envelope;
+import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
 
 /** A link is slow for some seconds. Afterwards small and large commands take turns. */
@@ -16,7 +18,7 @@ class OverloadEndsTest {
 
   private final PassingTime time = new PassingTime();
   private final RaftOptions options = new RaftOptions().setNodeId("a");
-  private final Overload overload = new Overload(options, new Pace(time, options));
+  private final Overload overload = new Overload(options, new Pace(time, options), command -> false);
   private long index;
 
   private void commit(long before, long bytes, long millis) {
@@ -26,7 +28,7 @@ class OverloadEndsTest {
   }
 
   private void admitBehind(long bytes) {
-    overload.admitToCommit(time.now(), 1, bytes, () -> false);
+    overload.admitToCommit(time.now(), 1, bytes, new Envelope.Writer().plain(Buffer.buffer()));
   }
 
   @Test

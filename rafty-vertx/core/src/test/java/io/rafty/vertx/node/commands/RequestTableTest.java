@@ -14,7 +14,6 @@ import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
@@ -44,8 +43,7 @@ class RequestTableTest implements Env {
   private final RandomGenerator random = new SplittableRandom(1);
   private final NodeContext context = NodeBench.context(this, options);
   private final RequestTable table = new RequestTable("", context,
-    new RequestLimits(context, CoreBench.of(List.of("a"), 1, 1).core(), GroupMemory.Parts.ALONE, () -> 0),
-    new Leader());
+    new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0), new Leader());
   private long now;
   private long index;
   private boolean losing;

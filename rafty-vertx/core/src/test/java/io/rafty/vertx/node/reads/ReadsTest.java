@@ -9,8 +9,10 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.commands.Commands;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.RaftCore;
 import io.vertx.core.Future;
@@ -19,6 +21,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -50,8 +53,9 @@ class ReadsTest {
     NodeContext context = NodeBench.context(turns, options, machine, cause -> {
       throw new AssertionError(cause);
     });
-    limits = new RequestLimits(context, core, GroupMemory.Parts.ALONE, () -> 0);
-    return new Reads(context, core, limits, new PendingReplies(context, core), null);
+    limits = new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0);
+    return new Reads(context, core, limits, new Commands(context, core, limits, new Pace(turns, options),
+      new PendingReplies(context, core), null, new AtomicInteger()));
   }
 
   /** Answers are sent only between two turns of the event loop: until then all of them are in memory. */

@@ -31,7 +31,7 @@ final class ReadMutations {
       edit("A read that may be stale is as old as it likes", "Dissertation 6.4", "node/reads/Reads",
         "env.now() - confirmedAt >= maxAgeMillis", "confirmedIndex == 0", STALE),
       edit("A read index is as old as the answer that brought it", "Dissertation 6.4", "node/reads/Reads",
-        "confirmedAt = question.askedAt();", "confirmedAt = env.now();", STALE).by(ReadScript::run),
+        "confirmedAt = askedAt;", "confirmedAt = env.now();", STALE).by(ReadScript::run),
       edit("A lease is measured from the answer", "Dissertation 6.4.1", "protocol/raft/Leadership",
         "follower.confirmed(sent.round());",
         "follower.confirmed(new Ready.Round(sent.round().number(), replica.now()));", STALE).by(ReadScript::run),
