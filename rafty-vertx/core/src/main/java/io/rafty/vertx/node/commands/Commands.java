@@ -6,9 +6,9 @@ import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.RequestLimits.Priority;
@@ -61,8 +61,8 @@ public final class Commands implements Feature, RequestTable.Performer {
   private boolean armed;
 
   /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
-  public Commands(NodeContext context, RaftCore core, RequestLimits limits, Pace pace, PendingReplies replies,
-                  Peers peers, AtomicInteger busyLeaders) {
+  public Commands(NodeContext context, RaftCore core, RequestLimits limits, ApplyStopwatch stopwatch,
+                  PendingReplies replies, Peers peers, AtomicInteger busyLeaders) {
     this.context = context;
     this.options = context.options();
     this.machine = context.machine();
@@ -72,7 +72,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     this.peers = peers;
     this.proposals =
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
-    this.overload = new Overload(options, pace, machine::isUrgent);
+    this.overload = new Overload(options, stopwatch, machine::isUrgent);
     this.gathering = new Gathering(busyLeaders, options);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);

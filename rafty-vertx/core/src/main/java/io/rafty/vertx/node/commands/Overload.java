@@ -2,8 +2,8 @@ package io.rafty.vertx.node.commands;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.session.Envelope;
 import java.util.function.Predicate;
 
@@ -24,7 +24,7 @@ final class Overload {
   private static final long CALM_MILLIS = 1000;
 
   private final String nodeId;
-  private final Pace pace;
+  private final ApplyStopwatch stopwatch;
   private final Predicate<Envelope> urgent;
   private final long timeout;
   private final long shortQueue;
@@ -46,8 +46,8 @@ final class Overload {
   private long commitsFullAt = Long.MIN_VALUE / 2;
   private long machineFullAt = Long.MIN_VALUE / 2;
 
-  Overload(RaftOptions options, Pace pace, Predicate<Envelope> urgent) {
-    this.pace = pace;
+  Overload(RaftOptions options, ApplyStopwatch stopwatch, Predicate<Envelope> urgent) {
+    this.stopwatch = stopwatch;
     this.urgent = urgent;
     this.nodeId = options.getNodeId();
     this.timeout = options.getRequestTimeout();
@@ -60,12 +60,12 @@ final class Overload {
    * @param oldestDeadline when the oldest command in the log times out
    */
   void admitToMachine(long now, long backlog, long oldestDeadline, Envelope command) {
-    long wait = pace.waitBehind(backlog);
+    long wait = stopwatch.waitBehind(backlog);
     if (backlog < ALWAYS || wait <= shortQueue) {
       return;
     }
     long spare = timeout / SPARE;
-    long worst = pace.worstWaitBehind(backlog);
+    long worst = stopwatch.worstWaitBehind(backlog);
     // if even the worst estimate was too low, the oldest command is about to time out
     boolean full = worst > timeout - spare || oldestDeadline - now < spare / 2;
     if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.test(command)) {

@@ -12,10 +12,10 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.commands.Commands;
@@ -73,16 +73,16 @@ final class NodeLoop {
       env.random(), env.now());
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().opening());
-    Pace pace = new Pace(env, context.options());
+    ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
     this.limits = limits;
     this.replies = new PendingReplies(context, core);
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
       this::tick);
     this.events = new Events(context, core, announcer);
-    this.commands = new Commands(context, core, limits, pace, replies, peers, hosting.busyLeaders());
+    this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders());
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
-    this.applier = new Applier(context, core, pace, commands, reads, snapshots, events, inspection);
+    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection);
     this.farewell = new Farewell(context, core, commands);
     this.features = new Feature[] {peers, this::store, snapshots, replies, applier, commands, reads, events, farewell};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))

@@ -4,9 +4,9 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.commands.Commands;
 import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Events;
@@ -56,8 +56,7 @@ public final class Applier implements Feature {
   private final FailedMachine failedMachine;
   private final Digests digests;
   private final ReplicaCheck check;
-  private final BlockedApply blocked;
-  private final Pace pace;
+  private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
   private final Guard.ForEntry<EntryRun, Answer> applyOne;
   private Optional<Runnable> interruption = Optional.empty();
@@ -75,19 +74,18 @@ public final class Applier implements Feature {
   private boolean busy;
   private boolean writesTakeTime = true;
 
-  public Applier(NodeContext context, RaftCore core, Pace pace, Commands commands, Reads reads, Snapshots snapshots,
-                 Events events, Inspection inspection) {
+  public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, Commands commands, Reads reads,
+                 Snapshots snapshots, Events events, Inspection inspection) {
     this.context = context;
     this.core = core;
     this.proposals = commands.proposals();
     this.reads = reads;
     this.snapshots = snapshots;
     this.events = events;
-    this.pace = pace;
+    this.stopwatch = stopwatch;
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new Digests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots);
-    this.blocked = new BlockedApply(context);
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
@@ -106,7 +104,7 @@ public final class Applier implements Feature {
   public void turn(Ready ready) {
     failedMachine.settle();
     reads.settle();
-    core.appliedState().delay(pace.delay(core.appliedState().committedBacklog()));
+    core.appliedState().delay(stopwatch.delay(core.appliedState().committedBacklog()));
     advance();
     // otherwise these get their turn at the end of the current batch
     if (!busy && (snapshots.wanted() || digests.wanted())) {
@@ -178,7 +176,7 @@ public final class Applier implements Feature {
     }
     busy = true;
     // commands wait as they do behind a slow one, so another server may have to lead
-    pace.begin();
+    stopwatch.begin();
     context.back(work, (done, failed) -> applyBatch());
     return true;
   }
@@ -226,7 +224,7 @@ public final class Applier implements Feature {
     } else {
       RaftOptions options = context.options();
       // commands wait for a slow read as they do for a slow command
-      pace.begin();
+      stopwatch.begin();
       context.demand("Log.read()", () -> context.log().read(appliedTo + 1, options.getMaxEntriesPerAppend(),
         options.getMaxBytesPerAppend()), this::loaded, "the log cannot be read");
     }
@@ -239,7 +237,7 @@ public final class Applier implements Feature {
     }
     if (entries.isEmpty() ? appliedTo < core.snapshots().baseIndex() : appliedTo >= core.applicable()) {
       // a leader's snapshot has replaced these entries, or the state machine was stopped while they were read
-      pace.end(appliedCommands);
+      stopwatch.end(appliedCommands);
       busy = false;
       return;
     }
@@ -251,16 +249,18 @@ public final class Applier implements Feature {
     Invariant.check(batch.firstIndex() == appliedTo + 1 && batch.lastIndex() == appliedTo + batch.size(),
       "the log returns contiguous entries", batch.firstIndex(), batch.lastIndex());
     next = 0;
-    pace.begin();
+    stopwatch.begin();
     applyBatch();
   }
 
   private void applyBatch() {
     // operators decide only between two calls of this method
     context.machine().passOver(core.appliedState().decided());
-    blocked.runBegins(appliedTo + 1, batch.size() - next);
+    long began = context.now();
+    long first = appliedTo + 1;
+    int position = next;
     Runnable rest = applyAtOnce();
-    blocked.runEnded(appliedTo);
+    stopwatch.threadHeld(began, first, first + next - position - 1);
     // An operator may decide to skip an entry meanwhile: the protocol must know which ones are applied already.
     tellApplied();
     rest.run();
@@ -313,9 +313,7 @@ public final class Applier implements Feature {
 
   private Optional<Runnable> applyCommand(EntryRun run, long index) {
     reads.applying();
-    blocked.callBegins();
     Future<Answer> result = Guard.call(applyOne, run, index);
-    blocked.callEnded(index, index);
     if (!result.succeeded()) {
       return Optional.of(() -> await(run, index, result));
     }
@@ -327,7 +325,7 @@ public final class Applier implements Feature {
       resultBytes = 0;
       return Optional.of(this::yieldTurn);
     }
-    return ++inARow >= pace.slice() ? Optional.of(this::rest) : Optional.empty();
+    return ++inARow >= stopwatch.slice() ? Optional.of(this::rest) : Optional.empty();
   }
 
   private void yieldTurn() {
@@ -346,10 +344,8 @@ public final class Applier implements Feature {
     next += entries.size();
     long last = entries.lastIndex();
     reads.applying();
-    pace.batchCalled();
-    blocked.callBegins();
+    stopwatch.batchCalled();
     Future<Void> applied = context.watch(APPLY, Guard.call(together::apply));
-    blocked.callEnded(entries.firstIndex(), last);
     // a turn of its own for a batch that completes at once, or two state machines in turns would overflow the stack
     Runnable then = applied.isComplete() ? this::yieldTurn : this::continueBatch;
     return () -> context.back(applied, done -> {
@@ -365,7 +361,7 @@ public final class Applier implements Feature {
   }
 
   private void finishBatch() {
-    pace.end(appliedCommands);
+    stopwatch.end(appliedCommands);
     batch = Entries.NONE;
     next = 0;
     if (interruption.isPresent()) {
@@ -410,7 +406,7 @@ public final class Applier implements Feature {
 
   /** Continues after a pause. An operator may have asked to skip an entry meanwhile: the batch ends before it. */
   private void continueBatch() {
-    pace.reached(appliedCommands);
+    stopwatch.reached(appliedCommands);
     long left = Math.max(0, core.applicable() - appliedTo);
     if (batch.size() - next > left) {
       batch = batch.subList(0, next + (int) left);

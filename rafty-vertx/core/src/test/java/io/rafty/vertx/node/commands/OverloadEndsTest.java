@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.node.Pace;
+import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.session.Envelope;
 import io.vertx.core.buffer.Buffer;
@@ -18,7 +18,8 @@ class OverloadEndsTest {
 
   private final PassingTime time = new PassingTime();
   private final RaftOptions options = new RaftOptions().setNodeId("a");
-  private final Overload overload = new Overload(options, new Pace(time, options), command -> false);
+  private final Overload overload =
+    new Overload(options, new ApplyStopwatch(time, options, warning -> { }), command -> false);
   private long index;
 
   private void commit(long before, long bytes, long millis) {

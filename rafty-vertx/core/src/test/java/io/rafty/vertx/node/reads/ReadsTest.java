@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.Pace;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.commands.Commands;
@@ -54,8 +54,8 @@ class ReadsTest {
       throw new AssertionError(cause);
     });
     limits = new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0);
-    return new Reads(context, core, limits, new Commands(context, core, limits, new Pace(turns, options),
-      new PendingReplies(context, core), null, new AtomicInteger()));
+    return new Reads(context, core, limits, new Commands(context, core, limits,
+      new ApplyStopwatch(turns, options, warning -> { }), new PendingReplies(context, core), null, new AtomicInteger()));
   }
 
   /** Answers are sent only between two turns of the event loop: until then all of them are in memory. */

@@ -2,12 +2,14 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.RaftOptions;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
- * Measures how long the state machine takes for an entry. Only the time in which it has work counts. The clock is read
- * for each batch, and for a single command only if that did not complete at once.
+ * Measures how long the state machine takes for an entry, and warns if it blocks the node's thread. Only the time in
+ * which it has work counts. Reading the clock for each command would slow down a busy server, so commands that complete
+ * at once are timed together.
  */
-public final class Pace {
+public final class ApplyStopwatch {
 
   private static final int SAMPLES = 16;
   /** So many samples show the mix of cheap and costly commands. */
@@ -24,6 +26,10 @@ public final class Pace {
   private static final int CALLS_FOR_ANY_BACKLOG = 8;
   /** Fewer entries in a slow sample may mean no more than that the process was paused. */
   private static final int MANY = 64;
+  /** In milliseconds. A shorter block may be a garbage collection, however short the election timeout is. */
+  private static final long SHORTEST_BLOCK = 250;
+  /** The milliseconds between two warnings, so that a state machine that always blocks does not flood the log. */
+  private static final long WARNING_PAUSE = 10_000;
   private static final double NANOS_PER_MILLI = 1e6;
 
   private record Sample(long nanos, long entries, long calls, long endedAt) {
@@ -54,6 +60,8 @@ public final class Pace {
   private final int largestBatch;
   private final long sliceMillis;
   private final long historyNanos;
+  private final long blockMillis;
+  private final Consumer<String> warn;
   private final Sample[] samples = new Sample[HISTORY];
   private long taken;
   private boolean working;
@@ -68,9 +76,12 @@ public final class Pace {
   private double millisPerEntry;
   private double millisPerCall;
   private long slice = Long.MAX_VALUE;
+  private long nextWarning = Long.MIN_VALUE;
 
-  public Pace(Env env, RaftOptions options) {
+  public ApplyStopwatch(Env env, RaftOptions options, Consumer<String> warn) {
     this.env = env;
+    this.warn = warn;
+    this.blockMillis = Math.max(SHORTEST_BLOCK, options.getMinElectionTimeout() / 2);
     this.largestBatch = options.getMaxEntriesPerAppend();
     this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
     this.historyNanos = (long) (NANOS_PER_MILLI * HISTORY_IN_TIMEOUTS * (double) options.getRequestTimeout());
@@ -111,6 +122,17 @@ public final class Pace {
       millisPerEntry = (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.entries() + entries);
       millisPerCall = usual.calls() == 0 ? 0 : (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.calls() + calls);
       slice = sliceAt(millisPerEntry);
+    }
+  }
+
+  /** These entries have held the node's thread without a pause, from {@code began} until now. */
+  public void threadHeld(long began, long first, long last) {
+    long now = env.now();
+    if (now - began >= blockMillis && now >= nextWarning) {
+      nextWarning = now + WARNING_PAUSE;
+      warn.accept("apply of " + (first >= last ? "entry " + first : "entries " + first + " to " + last)
+        + " blocked the event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: move"
+        + " slow work to executeBlocking, unless the whole process was paused");
     }
   }
 
