@@ -11,12 +11,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides how far the log is compacted after a snapshot. Entries between the last two snapshots are kept, so that a
- * follower that was away for a while does not need a snapshot. Compaction also waits for a live follower that is
- * further behind: for a few snapshots, and longer while it receives one or gains ground. Otherwise it would need the
- * next snapshot at once, and so on without end. A follower that is too slow for that must not fill the disk.
+ * follower that was away for a while does not need a snapshot. The log also keeps what a follower needs that answers,
+ * or receives a snapshot. Otherwise it would need the next snapshot at once, and so on without end. A follower that is
+ * too slow must not fill the disk, so that holds only up to a bound, and while the disk has room.
  */
 final class Compaction {
 
+  /** However full the disk is, the log may span so many snapshots for a follower. */
   private static final int MOST_KEPT = 4;
 
   /** For any follower, the log spans at most so many snapshots, or so many times the size of the last one sent. */
@@ -33,10 +34,6 @@ final class Compaction {
   private final SnapshotSender sender;
   private final LongSupplier appliedBytes;
   private final Deque<Taken> snapshots = new ArrayDeque<>();
-  /** How many entries the slowest follower lacked at the last snapshot, if it held the log back. */
-  private long lag = Long.MAX_VALUE;
-  /** For how many more snapshots the log waits for it, if it gains no ground. */
-  private int grace;
   private long sentBytes;
   /** As measured after the previous snapshot. */
   private long freeBytes = Long.MAX_VALUE;
@@ -82,12 +79,9 @@ final class Compaction {
     Optional<SnapshotTransfer> underWay = sender.oldest();
     underWay.ifPresent(transfer -> sentBytes = transfer.ofBytes());
     long needed = Math.min(core.laggard(), underWay.map(SnapshotTransfer::index).orElse(Long.MAX_VALUE));
-    long lacks = needed < last ? meta.lastIncludedIndex() - needed : Long.MAX_VALUE;
-    grace = underWay.isPresent() || lacks < lag ? MOST_KEPT - 1 : Math.max(0, grace - 1);
-    lag = lacks;
-    grace = freeBytes < ROOM * (growth + sentBytes) ? 0 : grace;
+    boolean diskIsFull = freeBytes < ROOM * (growth + sentBytes);
     long upTo = Math.min(last, needed);
-    while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || grace == 0 || tooLong())) {
+    while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || diskIsFull || tooLong())) {
       upTo = Math.max(upTo, snapshots.remove().index());
     }
     compactTo(upTo);

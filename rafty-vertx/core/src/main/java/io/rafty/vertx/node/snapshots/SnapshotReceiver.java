@@ -39,7 +39,7 @@ final class SnapshotReceiver {
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private final RaftCore core;
   private final SnapshotStore store;
-  private final SnapshotTaker taker;
+  private final StoreWriters writers;
   private final Snapshots owner;
   private Optional<Incoming> incoming = Optional.empty();
   private long position;
@@ -47,11 +47,11 @@ final class SnapshotReceiver {
   private boolean busy;
   private boolean unable;
 
-  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotTaker taker, Snapshots owner) {
+  SnapshotReceiver(NodeContext context, RaftCore core, StoreWriters writers, Snapshots owner) {
     this.context = context;
     this.store = context.store();
     this.core = core;
-    this.taker = taker;
+    this.writers = writers;
     this.owner = owner;
   }
 
@@ -111,7 +111,7 @@ final class SnapshotReceiver {
       busy = true;
       ask(writer::abort, aborted -> {
         busy = false;
-        taker.end();
+        writers.release();
         next();
       });
     }
@@ -130,7 +130,7 @@ final class SnapshotReceiver {
     if (incoming.isPresent()) {
       ask(incoming.get().writer()::abort, aborted -> create.run());
     } else {
-      taker.yieldTo(create);
+      writers.receive(create);
     }
   }
 
@@ -152,7 +152,7 @@ final class SnapshotReceiver {
     unable = true;
     incoming = Optional.empty();
     core.snapshots().refuse(call, "this server could not store the snapshot: " + cause.getMessage());
-    taker.end();
+    writers.release();
     owner.storeFailed("the leader's snapshot could not be stored", cause);
     next();
   }
@@ -166,7 +166,7 @@ final class SnapshotReceiver {
   private void install(long call, SnapshotMeta meta) {
     busy = false;
     incoming = Optional.empty();
-    taker.end();
+    writers.release();
     owner.received(meta);
     core.snapshots().installed(call, meta);
     next();

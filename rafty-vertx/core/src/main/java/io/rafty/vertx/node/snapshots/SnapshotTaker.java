@@ -5,6 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.snapshots.StoreWriters.State;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -28,13 +29,12 @@ final class SnapshotTaker {
 
   private final NodeContext context;
   private final RaftCore core;
+  private final StoreWriters writers;
   private final Snapshots owner;
   private final List<Promise<SnapshotStore.Reader>> waiting = new ArrayList<>();
   /** The requests for the snapshot that is being taken. */
   private final List<Promise<SnapshotStore.Reader>> served = new ArrayList<>();
   private boolean able;
-  private boolean busy;
-  private Optional<Runnable> yielding = Optional.empty();
   /** The state machine's chunks, until they are closed. */
   private Future<Optional<ChunkSource>> source = Future.succeededFuture(Optional.empty());
   private Future<?> reading = Future.succeededFuture();
@@ -49,9 +49,10 @@ final class SnapshotTaker {
   private List<Long> skips = List.of();
   private long begunAt = Long.MIN_VALUE / 2;
 
-  SnapshotTaker(NodeContext context, RaftCore core, Snapshots owner) {
+  SnapshotTaker(NodeContext context, RaftCore core, StoreWriters writers, Snapshots owner) {
     this.context = context;
     this.core = core;
+    this.writers = writers;
     this.owner = owner;
     this.spacing = new Spacing(context);
     this.copies = new Spacing(context);
@@ -81,7 +82,7 @@ final class SnapshotTaker {
   /** True if the state waits for a snapshot that notes a skipped entry. One that has failed is not repeated at once. */
   boolean isNoteDue() {
     List<Long> unnoted = core.appliedState().skipped().unnoted();
-    return !unnoted.isEmpty() && !busy && core.appliedState().failedAt() == 0
+    return !unnoted.isEmpty() && writers.state() == State.FREE && core.appliedState().failedAt() == 0
       && (!skips.containsAll(unnoted) || context.now() - begunAt >= context.options().getMaxElectionTimeout());
   }
 
@@ -121,8 +122,8 @@ final class SnapshotTaker {
   void consider(long appliedBytes, boolean again) {
     if (!able) {
       refuse(appliedBytes);
-    } else if (!busy && (spacing.due(appliedBytes) || requested() || isNoteDue())) {
-      busy = true;
+    } else if (writers.state() == State.FREE && (spacing.due(appliedBytes) || requested() || isNoteDue())) {
+      writers.take();
       List<Long> listed = core.snapshots().next().configuration().skipped();
       skips = core.appliedState().decided().stream().filter(index -> !listed.contains(index)).toList();
       begunAt = context.now();
@@ -142,7 +143,7 @@ final class SnapshotTaker {
           able = false;
           core.appliedState().skipped().notesFirst(false);
           failRequests(unable());
-          end();
+          writers.release();
         } else {
           begin(meta, chunks.get());
         }
@@ -205,9 +206,9 @@ final class SnapshotTaker {
   }
 
   private void copy(SnapshotMeta meta, ChunkSource chunks, SnapshotStore.Writer writer) {
-    if (yielding.isPresent()) {
+    if (writers.state() == State.YIELDING) {
       waiting.addAll(take(served));
-      abort(writer, this::end);
+      abort(writer, writers::release);
       return;
     }
     Future<Optional<Buffer>> next = context.watch("ChunkSource.next()",
@@ -226,7 +227,7 @@ final class SnapshotTaker {
           stored(size, whole);
           core.appliedState().skipped().noted(skips);
           owner.taken(meta);
-          end();
+          writers.release();
           take(served).forEach(this::give);
         }, cause -> abort(writer, () -> giveUp(cause)));
       }
@@ -254,7 +255,7 @@ final class SnapshotTaker {
   private void giveUp(Throwable cause) {
     failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + cause.getMessage()));
     owner.storeFailed("a snapshot could not be taken", cause);
-    end();
+    writers.release();
   }
 
   /** A snapshot changes no state, so the state machine is still right. All servers may fail at the same entry. */
@@ -262,31 +263,13 @@ final class SnapshotTaker {
     String why = "the state machine failed with " + cause;
     failRequests(new RejectedException(Reason.OVERLOADED, "a snapshot could not be taken: " + why));
     owner.warn("a snapshot could not be taken", why);
-    end();
+    writers.release();
   }
 
   private void abort(SnapshotStore.Writer writer, Runnable then) {
     close();
     context.demand("SnapshotStore.Writer.abort()", writer::abort, aborted -> then.run(),
       "a snapshot could not be taken");
-  }
-
-  /** Runs {@code work}, which writes a leader's snapshot, once no other one is being written. */
-  void yieldTo(Runnable work) {
-    if (busy) {
-      yielding = Optional.of(work);
-    } else {
-      busy = true;
-      work.run();
-    }
-  }
-
-  /** The snapshot store is free again. */
-  void end() {
-    busy = false;
-    Optional<Runnable> waiting = yielding;
-    yielding = Optional.empty();
-    waiting.ifPresent(this::yieldTo);
   }
 
   /**

@@ -45,9 +45,10 @@ public final class Snapshots implements Feature {
     this.core = core;
     this.replies = replies;
     this.events = events;
-    this.taker = new SnapshotTaker(context, core, this);
+    StoreWriters writers = new StoreWriters();
+    this.taker = new SnapshotTaker(context, core, writers, this);
     this.sender = new SnapshotSender(context, core, peers, taker, this);
-    this.receiver = new SnapshotReceiver(context, core, taker, this);
+    this.receiver = new SnapshotReceiver(context, core, writers, this);
     this.compaction = new Compaction(context, core, newest, sender, () -> appliedBytes);
     if (newest.isPresent()) {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;

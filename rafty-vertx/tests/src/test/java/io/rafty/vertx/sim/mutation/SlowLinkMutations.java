@@ -37,7 +37,7 @@ final class SlowLinkMutations {
         .by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 12 << 20, 64 << 20).followerReturns(20, 100)
           .withAHiccup().snapshot(12 << 20)),
       edit("The log does not wait for a follower that gains ground", FIELD, "node/snapshots/Compaction",
-        " || lacks < lag", "",
+        "|| diskIsFull", "|| underWay.isEmpty()",
         FAIR_SHARE).by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 900_000, 50_000).followerReturns(1, 20)
           .catchesUpBeside(0.6)),
       edit("The log waits for a follower without a bound", FIELD, "node/snapshots/Compaction", " || tooLong()", "",

@@ -56,7 +56,7 @@ final class SnapshotMutations {
         "if (!SnapshotStore.mayWorkLater(cause)) {", "if (true) {", "fail stop").byScenario("full-snapshot-disk"),
       edit("A snapshot that could not be stored shortens the log", "Section 7", "node/snapshots/SnapshotTaker",
         "}, cause -> abort(writer, () -> giveUp(cause)));",
-        "}, cause -> {\n          owner.taken(meta);\n          end();\n        });", "fail stop")
+        "}, cause -> {\n          owner.taken(meta);\n          writers.release();\n        });", "fail stop")
         .byScenario("full-snapshot-disk"),
       edit("A snapshot is believed after a failed fsync", "fsyncgate", "log/SnapshotWriter",
         "file.force();\n      file.close();",
