@@ -5,7 +5,6 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
@@ -28,18 +28,19 @@ public final class Machines {
   /** The last entry that any had applied before the node started. Most commands come after it. */
   private long furthest;
 
-  /** Creates the state machines of a node. */
-  Machines(StateMachines machines) {
-    this(machines, Function.identity(), false);
+  /** Creates the state machines of a node. {@code onContext} runs a task on its thread. */
+  Machines(StateMachines machines, Consumer<Runnable> onContext) {
+    this(machines, Function.identity(), onContext, false);
   }
 
   /** Those of a witness: it knows all names, to forward commands, and applies all to one machine without a state. */
   Machines(StateMachines machines, StateMachine witness) {
-    this(machines, any -> witness, true);
+    this(machines, any -> witness, Runnable::run, true);
   }
 
-  private Machines(StateMachines machines, Function<StateMachine, StateMachine> used, boolean stateless) {
-    machines.byName().forEach((name, machine) -> byName.put(name, new Slot(name, used.apply(machine))));
+  private Machines(StateMachines machines, Function<StateMachine, StateMachine> used, Consumer<Runnable> onContext,
+                   boolean stateless) {
+    machines.byName().forEach((name, machine) -> byName.put(name, new Slot(name, used.apply(machine), onContext)));
     this.unnamed = byName.get(StateMachines.UNNAMED);
     this.stateless = stateless;
     this.batches = byName.values().stream().anyMatch(slot -> slot.machine() instanceof BatchStateMachine);
@@ -55,14 +56,20 @@ public final class Machines {
     return found;
   }
 
-  /** The state machine of that name. It may be queried, but must not be changed. */
+  /** The state machine of that name. Its state must not be used: a database may be closed. */
   public StateMachine named(String name) {
     return get(name).machine();
   }
 
-  /** Asks the state machine of that name a query. */
-  public Future<Buffer> query(String name, Buffer query) {
-    return get(name).machine().query(query);
+  /** Calls a method that reads the state of that name. */
+  public <T> Future<T> read(String name, String method, Function<StateMachine, Future<T>> call) {
+    Slot slot = get(name);
+    return slot.call(method, () -> call.apply(slot.machine()));
+  }
+
+  /** Closes each database when its open calls have ended. */
+  public List<Future<Void>> close() {
+    return byName.values().stream().map(Slot::close).toList();
   }
 
   public List<String> names() {
@@ -97,7 +104,7 @@ public final class Machines {
   /** The last entry in the state of any state machine that stores its state itself. */
   Future<Long> lastApplied() {
     Map<String, Future<Long>> all = new HashMap<>();
-    byName.forEach((name, slot) -> all.put(name, Guard.call("lastApplied()", slot.machine()::lastApplied)));
+    byName.forEach((name, slot) -> all.put(name, slot.open()));
     return Future.all(List.copyOf(all.values())).map(done -> {
       all.forEach((name, index) -> byName.get(name).startedWith(index.result()));
       furthest = byName.values().stream().mapToLong(Slot::startedWith).max().orElseThrow();
@@ -107,9 +114,9 @@ public final class Machines {
 
   /** Whether a database ends with one of these entries. One that cannot tell is taken not to. */
   public Future<Boolean> hasStored(long first, long last) {
-    List<Future<Boolean>> answers = byName.values().stream().map(Slot::machine)
-      .filter(DiskStateMachine.class::isInstance).map(DiskStateMachine.class::cast)
-      .map(disk -> Guard.call(disk::sync).map(stored -> stored >= first && stored <= last).otherwise(false)).toList();
+    List<Future<Boolean>> answers = byName.values().stream().map(slot -> slot.machine() instanceof DiskStateMachine disk
+      ? slot.call("sync()", disk::sync).map(stored -> stored >= first && stored <= last).otherwise(false)
+      : Future.succeededFuture(false)).toList();
     return Future.all(answers).map(all -> answers.stream().anyMatch(Future::result));
   }
 
@@ -136,10 +143,10 @@ public final class Machines {
     Map<String, Future<Long>> synced = new TreeMap<>();
     byName.forEach((name, slot) -> {
       if (!whole && slot.machine() instanceof DiskStateMachine disk) {
-        synced.put(name, Guard.call(() -> slot.sync(disk)));
+        synced.put(name, slot.sync(disk));
         begun.put(name, synced.get(name).map(Optional.of(ChunkSource.of(Buffer.buffer()))));
       } else {
-        begun.put(name, Guard.call("snapshot()", slot.machine()::snapshot));
+        begun.put(name, slot.snapshot());
       }
     });
     return Future.join(List.copyOf(begun.values())).transform(end -> {

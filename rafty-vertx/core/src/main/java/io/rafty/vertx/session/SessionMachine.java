@@ -19,6 +19,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -46,7 +47,7 @@ public final class SessionMachine implements StateMachine {
   private Optional<Runnable> unsettled = Optional.empty();
   private Optional<Runnable> unrecorded = Optional.empty();
   /** The batch that takes the commands at the moment, instead of the state machine. */
-  private Optional<Batch> collecting = Optional.empty();
+  private Optional<MachineBatch> collecting = Optional.empty();
   private boolean running;
   private long restoredBytes;
   private boolean restoredWhole = true;
@@ -63,9 +64,14 @@ public final class SessionMachine implements StateMachine {
     this.application = application;
   }
 
-  /** Creates the machine in front of the application's state machines. */
+  /** Creates the machine in front of state machines that answer on the caller's thread. */
   public static SessionMachine of(StateMachines machines) {
-    return new SessionMachine(new Machines(machines), Optional.of(Optional.ofNullable(
+    return of(machines, Runnable::run);
+  }
+
+  /** The same for those of a node. {@code onContext} runs a task on its thread. */
+  public static SessionMachine of(StateMachines machines, Consumer<Runnable> onContext) {
+    return new SessionMachine(new Machines(machines, onContext), Optional.of(Optional.ofNullable(
       machines.byName().get(StateMachines.UNNAMED)).map(StateMachine::application).orElse("")));
   }
 
@@ -152,13 +158,13 @@ public final class SessionMachine implements StateMachine {
    *
    * @param ends true for an entry before which the batch must end
    */
-  public Optional<Batch> collect(Entries entries, int from, Boundary ends) {
+  public Optional<MachineBatch> collect(Entries entries, int from, Boundary ends) {
     Optional<String> name = machineOf(entries.runAt(from), entries.firstIndex() + from);
     Optional<Slot> slot = name.filter(machines::has).map(machines::get);
     if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
       return Optional.empty();
     }
-    Batch batch = new Batch(slot.get(), machine, outcomes);
+    MachineBatch batch = new MachineBatch(slot.get(), machine, outcomes);
     collecting = Optional.of(batch);
     long bytes = 0;
     for (int position = from; position < entries.size(); position++) {
@@ -313,7 +319,7 @@ public final class SessionMachine implements StateMachine {
 
   private Future<Buffer> call(Slot slot, long index, Buffer command) {
     try {
-      return slot.machine().apply(index, table.time(), command);
+      return slot.apply(index, table.time(), command);
     } catch (CommandFailedException e) {
       return Future.failedFuture(e);
     }

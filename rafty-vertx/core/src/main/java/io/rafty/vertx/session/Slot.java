@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** One state machine of a node, and how far it has come. */
 final class Slot {
@@ -21,6 +22,8 @@ final class Slot {
   private final Optional<Codec<?>> codec;
   private final Consumer<Buffer> decode;
   private final boolean borrows;
+  /** Empty unless the state machine has a database. */
+  private final Optional<DatabaseCalls> database;
   /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
   private long startedWith;
   /** The last command that may have changed its state. */
@@ -30,16 +33,42 @@ final class Slot {
   /** Whether the leader of the current entries has decoded each of its commands before the log. */
   private boolean checked;
 
-  Slot(String name, StateMachine machine) {
+  Slot(String name, StateMachine machine, Consumer<Runnable> onContext) {
     this.name = name;
     this.machine = machine;
     this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
     this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
     this.borrows = machine.borrowsCommands();
+    this.database = machine instanceof DiskStateMachine disk ? Optional.of(new DatabaseCalls(disk, onContext))
+      : Optional.empty();
   }
 
+  /** The state machine. Methods that use its state must be called through {@link #call}. */
   StateMachine machine() {
     return machine;
+  }
+
+  /** Calls a method that uses the state. Throws nothing. */
+  <T> Future<T> call(String method, Supplier<Future<T>> call) {
+    return database.isPresent() ? database.get().call(method, call) : Guard.call(method, call);
+  }
+
+  /** Applies one command. May throw, because a guarded call would cost an object for each command. */
+  Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+    return database.isEmpty() ? machine.apply(index, clusterMillis, command)
+      : call("apply()", () -> machine.apply(index, clusterMillis, command));
+  }
+
+  Future<Long> open() {
+    return database.map(DatabaseCalls::open).orElseGet(() -> call("lastApplied()", machine::lastApplied));
+  }
+
+  Future<Optional<ChunkSource>> snapshot() {
+    return database.map(DatabaseCalls::snapshot).orElseGet(() -> call("snapshot()", machine::snapshot));
+  }
+
+  Future<Void> close() {
+    return database.map(DatabaseCalls::close).orElseGet(Future::succeededFuture);
   }
 
   /** A command as the state machine gets it: one that it keeps must not keep the whole run in memory. */
@@ -111,7 +140,7 @@ final class Slot {
   /** Makes the state durable, and returns its index. Without that index, a restart would apply commands twice. */
   Future<Long> sync(DiskStateMachine disk) {
     long needed = lastResult;
-    return disk.sync().map(stored -> {
+    return call("sync()", disk::sync).map(stored -> {
       if (stored < needed) {
         throw new IllegalStateException("sync() of " + describe() + " returned " + stored + ", but entry " + needed
           + " was applied: store CommandBatch.lastIndex() with each batch, and return it");
@@ -135,6 +164,7 @@ final class Slot {
     long needed = atStart ? notes.get(Notes.LAST_CHANGE + name).orElse(notes.index()) : notes.index();
     boolean current = startedWith > 0 && startedWith >= needed;
     return synced.isPresent() || current ? Future.succeededFuture()
-      : Guard.call("restore()", () -> machine.restore(notes.index(), state));
+      : database.map(calls -> calls.restore(notes.index(), state))
+        .orElseGet(() -> call("restore()", () -> machine.restore(notes.index(), state)));
   }
 }

@@ -102,8 +102,8 @@ public final class LocalNode implements RaftNode {
     this.hosting = hosting.reaching(peers);
     this.started = env.promise();
     this.lines = new LogLines(env, id, group(), hosting.quiet());
-    this.life = new MachineLife(machines, env, lines);
-    this.context = new NodeContext(env, options, log, snapshots, life.sessions(options), lines, this::fail);
+    this.life = new MachineLife(machines, options, env, lines);
+    this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
     this.announcer = new Announcer(id, lines);
     this.peerCache = new PeerCache(peers, (address, why) -> tell(ConditionKind.CONNECTION_FAILING, address, why));
     this.instrumentation = new Instrumentation(env, lines, id, group());

@@ -17,7 +17,7 @@ import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Answer;
-import io.rafty.vertx.session.Batch;
+import io.rafty.vertx.session.MachineBatch;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -292,7 +292,7 @@ public final class Applier implements Feature {
       }
     }
     if (context.machines().batches()) {
-      Optional<Batch> together = context.machine().collect(batch, next, batchEnds);
+      Optional<MachineBatch> together = context.machine().collect(batch, next, batchEnds);
       if (together.isPresent()) {
         return Optional.of(applyTogether(together.get()));
       }
@@ -339,7 +339,7 @@ public final class Applier implements Feature {
   }
 
   /** Passes consecutive commands to a state machine that takes them in one call. */
-  private Runnable applyTogether(Batch together) {
+  private Runnable applyTogether(MachineBatch together) {
     Entries entries = batch.subList(next, next + together.size());
     next += entries.size();
     long last = entries.lastIndex();

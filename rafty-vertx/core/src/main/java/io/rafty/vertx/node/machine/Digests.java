@@ -1,8 +1,8 @@
 package io.rafty.vertx.node.machine;
 
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.divergence.Fingerprint.DigestKey;
 import io.rafty.vertx.entries.EntryRun;
-import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
@@ -25,6 +25,7 @@ final class Digests {
   private static final long SECOND = 1000;
   private static final int KEPT = 8;
   private static final int PERIODS_PER_DIGEST = 10;
+  private static final String DIGEST = "stateDigest() of the state machine";
 
   private final NodeContext context;
   private final SessionMachine machine;
@@ -96,7 +97,7 @@ final class Digests {
     long began = context.now();
     Map<String, Future<OptionalLong>> asked = new LinkedHashMap<>();
     names.forEach(name -> asked.put(name,
-      context.watch("stateDigest() of the state machine", Guard.call(machines.named(name)::stateDigest))));
+      context.watch(DIGEST, machines.read(name, DIGEST, StateMachine::stateDigest))));
     Promise<Void> taken = context.env().promise();
     Runnable end = () -> {
       lastIndex = index;

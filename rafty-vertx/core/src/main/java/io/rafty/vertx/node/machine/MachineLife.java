@@ -1,7 +1,6 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
@@ -13,42 +12,39 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 
 /** The state machines of a node from its start to its end: notices an instance that is used twice, and closes them. */
 public final class MachineLife {
 
   private final StateMachines given;
-  private final StateMachines guarded;
+  private final SessionMachine sessions;
   private final LogLines lines;
-  private final List<GuardedMachine> toClose = new ArrayList<>();
   private final List<StateMachine> inUse = new ArrayList<>();
 
-  public MachineLife(StateMachines machines, Env env, LogLines lines) {
+  public MachineLife(StateMachines machines, RaftOptions options, Env env, LogLines lines) {
     this.given = machines;
     this.lines = lines;
-    StateMachines all = StateMachines.of(
-      guard(Objects.requireNonNull(machines.byName().get(StateMachines.UNNAMED)), env));
-    for (Map.Entry<String, StateMachine> named : machines.byName().tailMap("\0").entrySet()) {
-      all = all.with(named.getKey(), guard(named.getValue(), env));
-    }
-    this.guarded = all;
+    this.sessions = options.isWitness() ? SessionMachine.ofWitness(given, new Stateless())
+      : SessionMachine.of(given, task -> onContext(env, task)).compared(options.isCompareReplicas());
   }
 
-  private StateMachine guard(StateMachine machine, Env env) {
-    if (!(machine instanceof DiskStateMachine disk)) {
-      return machine;
+  private static void onContext(Env env, Runnable task) {
+    if (env.inContext()) {
+      task.run();
+      return;
     }
-    GuardedMachine guard = new GuardedMachine(disk, env);
-    toClose.add(guard);
-    return guard;
+    try {
+      env.execute(task);
+    } catch (RejectedExecutionException closed) {
+      // Vert.x is closed, but a database must be closed, too
+      task.run();
+    }
   }
 
   /** The state machines as the node must call them. A witness ignores all commands, and has no state. */
-  public SessionMachine sessions(RaftOptions options) {
-    return options.isWitness() ? SessionMachine.ofWitness(given, new Stateless())
-      : SessionMachine.of(guarded).compared(options.isCompareReplicas());
+  public SessionMachine sessions() {
+    return sessions;
   }
 
   /**
@@ -72,7 +68,7 @@ public final class MachineLife {
   public Future<Void> close() {
     inUse.forEach(UsedInstances::end);
     inUse.clear();
-    return Future.join(toClose.stream().map(machine -> machine.close()
+    return Future.join(sessions.machines().close().stream().map(closing -> closing
       .onFailure(cause -> lines.trouble("close() of the state machine has failed", cause))).toList())
       .<Void>mapEmpty().otherwiseEmpty();
   }

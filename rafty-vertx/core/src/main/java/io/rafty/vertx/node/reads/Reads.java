@@ -136,7 +136,7 @@ public final class Reads implements Feature {
   private Read admit(String name, Buffer query) {
     refuseWithoutState(name);
     limits.admit(query);
-    return begin(query, () -> context.machines().query(name, query));
+    return begin(query, () -> context.machines().read(name, "query()", machine -> machine.query(query)));
   }
 
   private Read begin(Buffer query, Supplier<Future<Buffer>> answer) {

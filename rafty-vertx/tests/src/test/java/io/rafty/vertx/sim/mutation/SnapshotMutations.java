@@ -38,7 +38,7 @@ final class SnapshotMutations {
         "return taker.captured();", "return Future.succeededFuture();",
         "state machine safety", "equal replicas", "linearizability", "exactly once"),
       edit("The log is shortened before the database is synced", "Dissertation 5.2", "session/Slot",
-        "return disk.sync().map(", "return Future.succeededFuture(needed).map(", "fail stop"),
+        "return call(\"sync()\", disk::sync).map(", "return Future.succeededFuture(needed).map(", "fail stop"),
       edit("A database that is up to date is restored", "Dissertation 5.2", "session/Slot",
         "startedWith >= needed;", "startedWith >= notes.index();", "state machine safety"),
       edit("The checksum goes on over results that are not known", "Dissertation 5.2", "session/Outcomes",

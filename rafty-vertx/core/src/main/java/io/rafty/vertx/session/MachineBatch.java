@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * single commands, so that nothing depends on where a batch ends. An answer without bytes stands in for each answer
  * until the state machine has given it.
  */
-public final class Batch {
+public final class MachineBatch {
 
   private final Slot slot;
   private final BatchStateMachine machine;
@@ -25,7 +25,7 @@ public final class Batch {
   /** One for each entry. Entries that repeat a command or are skipped have one, too, but no item. */
   private final List<Answer> answers = new ArrayList<>();
 
-  Batch(Slot slot, BatchStateMachine machine, Outcomes outcomes) {
+  MachineBatch(Slot slot, BatchStateMachine machine, Outcomes outcomes) {
     this.slot = slot;
     this.machine = machine;
     this.outcomes = outcomes;
@@ -59,7 +59,8 @@ public final class Batch {
     if (items.isEmpty()) {
       return Future.succeededFuture();
     }
-    return machine.apply(CommandBatch.of(items)).map(done -> items.stream().map(Item::answer).toList()).mapEmpty();
+    return slot.call("apply()", () -> machine.apply(CommandBatch.of(items)))
+      .map(done -> items.stream().map(Item::answer).toList()).mapEmpty();
   }
 
   /** The first entry that the state machine gets. */
