@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -139,6 +141,20 @@ public class OverloadTest extends Story {
     List<Future<Buffer>> sent = burst(cluster, 2000, "1");
     cluster.run(5000);
     assertEquals(2000, answered(sent));
+  }
+
+  /** The rate at which a light load is committed says nothing about what the links can carry. */
+  @Test
+  public void aLargeCommandAmongSmallOnesIsNoOverload() {
+    SimCluster cluster = newCluster();
+    cluster.limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress()))
+      .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer())).start("1", "2", "3");
+    cluster.network().weather(new Network.Weather(0, 0, 10_000, 10_000, 0));
+    write(cluster, "first");
+
+    List<Future<Buffer>> sent = load(cluster, leader(cluster).id(), 4, i -> "x".repeat(i == 600 ? 500_000 : 10));
+    cluster.run(1000);
+    assertEquals(sent.size(), answered(sent));
   }
 
   @Test
