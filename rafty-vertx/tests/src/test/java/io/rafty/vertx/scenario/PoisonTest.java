@@ -454,6 +454,8 @@ class PoisonTest {
     write(POISON);
     cluster.runUntil("it fails", 5_000, () -> failedAt(failing) > 0);
     cluster.isolate(failing.id());
+    // the leader keeps its log for a follower that it takes for alive
+    cluster.run(2_000);
     for (int i = 0; i < 100; i++) {
       write("command " + i);
     }
