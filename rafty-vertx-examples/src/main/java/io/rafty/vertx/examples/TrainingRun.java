@@ -32,7 +32,7 @@ final class TrainingRun {
 
   private static final Buffer VALUE = Buffer.buffer("a value");
   private static final int COMMANDS = 1_000;
-  /** Long enough for the warm-up, and for a comparison of the replicas. */
+  /** Long enough for a comparison of the replicas. */
   private static final long REST_MILLIS = 1_500;
 
   private TrainingRun() {

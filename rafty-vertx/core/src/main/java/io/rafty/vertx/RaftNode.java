@@ -8,7 +8,6 @@ import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.rafty.vertx.warmup.WarmUp;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -50,10 +49,7 @@ public interface RaftNode extends ReplicatedMachine {
    */
   static RaftNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                          PeersProvider peers) {
-    Env env = Env.of(vertx);
-    RaftNode node = LocalNode.create(env, options, log, snapshots, machines, peers);
-    WarmUp.after(env, node);
-    return node;
+    return LocalNode.create(Env.of(vertx), options, log, snapshots, machines, peers);
   }
 
   /**

@@ -9,7 +9,6 @@ import io.rafty.vertx.server.SingleNodeHost;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
-import io.rafty.vertx.warmup.WarmUp;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
@@ -200,7 +199,6 @@ public final class RaftVerticle extends VerticleBase {
     Env env = Env.of(vertx);
     LocalNode made = LocalNode.create(env, bound, ownLog.orElseGet(resources.log()), snapshots(resources), machines,
       peers, resources.hosting());
-    WarmUp.after(env, made);
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, ports().security());

@@ -24,7 +24,7 @@ final class Layers {
   private static final String BASE = API + JDK + VERTX;
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
-  private static final String PARTS = ".node.. .log.* .http.* .server.* .warmup.* " + WEB;
+  private static final String PARTS = ".node.. .log.* .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* ";
@@ -47,8 +47,6 @@ final class Layers {
     new Row(".log.*", BASE),
     new Row(".http.*", BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.."),
     new Row(".server.*", BASE + PARTS + HEADERS),
-    new Row(".warmup.*", API + VERTX + "java.util.. .node..(Env|LocalNode) .log.InMemoryLog "
-      + ".http.(WireCodec|MessageKind)"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
       + "|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException)"),
