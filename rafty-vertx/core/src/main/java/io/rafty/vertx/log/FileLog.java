@@ -74,7 +74,7 @@ public final class FileLog implements Log {
    * @param segmentBytes the size of a segment file in bytes; an entry that does not fit gets a larger file of its own
    */
   public static FileLog create(Vertx vertx, String folder, int segmentBytes) {
-    return create(new WorkerDisk(vertx, folder), segmentBytes);
+    return create(new SharedDisk(vertx, folder), segmentBytes);
   }
 
   /**

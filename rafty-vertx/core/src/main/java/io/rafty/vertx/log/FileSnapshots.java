@@ -48,7 +48,7 @@ public final class FileSnapshots implements SnapshotStore {
    * @param folder the folder, which nothing else may use, not even the log
    */
   public static FileSnapshots create(Vertx vertx, String folder) {
-    return new FileSnapshots(new WorkerDisk(vertx, folder));
+    return new FileSnapshots(new SharedDisk(vertx, folder));
   }
 
   /**

@@ -210,7 +210,7 @@ class FileLogCompactionTest {
   void aCompactionThatWaitedBehindAFailedAppendChangesNothing(boolean memoryIsUsedUp) throws Exception {
     append(1, 25);
     await(log.close());
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     log = FileLog.create(disk, SEGMENT_BYTES);
     await(log.open());
     disk.forcesFail = true;

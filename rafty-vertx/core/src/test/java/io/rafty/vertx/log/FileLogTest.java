@@ -289,7 +289,7 @@ class FileLogTest {
 
   @Test
   void aFailedSyncIsFinal() throws Exception {
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     FileLog log = FileLog.create(disk, 4096);
     await(log.open());
     await(log.append(STATE, entries(1, 2)));
@@ -342,7 +342,7 @@ class FileLogTest {
 
   @Test
   void anAppendOfAnyLengthIsOneWriteAndOneSync() throws Exception {
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     FileLog log = FileLog.create(disk, 1 << 20);
     await(log.open());
     await(log.append(STATE, entries(1, 1)));
@@ -364,7 +364,7 @@ class FileLogTest {
       await(log.append(STATE, entries(from, from + 49_999)));
     }
     await(log.close());
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     FileLog again = FileLog.create(disk, 16 << 20);
     assertEquals(1_000_000, await(again.open()).lastIndex());
     long size = 0;

@@ -174,7 +174,7 @@ class FileSnapshotsTest extends SnapshotStoreConformance {
 
   @Test
   void aFailedSyncIsFinalForItsSnapshotAndTheOlderOneStays() throws Exception {
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     SnapshotStore store = FileSnapshots.create(disk);
     await(store.open());
     commit(store, 5, 100);
@@ -197,7 +197,7 @@ class FileSnapshotsTest extends SnapshotStoreConformance {
   @Test
   void afterAFailedSyncOfTheFolderEveryCommitFails() throws Exception {
     AtomicBoolean fails = new AtomicBoolean();
-    SnapshotStore store = FileSnapshots.create(new ForwardingDisk(new WorkerDisk(vertx, folder.toString())) {
+    SnapshotStore store = FileSnapshots.create(new ForwardingDisk(new SharedDisk(vertx, folder.toString())) {
       @Override
       public void syncFolder() throws IOException {
         if (fails.get()) {
@@ -218,7 +218,7 @@ class FileSnapshotsTest extends SnapshotStoreConformance {
 
   @Test
   void aLargeSnapshotIsSyncedWhileItIsWritten() throws Exception {
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     SnapshotStore store = FileSnapshots.create(disk);
     await(store.open());
     SnapshotStore.Writer writer = await(store.create(meta(6)));
@@ -231,12 +231,12 @@ class FileSnapshotsTest extends SnapshotStoreConformance {
 
   @Test
   void aPartIsReadWithoutTheRest() throws Exception {
-    CountingDisk disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    CountingDisk disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     SnapshotStore store = FileSnapshots.create(disk);
     await(store.open());
     commit(store, 5, 20 << 20);
     await(store.close());
-    disk = new CountingDisk(new WorkerDisk(vertx, folder.toString()));
+    disk = new CountingDisk(new SharedDisk(vertx, folder.toString()));
     store = FileSnapshots.create(disk);
     await(store.open());
     assertTrue(disk.bytesRead < 1000, disk.bytesRead + " bytes to open");

@@ -114,6 +114,21 @@ class SharedDiskTest {
     assertFalse(await(onEventLoop.future()));
   }
 
+  /** Closing interrupts the disk's thread, so a caller's handler must not run on it. */
+  @Test
+  void aDiskWithItsOwnThreadAnswersOnAnEventLoopAndStopsThatThread() throws InterruptedException {
+    SharedDisk disk = new SharedDisk(vertx, folder.toString());
+    CountDownLatch listening = new CountDownLatch(1);
+    Future<Boolean> onEventLoop = disk.submit(() -> waitFor(listening)).map(done -> Context.isOnEventLoopThread());
+    listening.countDown();
+    assertTrue(await(onEventLoop));
+
+    Thread own = await(disk.submit(Thread::currentThread));
+    await(disk.close());
+    own.join();
+    assertThrows(IllegalStateException.class, () -> await(disk.submit(() -> true)));
+  }
+
   @Test
   void tasksFailOnceTheThreadsAreStopped() {
     SharedDisk disk = disk("late");
