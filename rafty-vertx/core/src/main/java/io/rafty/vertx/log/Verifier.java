@@ -2,6 +2,8 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.input.internal.SnapshotFit;
+import io.rafty.vertx.input.internal.SnapshotFit.Misfit;
 import io.rafty.vertx.log.Finding.Severity;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -245,22 +247,15 @@ public final class Verifier {
     }
   }
 
-  /** Checks that the log continues the newest snapshot, or overlaps with it. A starting server does the same. */
+  /** Checks that the log continues the newest snapshot, or overlaps with it. */
   private void together() {
     long covered = newest.map(SnapshotMeta::lastIncludedIndex).orElse(0L);
-    if (base.index() > covered && !newestDamaged) {
-      findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "the log begins after entry " + base.index()
-        + ", but " + newest.map(meta -> "the newest snapshot ends with entry " + covered).orElse("there is no"
-        + " snapshot") + (snapshots.isPresent() ? "" : " in this place: if it is elsewhere, name its folder"),
-        "entries " + (covered + 1) + " to " + base.index(), "restore the snapshot folder that belongs to the log. Or, "
-        + Finding.REJOIN));
-    }
-    String cluster = newest.map(meta -> meta.configuration().clusterId()).orElse(hard.clusterId());
-    if (!cluster.equals(hard.clusterId())) {
-      findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "the newest snapshot is of cluster " + cluster
-        + ", but the log " + (hard.fresh() ? "is empty" : "belongs to cluster " + hard.clusterId()),
-        "everything, as long as they are together", "restore the log that belongs to the snapshot. Or, "
-        + Finding.REJOIN));
+    SnapshotFit.gap(newest, base.index()).filter(gap -> !newestDamaged).ifPresent(gap ->
+      misfit(gap, snapshots.isPresent() ? "" : " in this place: if it is elsewhere, name its folder",
+        "entries " + (covered + 1) + " to " + base.index()));
+    Optional<Misfit> foreign = SnapshotFit.otherCluster(newest, hard);
+    if (foreign.isPresent()) {
+      misfit(foreign.get(), "", "everything, as long as they are together");
       return;
     }
     newest.ifPresent(meta -> {
@@ -268,7 +263,7 @@ public final class Verifier {
         configuration = meta.configuration();
         configurationIndex = meta.configurationIndex();
       }
-      if (covered > lastIndex || covered >= base.index() && termAt(covered) != meta.lastIncludedTerm()) {
+      if (SnapshotFit.replacesLog(meta, base.index(), lastIndex, this::termAt)) {
         if (endKnown && lastIndex > 0
           && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex
@@ -279,5 +274,10 @@ public final class Verifier {
         lastTerm = meta.lastIncludedTerm();
       }
     });
+  }
+
+  private void misfit(Misfit misfit, String hint, String lost) {
+    findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, misfit.what() + hint, lost,
+      misfit.remedy() + ". Or, " + Finding.REJOIN));
   }
 }
