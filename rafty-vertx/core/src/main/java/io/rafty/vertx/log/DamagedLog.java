@@ -52,12 +52,12 @@ final class DamagedLog {
     long first = SegmentHeader.first(name);
     try (Disk.DiskFile file = disk.open(name)) {
       if (SegmentHeader.read(disk, file, first).isEmpty()) {
-        findings.add(new Finding(Finding.Severity.DAMAGE, name, 0, "the header is damaged", Finding.NOTHING
-          + " by this alone, but the server does not start", Finding.REPLACE));
+        findings.add(new Finding(Finding.Severity.DAMAGE, name, 0, "the header is damaged", Damage.NOTHING
+          + " by this alone, but the server does not start", Damage.REPLACE));
       }
       long before = lastIndex;
       long firstTerm = walk(name, file, new SegmentReader(file, first, file.size(), Segment.WINDOW));
-      files.add(lastIndex == before ? FileReport.plain(name, "log", file.size())
+      files.add(lastIndex == before ? new FileReport(name, "log", file.size(), 0, 0, 0, 0, 0)
         : new FileReport(name, "log", file.size(), counted(before), Math.max(first, before + 1), lastIndex, firstTerm,
           lastTerm));
     }
@@ -120,7 +120,7 @@ final class DamagedLog {
         findings.add(new Finding(Finding.Severity.DAMAGE, gap.place.file, gap.place.offset, range(gap)
           + (gap.from == gap.to ? " was durable, but is" : " were durable, but are") + " now damaged or missing",
           range(gap) + " on this server; other servers may still have " + (gap.from == gap.to ? "it" : "them"),
-          Finding.REPLACE));
+          Damage.REPLACE));
       }
     }
   }

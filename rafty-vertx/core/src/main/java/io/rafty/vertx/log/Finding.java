@@ -21,18 +21,4 @@ public record Finding(Severity severity, String file, long offset, String what, 
     /** Something that was durable is lost: the server will not start. */
     DAMAGE
   }
-
-  static final String NOTHING = "nothing that was durable";
-  static final String NEXT_START = "nothing: the next start puts it right";
-  static final String NO_JOURNAL = "its newest entries are in the journal of a server with groups, and that journal is"
-    + " not here, or is of another time";
-  static final String REPLACE_GROUP = "only if 'rafty status' shows that the group has a leader among the other"
-    + " servers, move that group's folder aside and let this server join the group again; if not, restore a backup, or"
-    + " recover another surviving server";
-  static final String BRING_JOURNAL = "deploy the group in a RaftGroups whose folder 'journal' was written together"
-    + " with this folder. If that is lost, and " + REPLACE_GROUP;
-  static final String REJOIN = "only if 'rafty status' shows that the other servers have a leader, move this server's"
-    + " data aside, and start it with them as its peers: it joins again. If not, restore a backup, or recover another"
-    + " surviving server";
-  static final String REPLACE = "leave the file as it is, and " + REJOIN;
 }

@@ -138,7 +138,7 @@ final class Segment {
     if (open.isEmpty()) {
       if (!disk.list().contains(name())) {
         throw new IOException("file '" + name() + "' of the log in " + disk.describe() + " is missing: put it back."
-          + " Or, " + Finding.REJOIN);
+          + " Or, " + Damage.REJOIN);
       }
       open = Optional.of(disk.open(name()));
     }

@@ -15,7 +15,7 @@ final class SnapshotWriter implements SnapshotStore.Writer {
   /** Unwritten data must not pile up: an fsync of the log on the same disk would have to wait for all of it. */
   private static final int BLOCKS_PER_FORCE = 64;
 
-  private final FileSnapshots store;
+  private final SnapshotFolder store;
   private final Disk disk;
   private final SnapshotFile layout;
   private final Disk.DiskFile file;
@@ -27,7 +27,7 @@ final class SnapshotWriter implements SnapshotStore.Writer {
   private Optional<Throwable> failure = Optional.empty();
 
   /** Begins a temporary file. */
-  SnapshotWriter(FileSnapshots store, Disk disk, SnapshotFile layout) throws IOException {
+  SnapshotWriter(SnapshotFolder store, Disk disk, SnapshotFile layout) throws IOException {
     this.store = store;
     this.disk = disk;
     this.layout = layout;

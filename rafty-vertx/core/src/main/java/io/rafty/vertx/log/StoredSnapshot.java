@@ -41,7 +41,7 @@ final class StoredSnapshot {
     return layout.meta();
   }
 
-  SnapshotStore.Reader reader(FileSnapshots store) throws IOException {
+  SnapshotStore.Reader reader(SnapshotFolder store) throws IOException {
     Disk.DiskFile file = disk.open(layout.name());
     readers++;
     return new Reader(store, file);
@@ -71,11 +71,11 @@ final class StoredSnapshot {
   /** Reads whole blocks, and returns the requested part. The methods may be called from any thread. */
   private final class Reader implements SnapshotStore.Reader {
 
-    private final FileSnapshots store;
+    private final SnapshotFolder store;
     private final Disk.DiskFile file;
     private boolean closed;
 
-    Reader(FileSnapshots store, Disk.DiskFile file) {
+    Reader(SnapshotFolder store, Disk.DiskFile file) {
       this.store = store;
       this.file = file;
     }

@@ -114,7 +114,7 @@ public final class Verifier {
     for (String name : scan.below()) {
       files.add(FileReport.plain(name, "log, covered by the snapshot", size(disk, name)));
       findings.add(new Finding(Severity.NOTE, name, 0, "all its entries are covered by the snapshot, so it was to be"
-        + " used again or removed", Finding.NOTHING, "nothing: the next start removes it"));
+        + " used again or removed", Damage.NOTHING, "nothing: the next start removes it"));
     }
     for (Segment segment : scan.segments()) {
       long first = Math.max(segment.first(), base.index() + 1);
@@ -145,26 +145,26 @@ public final class Verifier {
     if (running) {
       endKnown = false;
       findings.add(new Finding(Severity.NOTE, Journal.FOLDER, 0, later + " are in the journal of the running server,"
-        + " and were not checked", Finding.NOTHING, "nothing, but do not copy this folder while the group runs"));
+        + " and were not checked", Damage.NOTHING, "nothing, but do not copy this folder while the group runs"));
       return;
     }
     try {
       Optional<Backlog> found = journal.isEmpty() ? Optional.empty() : new JournalFolder(journal.get()).find(ticket);
       if (found.isEmpty()) {
-        findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, Finding.NO_JOURNAL, later,
-          Finding.BRING_JOURNAL));
+        findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, Damage.NO_JOURNAL, later,
+          Damage.BRING_JOURNAL));
         return;
       }
       List<LogEntry> entries = found.get().after(lastIndex, disk);
       findings.add(new Finding(Severity.REPAIRABLE, Journal.FOLDER, 0, "the log needs the journal of the server, which"
-        + " has " + entries.size() + " more of its entries", Finding.NOTHING, Finding.NEXT_START));
+        + " has " + entries.size() + " more of its entries", Damage.NOTHING, Damage.NEXT_START));
       runs = Backlog.termRuns(runs, entries);
       lastIndex += entries.size();
       lastTerm = termAt(lastIndex);
       configurations(entries);
     } catch (CorruptLogException e) {
       findings.add(new Finding(Severity.DAMAGE, Journal.FOLDER + "/" + e.file(), e.offset(), e.what(), later,
-        Finding.REPLACE_GROUP));
+        Damage.REPLACE_GROUP));
     }
   }
 
@@ -173,7 +173,7 @@ public final class Verifier {
     String file = whole.segments() > 0 ? scan.segments().get(whole.segments() - 1).name()
       : scan.segments().isEmpty() ? scan.beyond().get(0) : scan.segments().get(0).name();
     findings.add(new Finding(Severity.REPAIRABLE, file, whole.end(), "a torn tail: the last write, from entry "
-      + (whole.index() + 1) + " on, was cut short by a crash", Finding.NOTHING, Finding.NEXT_START));
+      + (whole.index() + 1) + " on, was cut short by a crash", Damage.NOTHING, Damage.NEXT_START));
   }
 
   /** Checks that terms never decrease, and that the hard state knows all of them (Raft paper, section 5.1). */
@@ -183,14 +183,14 @@ public final class Verifier {
       if (run.term() < term) {
         findings.add(new Finding(Severity.DAMAGE, SegmentHeader.name(run.firstIndex()), 0, "entry " + run.firstIndex()
           + " has term " + run.term() + ", the one before it has " + term + ": terms never go back",
-          "the order of the log", Finding.REPLACE));
+          "the order of the log", Damage.REPLACE));
       }
       term = run.term();
     }
     if (lastTerm > hard.term()) {
       findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, "it knows of term " + hard.term()
         + ", but entry " + lastIndex + " has term " + lastTerm, "the vote in terms up to " + lastTerm,
-        Finding.REPLACE));
+        Damage.REPLACE));
     }
   }
 
@@ -207,7 +207,7 @@ public final class Verifier {
     if (findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
       findings.add(new Finding(Severity.DAMAGE, refusal.file(), refusal.offset(), refusal.what(),
         refusal.file().equals(HardStateFile.NAME) ? "term and vote"
-          : "what was written last on this server; other servers may have it", Finding.REPLACE));
+          : "what was written last on this server; other servers may have it", Damage.REPLACE));
     }
   }
 
@@ -218,7 +218,7 @@ public final class Verifier {
       if (SnapshotFile.isTemporaryName(name)) {
         files.add(FileReport.plain(prefix + name, "snapshot, never finished", size(folder, name)));
         findings.add(new Finding(Severity.NOTE, prefix + name, 0, "a snapshot that is being written, or was never"
-          + " finished", Finding.NOTHING, "nothing: a start removes what was never finished"));
+          + " finished", Damage.NOTHING, "nothing: a start removes what was never finished"));
       } else if (SnapshotFile.isName(name)) {
         snapshot(folder, name, name.equals(last.orElse("")));
       }
@@ -241,7 +241,7 @@ public final class Verifier {
       files.add(FileReport.plain(prefix + name, "snapshot", bytes));
       findings.add(counts
         ? new Finding(Severity.DAMAGE, prefix + name, e.offset(), e.what(), "the state that the log begins with",
-          Finding.REPLACE)
+          Damage.REPLACE)
         : new Finding(Severity.NOTE, prefix + name, e.offset(), e.what(), "nothing: there is a newer snapshot",
           "nothing: the next start removes it"));
     }
@@ -268,7 +268,7 @@ public final class Verifier {
           && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex
             + " and lacks what the newest snapshot ends with, entry " + covered + " of term " + meta.lastIncludedTerm()
-            + ": a crash came while the snapshot replaced the log", Finding.NOTHING, Finding.NEXT_START));
+            + ": a crash came while the snapshot replaced the log", Damage.NOTHING, Damage.NEXT_START));
         }
         lastIndex = covered;
         lastTerm = meta.lastIncludedTerm();
@@ -278,6 +278,6 @@ public final class Verifier {
 
   private void misfit(Misfit misfit, String hint, String lost) {
     findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, misfit.what() + hint, lost,
-      misfit.remedy() + ". Or, " + Finding.REJOIN));
+      misfit.remedy() + ". Or, " + Damage.REJOIN));
   }
 }
