@@ -13,7 +13,7 @@ import java.util.Optional;
 record Change(Kind kind, String map, String key, long revision, Optional<Buffer> value) {
 
   long size() {
-    return CommonState.size(key, value.map(Buffer::length).orElse(0));
+    return Item.sizeOf(key, value.map(Buffer::length).orElse(0));
   }
 
   Buffer append(Buffer out) {

@@ -17,8 +17,6 @@ final class CommonState {
     void claimChanged(ClaimId claim);
   }
 
-  private static final int OVERHEAD = 64;
-
   private final Observer observer;
   private long time;
   private long revision;
@@ -28,11 +26,6 @@ final class CommonState {
 
   CommonState(Observer observer) {
     this.observer = observer;
-  }
-
-  /** The {@link Item#size()} of an item with this name and value. */
-  static long size(String name, int valueBytes) {
-    return OVERHEAD + 2L * name.length() + valueBytes;
   }
 
   /** The cluster's time. */

@@ -28,7 +28,7 @@ record Entry(String map, String key, byte[] bytes, long revision, long expires, 
 
   @Override
   public long size() {
-    return CommonState.size(key, bytes.length);
+    return Item.sizeOf(key, bytes.length);
   }
 
   @Override

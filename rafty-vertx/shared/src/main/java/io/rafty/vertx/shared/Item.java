@@ -3,6 +3,11 @@ package io.rafty.vertx.shared;
 /** Something in the state that counts against its limits. Items never change, so snapshots share them. */
 interface Item {
 
+  /** The {@link #size()} of an item with this name and value: 64 bytes, and two for each character of the name. */
+  static long sizeOf(String name, int valueBytes) {
+    return 64 + 2L * name.length() + valueBytes;
+  }
+
   /** The bytes that count against a {@link Capacity}. Logs rely on these numbers, so they must stay as they are. */
   long size();
 

@@ -18,7 +18,7 @@ final class Leases {
 
     @Override
     public long size() {
-      return CommonState.size("", 0);
+      return Item.sizeOf("", 0);
     }
 
     @Override
@@ -52,7 +52,7 @@ final class Leases {
   }
 
   SharedReply open(long ttl, Capacity capacity) {
-    Optional<SharedReply> full = common.refusal(capacity, 1, CommonState.size("", 0));
+    Optional<SharedReply> full = common.refusal(capacity, 1, Item.sizeOf("", 0));
     if (full.isPresent()) {
       return full.get();
     }

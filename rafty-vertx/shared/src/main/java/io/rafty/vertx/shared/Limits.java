@@ -36,6 +36,9 @@ final class Limits {
   /** An answer takes no further changes when it has so many bytes. */
   static final int BYTES_AT_ONCE = 256 << 10;
 
+  /** The shortest lease, in milliseconds. */
+  static final long SHORTEST_LEASE = 100;
+
   /** The longest lease or time to live, in milliseconds: a thousand years. */
   static final long MILLIS = 1000L * 365 * 86_400_000;
 

@@ -76,7 +76,7 @@ final class Maps {
     if (!put.condition().holds(before)) {
       return refused(before);
     }
-    long more = CommonState.size(put.key(), put.value().length()) - before.map(Entry::size).orElse(0L);
+    long more = Item.sizeOf(put.key(), put.value().length()) - before.map(Entry::size).orElse(0L);
     Optional<SharedReply> full = common.refusal(capacity, before.isPresent() ? 0 : 1, more);
     if (full.isPresent()) {
       return full.get();

@@ -15,9 +15,6 @@ import java.util.Optional;
  */
 final class Room {
 
-  /** The map of that entry, whose key is empty. The names of the application's maps have a prefix. */
-  static final String NOTICES = "heap";
-
   static final long NOTICE_MILLIS = 60_000;
 
   /** A server gives notice when the state takes this fraction of its share. */
@@ -50,7 +47,8 @@ final class Room {
     boolean unknown = ownShare < usage.noticedShare()
       || (ownShare == usage.noticedShare() && usage.noticedMillis() < NOTICE_MILLIS / 2);
     return unknown && usage.heapBytes() > ownShare / NOTICE_AT
-      ? Optional.of(new Command.Put(NOTICES, "", Condition.ANY, NOTICE_MILLIS, 0, Buffer.buffer().appendLong(ownShare)))
+      ? Optional.of(new Command.Put(Usage.NOTICES, "", Condition.ANY, NOTICE_MILLIS, 0,
+        Buffer.buffer().appendLong(ownShare)))
       : Optional.empty();
   }
 
@@ -64,7 +62,7 @@ final class Room {
   }
 
   Capacity capacityFor(Command command) {
-    if (command instanceof Command.Put put && put.lease() == 0 && !put.map().equals(NOTICES)) {
+    if (command instanceof Command.Put put && put.lease() == 0 && !put.map().equals(Usage.NOTICES)) {
       return new Capacity(options.getMaxItems(), bytes(), options.getMaxWaiting());
     }
     int part = command instanceof Command.Add || command instanceof Command.Swap ? 2 : 1;

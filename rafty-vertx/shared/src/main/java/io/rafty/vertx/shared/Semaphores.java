@@ -37,7 +37,7 @@ final class Semaphores {
 
     @Override
     public long size() {
-      return CommonState.size(id.name(), data.length());
+      return Item.sizeOf(id.name(), data.length());
     }
 
     @Override
@@ -112,7 +112,7 @@ final class Semaphores {
     if (semaphore.waiting() >= capacity.waiting()) {
       return SharedReply.full("maxWaiting", capacity.waiting());
     }
-    Optional<SharedReply> full = common.refusal(capacity, 1, CommonState.size(id.name(), acquire.data().length()));
+    Optional<SharedReply> full = common.refusal(capacity, 1, Item.sizeOf(id.name(), acquire.data().length()));
     if (full.isPresent()) {
       return full.get();
     }

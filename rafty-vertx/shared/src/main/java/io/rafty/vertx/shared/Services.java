@@ -33,7 +33,7 @@ final class Services implements ServiceRegistry {
   public Future<Registration> register(String service, String id, JsonObject metadata, long ttlMillis) {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> {
-      OptionBounds.range("ttlMillis", ttlMillis, SharedDataOptions.SHORTEST_LEASE, Limits.MILLIS);
+      OptionBounds.range("ttlMillis", ttlMillis, Limits.SHORTEST_LEASE, Limits.MILLIS);
       Buffer value = access.value(MAP, metadata.toBuffer());
       LeaseKeeper lease = new LeaseKeeper(access, ttlMillis, options.getMaxClockDrift(), LeaseKeeper.RENEWALS);
       String key = Bytes.toKey(Buffer.buffer(StateAccess.name(prefix(service), id)));

@@ -41,8 +41,6 @@ public final class SharedDataOptions {
   /** Default of {@link #getMaxWaiting()}. */
   public static final int DEFAULT_MAX_WAITING = 1_000;
 
-  static final long SHORTEST_LEASE = 100;
-
   private long leaseMillis = DEFAULT_LEASE_MILLIS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
   private long lockTimeout = DEFAULT_LOCK_TIMEOUT;
@@ -95,7 +93,7 @@ public final class SharedDataOptions {
   /** Sets each option to its value in {@code json}, or else to that in {@code from}. */
   private OptionTable fill(SharedDataOptions from, JsonObject json) {
     OptionTable table = OptionTable.of("", json);
-    leaseMillis = table.millis("leaseMillis", from.leaseMillis, SHORTEST_LEASE, Limits.MILLIS);
+    leaseMillis = table.millis("leaseMillis", from.leaseMillis, Limits.SHORTEST_LEASE, Limits.MILLIS);
     maxClockDrift = table.share("maxClockDrift", from.maxClockDrift, 1);
     lockTimeout = table.millis("lockTimeout", from.lockTimeout, 0, Limits.MILLIS);
     tickMillis = table.millis("tickMillis", from.tickMillis, 1, 60_000);

@@ -20,7 +20,7 @@ final class State {
 
     @Override
     public long size() {
-      return CommonState.size(name, Long.BYTES);
+      return Item.sizeOf(name, Long.BYTES);
     }
 
     @Override

@@ -36,7 +36,7 @@ final class StateAccess {
   private final Refusals full;
   private final Listings listings;
   private final Turnstile turnstile = new Turnstile();
-  private final Set<MapWatch> watches = new LinkedHashSet<>();
+  private final Set<Watch> watches = new LinkedHashSet<>();
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
   private long tickets;
   private long measuredAt;
@@ -86,7 +86,7 @@ final class StateAccess {
   }
 
   /** The watches that have begun and not ended. */
-  Set<MapWatch> watches() {
+  Set<Watch> watches() {
     return watches;
   }
 

@@ -10,15 +10,18 @@ import java.util.Optional;
  * @param uncounted     the part of it beyond the size of the items; may be negative
  * @param entries       the number of entries of maps, without those of leases
  * @param entryBytes    their size
- * @param noticedShare  the share of a heap that a server has named in a {@link Room#notice}; without one, the most
+ * @param noticedShare  the share of a heap that a server has named in a notice; without one, the most
  * @param noticedMillis how long that notice still lasts
  */
 record Usage(long heapBytes, long uncounted, int entries, long entryBytes, long noticedShare, long noticedMillis) {
 
+  /** The map of the notice, whose key is empty. The names of the application's maps have a prefix. */
+  static final String NOTICES = "heap";
+
   static final Usage NONE = new Usage(0, 0, 0, 0, Long.MAX_VALUE, 0);
 
   static Usage of(State state) {
-    Optional<Entry> notice = state.maps().get(Room.NOTICES, "").filter(entry -> entry.bytes().length == Long.BYTES);
+    Optional<Entry> notice = state.maps().get(NOTICES, "").filter(entry -> entry.bytes().length == Long.BYTES);
     return new Usage(state.common().heapBytes(), state.common().uncounted(), state.maps().unleased(),
       state.maps().unleasedBytes(), notice.map(entry -> entry.value().getLong(0)).orElse(Long.MAX_VALUE),
       notice.map(entry -> entry.expires() - state.common().time()).orElse(0L));
