@@ -2,7 +2,6 @@ package io.rafty.vertx.tool;
 
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.spi.SnapshotMeta;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -54,16 +53,12 @@ final class AuditLog {
   }
 
   /** Logs a recovery before it changes anything. */
-  void begin(ToolContext context, RecoveryPlan plan, String reason, String tail) throws IOException {
-    JsonArray survivors = new JsonArray();
-    plan.survivors().forEach(survivor -> survivors.add(survivor.toString()));
-    add(line(context, "recover").put("reason", reason).put("survivors", survivors)
-      .put("lastIndex", plan.self().index()).put("lastTerm", plan.self().term()).put("tailSha256", tail)
-      .put("before", plan.before().toJson()).put("after", plan.after().toJson()).put("newTerm", plan.entry().term()));
+  void begin(ToolContext context, String reason, JsonObject plan) throws IOException {
+    add(line(context, "recover").put("reason", reason).mergeIn(plan));
   }
 
-  void done(ToolContext context, RecoveryPlan plan) throws IOException {
-    add(line(context, "recovered").put("clusterId", plan.after().clusterId()));
+  void done(ToolContext context, String clusterId) throws IOException {
+    add(line(context, "recovered").put("clusterId", clusterId));
   }
 
   /** The recovery that created the cluster with that id, if there was one. It may be incomplete. */

@@ -39,12 +39,12 @@ final class ClusterRecovery {
     return log.open().compose(recovered -> ready(log, recovered))
       .compose(base -> log.read(Math.max(base + 1, plan.self().index() - TAIL_ENTRIES + 1), TAIL_ENTRIES, TAIL_BYTES))
       .compose(tail -> disk.submit(() -> {
-        new AuditLog(disk).begin(context, plan, reason, digest(tail));
+        new AuditLog(disk).begin(context, reason, plan.toJson(digest(tail)));
         return true;
       }))
       .compose(audited -> log.append(plan.hardState(), List.of(plan.entry())))
       .compose(appended -> disk.submit(() -> {
-        new AuditLog(disk).done(context, plan);
+        new AuditLog(disk).done(context, plan.after().clusterId());
         return true;
       }))
       .transform(end -> log.close().transform(closed -> end.succeeded() ? Future.succeededFuture()

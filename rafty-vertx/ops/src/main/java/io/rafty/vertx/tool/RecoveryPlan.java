@@ -11,6 +11,8 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
 
@@ -108,5 +110,12 @@ record RecoveryPlan(List<Survivor> survivors, Survivor self, Configuration befor
   /** The members of the new cluster. */
   Configuration after() {
     return Configuration.fromBuffer(entry.data());
+  }
+
+  /** The plan as the audit log has it, with the digest of the last entries. */
+  JsonObject toJson(String tailSha256) {
+    return new JsonObject().put("survivors", new JsonArray(survivors.stream().map(Survivor::toString).toList()))
+      .put("lastIndex", self.index()).put("lastTerm", self.term()).put("tailSha256", tailSha256)
+      .put("before", before.toJson()).put("after", after().toJson()).put("newTerm", entry.term());
   }
 }

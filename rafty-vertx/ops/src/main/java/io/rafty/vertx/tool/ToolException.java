@@ -3,7 +3,7 @@ package io.rafty.vertx.tool;
 import io.vertx.core.json.JsonObject;
 
 /** The program cannot do what the user wants. The message is for the user. */
-sealed class ToolException extends RuntimeException permits Cluster.HasGroups {
+class ToolException extends RuntimeException {
 
   private final ExitCode code;
 

@@ -136,7 +136,7 @@ class MemberProbeTest {
     Disk disk = FolderDisk.of(folder);
     Log log = FileLog.create(disk, Folders.SEGMENT_BYTES);
     Folders.now(log.open());
-    new AuditLog(disk).begin(context, plan, "fire", "");
+    new AuditLog(disk).begin(context, "fire", plan.toJson(""));
     Folders.now(log.append(plan.hardState(), List.of()));
     Folders.now(log.close());
   }
