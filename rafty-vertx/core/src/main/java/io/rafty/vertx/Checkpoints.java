@@ -9,10 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Temporary folders for {@link ChunkSource#ofCheckpoint}. Each has a new name, because the one before may still be
+ * Temporary folders for {@code ChunkSource.ofCheckpoint}. Each has a new name, because the one before may still be
  * read or deleted. Those that this process does not use were left by a crash.
  */
 final class Checkpoints {
+
+  /** The application's {@code ChunkSource.Checkpointer}. */
+  interface Checkpointer {
+    void create(Path folder) throws Exception;
+  }
 
   private static final String PREFIX = "checkpoint-";
   private static final AtomicLong NUMBERS = new AtomicLong();
@@ -21,11 +26,11 @@ final class Checkpoints {
   private Checkpoints() {
   }
 
-  static Future<ChunkSource> take(Vertx vertx, Path parent, ChunkSource.Checkpointer checkpointer, FolderFiles files) {
+  static Future<FolderChunks> take(Vertx vertx, Path parent, Checkpointer checkpointer, FolderFiles files) {
     String name = PREFIX + NUMBERS.incrementAndGet();
     Path folder = parent.toAbsolutePath().resolve(name);
     IN_USE.add(name);
-    return vertx.<ChunkSource>executeBlocking(() -> {
+    return vertx.executeBlocking(() -> {
       deleteLeftovers(parent, name, files);
       checkpointer.create(folder);
       return new FolderChunks(vertx, folder, () -> discard(vertx, folder, files));
@@ -44,7 +49,7 @@ final class Checkpoints {
         }
       }
     } catch (IOException e) {
-      throw new FolderSnapshotException("no checkpoint can be made in " + parent, e,
+      throw new FolderFailure("no checkpoint can be made in " + parent, e,
         "check the free space and the permissions");
     }
   }

@@ -6,22 +6,23 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Reads chunks in a loop while they are available at once: a chain of thousands of Futures would overflow the stack.
  */
 final class ChunkLoop {
 
-  private final ChunkSource chunks;
+  private final Supplier<Future<Optional<Buffer>>> chunks;
   private final Predicate<Buffer> taker;
   private final Promise<Void> end = Promise.promise();
 
-  private ChunkLoop(ChunkSource chunks, Predicate<Buffer> taker) {
+  private ChunkLoop(Supplier<Future<Optional<Buffer>>> chunks, Predicate<Buffer> taker) {
     this.chunks = chunks;
     this.taker = taker;
   }
 
-  static Future<Void> run(ChunkSource chunks, Predicate<Buffer> taker) {
+  static Future<Void> run(Supplier<Future<Optional<Buffer>>> chunks, Predicate<Buffer> taker) {
     ChunkLoop loop = new ChunkLoop(chunks, taker);
     loop.go();
     return loop.end.future();
@@ -29,13 +30,13 @@ final class ChunkLoop {
 
   private void go() {
     try {
-      Future<Optional<Buffer>> next = chunks.next();
+      Future<Optional<Buffer>> next = chunks.get();
       // check each Future only once: it may complete on another thread between two checks
       while (next.isComplete()) {
         if (!taken(next)) {
           return;
         }
-        next = chunks.next();
+        next = chunks.get();
       }
       next.onComplete(this::arrived);
     } catch (Throwable e) {

@@ -34,7 +34,7 @@ public interface ChunkSource {
    * fails with a {@link FolderSnapshotException} at a symbolic link, and at a file that cannot be read.
    */
   static ChunkSource ofFolder(Vertx vertx, Path folder) {
-    return new FolderChunks(Objects.requireNonNull(vertx, "vertx"), folder, () -> { });
+    return reading(new FolderChunks(Objects.requireNonNull(vertx, "vertx"), folder, () -> { }));
   }
 
   /**
@@ -46,7 +46,23 @@ public interface ChunkSource {
    * @return completes when the checkpoint is made; fails with what {@code checkpointer} throws
    */
   static Future<ChunkSource> ofCheckpoint(Vertx vertx, Path parent, Checkpointer checkpointer) {
-    return Checkpoints.take(vertx, parent, Objects.requireNonNull(checkpointer, "checkpointer"), new FolderFiles());
+    Objects.requireNonNull(checkpointer, "checkpointer");
+    return FolderSnapshotException.translated(Checkpoints.take(vertx, parent, checkpointer::create, new FolderFiles()))
+      .map(ChunkSource::reading);
+  }
+
+  private static ChunkSource reading(FolderChunks folder) {
+    return new ChunkSource() {
+      @Override
+      public Future<Optional<Buffer>> next() {
+        return FolderSnapshotException.translated(folder.next());
+      }
+
+      @Override
+      public void close() {
+        folder.close();
+      }
+    };
   }
 
   /**
@@ -78,7 +94,7 @@ public interface ChunkSource {
    * @param taker returns whether it wants another chunk; must not block
    */
   default Future<Void> forEachWhile(Predicate<Buffer> taker) {
-    return ChunkLoop.run(this, Objects.requireNonNull(taker, "taker"));
+    return ChunkLoop.run(this::next, Objects.requireNonNull(taker, "taker"));
   }
 
   /**
@@ -94,7 +110,7 @@ public interface ChunkSource {
    *     FolderSnapshotException}. The old folder is not touched before the new one is complete
    */
   default Future<Void> toFolder(Vertx vertx, Path folder) {
-    return FolderRestore.run(vertx, this, folder, new FolderFiles());
+    return FolderSnapshotException.translated(FolderRestore.run(vertx, this::next, folder, new FolderFiles()));
   }
 
   /** Releases the resources of this source, at the end or before it. Called once. */

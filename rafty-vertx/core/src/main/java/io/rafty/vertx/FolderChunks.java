@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads a folder in the {@link FolderFormat}, each chunk on a worker. No file stays open between two chunks. */
-final class FolderChunks implements ChunkSource {
+final class FolderChunks {
 
   private static final int CHUNK_BYTES = 256 << 10;
   private static final String FROZEN = "the folder must exist and stay unchanged until the chunks are closed;"
@@ -43,13 +43,11 @@ final class FolderChunks implements ChunkSource {
     this.onClose = onClose;
   }
 
-  @Override
-  public Future<Optional<Buffer>> next() {
+  Future<Optional<Buffer>> next() {
     return vertx.executeBlocking(() -> ended ? Optional.empty() : Optional.of(read()), false);
   }
 
-  @Override
-  public void close() {
+  void close() {
     onClose.run();
   }
 
@@ -71,7 +69,7 @@ final class FolderChunks implements ChunkSource {
       }
       return chunk;
     } catch (IOException e) {
-      throw new FolderSnapshotException("the folder " + root + " cannot be read", e, FROZEN);
+      throw new FolderFailure("the folder " + root + " cannot be read", e, FROZEN);
     }
   }
 
@@ -85,7 +83,7 @@ final class FolderChunks implements ChunkSource {
 
   private Buffer begin(Entry entry) throws IOException {
     if (!FolderFormat.resolve(root, entry.name()).equals(Optional.of(entry.path()))) {
-      throw new FolderSnapshotException("the name of " + entry.path() + " is not valid in the character set of this"
+      throw new FolderFailure("the name of " + entry.path() + " is not valid in the character set of this"
         + " process: rename the file, or start the server with a UTF-8 locale");
     }
     BasicFileAttributes found = Files.readAttributes(entry.path(), BasicFileAttributes.class,
@@ -95,7 +93,7 @@ final class FolderChunks implements ChunkSource {
       return FolderFormat.entry(FolderFormat.FOLDER, entry.name(), 0);
     }
     if (!found.isRegularFile()) {
-      throw new FolderSnapshotException(entry.path() + " is " + (found.isSymbolicLink() ? "a symbolic link"
+      throw new FolderFailure(entry.path() + " is " + (found.isSymbolicLink() ? "a symbolic link"
         : "neither a file nor a folder") + ", which a snapshot cannot contain: use a copy or a hard link");
     }
     file = entry.path();
@@ -110,7 +108,7 @@ final class FolderChunks implements ChunkSource {
     try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
       while (into.hasRemaining()) {
         if (channel.read(into, position + into.position()) < 0 || channel.size() != size) {
-          throw new FolderSnapshotException(file + " has changed from " + size + " to " + channel.size()
+          throw new FolderFailure(file + " has changed from " + size + " to " + channel.size()
             + " bytes while it was read: " + FROZEN);
         }
       }

@@ -5,9 +5,12 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,20 +27,21 @@ final class FolderRestore {
   }
 
   private final Context context;
-  private final ChunkSource chunks;
+  private final Supplier<Future<Optional<Buffer>>> chunks;
   private final FolderFiles files;
   private final Promise<Void> written = Promise.promise();
   private Path target;
   private @Nullable FolderWriter writer;
 
-  private FolderRestore(Context context, ChunkSource chunks, Path target, FolderFiles files) {
+  private FolderRestore(Context context, Supplier<Future<Optional<Buffer>>> chunks, Path target,
+                        FolderFiles files) {
     this.context = context;
     this.chunks = chunks;
     this.target = target.toAbsolutePath().normalize();
     this.files = files;
   }
 
-  static Future<Void> run(Vertx vertx, ChunkSource chunks, Path target, FolderFiles files) {
+  static Future<Void> run(Vertx vertx, Supplier<Future<Optional<Buffer>>> chunks, Path target, FolderFiles files) {
     FolderRestore restore = new FolderRestore(vertx.getOrCreateContext(), chunks, target, files);
     return restore.context.executeBlocking(restore::prepare, false).compose(restore::fill)
       .recover(failure -> restore.onWorker(restore::abandon).transform(ignored -> Future.failedFuture(failure)));
@@ -47,10 +51,10 @@ final class FolderRestore {
     try {
       target = followLinks(target);
       if (Files.exists(target) && !Files.isDirectory(target)) {
-        throw new FolderSnapshotException(target + " is a file: pass a folder to toFolder, or move the file aside");
+        throw new FolderFailure(target + " is a file: pass a folder to toFolder, or move the file aside");
       }
       if (Files.exists(target) && files.isMountPoint(target)) {
-        throw new FolderSnapshotException(target + " is a mount point, which cannot be replaced in one step: keep the"
+        throw new FolderFailure(target + " is a mount point, which cannot be replaced in one step: keep the"
           + " state in a folder inside it, such as " + target.resolve("db"));
       }
       createParents(target);
@@ -91,7 +95,7 @@ final class FolderRestore {
 
   /** Each chunk begins a new task: a chain of Futures would grow with the snapshot. */
   private void copyNext(FolderWriter to) {
-    context.runOnContext(turn -> Guard.call("ChunkSource.next()", chunks::next)
+    context.runOnContext(turn -> Guard.call("ChunkSource.next()", chunks)
       .compose(chunk -> chunk.isEmpty() ? Future.succeededFuture(false)
         : onWorker(() -> to.write(chunk.get())).map(true))
       .onFailure(written::fail)
@@ -147,8 +151,8 @@ final class FolderRestore {
     }, false).mapEmpty();
   }
 
-  private FolderSnapshotException unwritable(IOException cause) {
-    return new FolderSnapshotException("the folder " + target + " cannot be replaced", cause,
+  private FolderFailure unwritable(IOException cause) {
+    return new FolderFailure("the folder " + target + " cannot be replaced", cause,
       "its parent must be writable and have room for the new folder beside the old one, and it must not be a mount"
         + " point");
   }

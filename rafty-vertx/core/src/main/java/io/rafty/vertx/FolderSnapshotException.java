@@ -1,7 +1,6 @@
 package io.rafty.vertx;
 
-import java.io.IOException;
-import java.nio.file.FileSystemException;
+import io.vertx.core.Future;
 
 /**
  * A folder cannot be turned into chunks, or chunks into a folder. The message names the file, and says what to do.
@@ -11,12 +10,14 @@ import java.nio.file.FileSystemException;
  */
 public final class FolderSnapshotException extends RaftException {
 
-  FolderSnapshotException(String message) {
-    super(message);
+  private FolderSnapshotException(FolderFailure failure) {
+    super(failure.getMessage(), failure.getCause());
+    setStackTrace(failure.getStackTrace());
   }
 
-  FolderSnapshotException(String what, IOException cause, String advice) {
-    // the messages of these exceptions are often only a path
-    super(what + " (" + (cause instanceof FileSystemException ? cause : cause.getMessage()) + "): " + advice, cause);
+  /** The outcome of work on a folder, with the failure that the API promises. */
+  static <T> Future<T> translated(Future<T> work) {
+    return work.recover(why ->
+      Future.failedFuture(why instanceof FolderFailure failure ? new FolderSnapshotException(failure) : why));
   }
 }

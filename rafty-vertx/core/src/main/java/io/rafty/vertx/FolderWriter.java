@@ -113,12 +113,12 @@ final class FolderWriter implements Closeable {
 
   private void start(Buffer start) {
     if (start.getInt(0) != FolderFormat.MAGIC) {
-      throw new FolderSnapshotException("the chunks are not a folder: toFolder reads only what ChunkSource.ofFolder or"
+      throw new FolderFailure("the chunks are not a folder: toFolder reads only what ChunkSource.ofFolder or"
         + " ofCheckpoint has written, so restore this snapshot with the version of the application that took it");
     }
     int format = start.getUnsignedByte(Integer.BYTES);
     if (format != FolderFormat.FORMAT) {
-      throw new FolderSnapshotException("the folder in the snapshot has format " + format + ", but this version of"
+      throw new FolderFailure("the folder in the snapshot has format " + format + ", but this version of"
         + " rafty-vertx knows only format " + FolderFormat.FORMAT + ": use the version that wrote it");
     }
     expect(Part.ENTRY, FolderFormat.ENTRY_BYTES);
@@ -139,7 +139,7 @@ final class FolderWriter implements Closeable {
 
   private void create(String named) throws IOException {
     name = named;
-    path = FolderFormat.resolve(root, name).orElseThrow(() -> new FolderSnapshotException("the name '" + name
+    path = FolderFormat.resolve(root, name).orElseThrow(() -> new FolderFailure("the name '" + name
       + "' in the snapshot leaves the folder, or is not valid on this system: if it is only unusual, start the server"
       + " with a UTF-8 locale; otherwise restore another snapshot"));
     if (Files.exists(path) || !Files.isDirectory(path.resolveSibling("."))) {
@@ -154,8 +154,8 @@ final class FolderWriter implements Closeable {
     }
   }
 
-  private static FolderSnapshotException damaged(String how) {
-    return new FolderSnapshotException("the chunks of the folder are damaged: " + how
+  private static FolderFailure damaged(String how) {
+    return new FolderFailure("the chunks of the folder are damaged: " + how
       + ". Pass all chunks of the snapshot to toFolder unchanged, or restore another snapshot");
   }
 }

@@ -179,7 +179,7 @@ class FolderSnapshotTest {
 
   @Test
   void aFullDiskKeepsTheOldFolderAndGetsItsSpaceBack() throws IOException {
-    refused(restore(ChunkSource.ofFolder(VERTX, source), new FolderFiles() {
+    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderFiles() {
       @Override
       void write(FileChannel file, ByteBuffer bytes) throws IOException {
         throw new IOException("No space left on device");
@@ -201,7 +201,7 @@ class FolderSnapshotTest {
 
   @Test
   void aMountPointOrAFileIsRefusedAsTheTarget() throws IOException {
-    refused(restore(ChunkSource.ofFolder(VERTX, source), new FolderFiles() {
+    failed(restore(ChunkSource.ofFolder(VERTX, source), new FolderFiles() {
       @Override
       boolean isMountPoint(Path folder) {
         return true;
@@ -255,7 +255,7 @@ class FolderSnapshotTest {
   void aCheckpointIsDeletedWhenItsChunksAreClosed() throws IOException {
     Path parent = temporary.resolve("checkpoints");
     Promise<Void> deleted = Promise.promise();
-    ChunkSource chunks = Checkpoints.take(VERTX, parent, folder -> fill(folder, NEW), new FolderFiles() {
+    FolderChunks chunks = Checkpoints.take(VERTX, parent, folder -> fill(folder, NEW), new FolderFiles() {
       @Override
       void delete(Path path) throws IOException {
         super.delete(path);
@@ -264,7 +264,7 @@ class FolderSnapshotTest {
         }
       }
     }).await();
-    chunks.toFolder(VERTX, db).await();
+    restore(chunks::next, new FolderFiles()).await();
     assertEquals(NEW, content(db));
     assertNotEquals(Map.of(), content(parent));
     chunks.close();
@@ -296,14 +296,22 @@ class FolderSnapshotTest {
   }
 
   private void refused(Future<?> attempt, String why) throws IOException {
-    String message = assertThrows(FolderSnapshotException.class, attempt::await).getMessage();
+    leftAlone(assertThrows(FolderSnapshotException.class, attempt::await).getMessage(), why);
+  }
+
+  /** As {@link #refused}, below the API. */
+  private void failed(Future<?> attempt, String why) throws IOException {
+    leftAlone(assertThrows(FolderFailure.class, attempt::await).getMessage(), why);
+  }
+
+  private void leftAlone(String message, String why) throws IOException {
     assertTrue(message.contains(why), message);
     assertEquals(OLD, content(db));
     assertEquals(List.of(db), FolderFiles.children(server));
   }
 
   private Future<Void> restore(ChunkSource chunks, FolderFiles files) {
-    return FolderRestore.run(VERTX, chunks, db, files);
+    return FolderRestore.run(VERTX, chunks::next, db, files);
   }
 
   private static Buffer file(String name) {
