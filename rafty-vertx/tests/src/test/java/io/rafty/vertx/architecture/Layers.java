@@ -62,7 +62,7 @@ final class Layers {
     new Row(".metrics.*", API + VERTX + "java.util.. java.time.Duration io.micrometer.core.instrument.."),
     new Row(".health.*", API + VERTX + "java.util.. io.vertx.ext.healthchecks.."),
     new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .node.Env"),
-    new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk"),
+    new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.(WireCodec|MessageKind)"),
     new Row(".sim.story.*", JDK),
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
       + ".http.(WireCodec|MessageKind)"));

@@ -12,24 +12,15 @@ import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
-import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.message.InstallSnapshot;
-import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.sim.ForwardedRequests;
+import io.rafty.vertx.sim.PeerRequest;
 import io.rafty.vertx.sim.SimClock;
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
-import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -172,7 +163,7 @@ final class SimHost implements Host {
   }
 
   /** Passes messages as they are: other simulations cover the codec. */
-  private final class Connection implements Peer {
+  private final class Connection implements Peer, ForwardedRequests {
 
     private final String group;
     private final String address;
@@ -182,34 +173,11 @@ final class SimHost implements Host {
       this.address = address;
     }
 
-    private <A> Future<A> send(Function<RaftEndpoint, Future<A>> handler) {
-      return call(address, there -> Optional.ofNullable(there.host.served.get(group)).map(RaftNode::endpoint)
-        .map(handler).orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address)));
-    }
-
     @Override
-    public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-      return send(there -> there.appendEntries(request));
-    }
-
-    @Override
-    public Future<RequestVoteResponse> requestVote(RequestVote request) {
-      return send(there -> there.requestVote(request));
-    }
-
-    @Override
-    public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-      return send(there -> there.installSnapshot(request));
-    }
-
-    @Override
-    public Future<CommandResponse> command(CommandRequest request) {
-      return send(there -> there.command(request));
-    }
-
-    @Override
-    public Future<JoinResponse> join(JoinRequest request) {
-      return send(there -> there.join(request));
+    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+      return SimHost.this.call(address, there -> Optional.ofNullable(there.host.served.get(group))
+        .map(node -> kind.method().apply(node.endpoint(), request))
+        .orElseGet(() -> Future.failedFuture("no group '" + group + "' at " + address)));
     }
 
     @Override

@@ -3,23 +3,15 @@ package io.rafty.vertx.fuzz;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.message.InstallSnapshot;
-import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.sim.ForwardedRequests;
+import io.rafty.vertx.sim.PeerRequest;
 import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** The connection from one server to another. The cluster sees all messages, and may change the answers. */
-final class PlayedPeer implements Peer {
+final class PlayedPeer implements Peer, ForwardedRequests {
 
   private static final long DELAY_MICROS = 300;
 
@@ -33,7 +25,8 @@ final class PlayedPeer implements Peer {
     this.address = address;
   }
 
-  private <Q, A> Future<A> call(RequestKind<Q, A> kind, Q request) {
+  @Override
+  public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
     Promise<A> promise = Promise.promise();
     Buffer bytes = WireCodec.encode(kind.asking(), request);
     int life = from.lives();
@@ -44,7 +37,7 @@ final class PlayedPeer implements Peer {
         return;
       }
       cluster.heard(to, request);
-      kind.ask(to.node(), bytes).onComplete(answer -> {
+      kind.ask(to.node().endpoint(), bytes).onComplete(answer -> {
         Buffer reply = answer.succeeded() ? cluster.answered(kind, answer.result())
           : Messages.failure(answer.cause());
         cluster.world().after(DELAY_MICROS, () -> {
@@ -57,37 +50,12 @@ final class PlayedPeer implements Peer {
     return promise.future();
   }
 
-  private static <A> Future<A> decoded(RequestKind<?, A> kind, Buffer reply) {
+  private static <A> Future<A> decoded(PeerRequest<?, A> kind, Buffer reply) {
     try {
       return WireCodec.decodeAnswer(kind.answering(), reply);
     } catch (MalformedMessageException e) {
       return Future.failedFuture(e);
     }
-  }
-
-  @Override
-  public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    return call(RequestKind.APPEND, request);
-  }
-
-  @Override
-  public Future<RequestVoteResponse> requestVote(RequestVote request) {
-    return call(RequestKind.VOTE, request);
-  }
-
-  @Override
-  public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-    return call(RequestKind.SNAPSHOT, request);
-  }
-
-  @Override
-  public Future<CommandResponse> command(CommandRequest request) {
-    return call(RequestKind.COMMAND, request);
-  }
-
-  @Override
-  public Future<JoinResponse> join(JoinRequest request) {
-    return call(RequestKind.JOIN, request);
   }
 
   @Override

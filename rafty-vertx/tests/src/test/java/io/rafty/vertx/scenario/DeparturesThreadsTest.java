@@ -17,15 +17,12 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.message.InstallSnapshot;
-import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.sim.ForwardedRequests;
+import io.rafty.vertx.sim.PeerRequest;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -201,17 +198,7 @@ class DeparturesThreadsTest {
   }
 
   /** Records which threads forward commands. */
-  private record WatchedPeer(Peer peer, Set<String> threads) implements Peer {
-
-    @Override
-    public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-      return peer.appendEntries(request);
-    }
-
-    @Override
-    public Future<RequestVoteResponse> requestVote(RequestVote request) {
-      return peer.requestVote(request);
-    }
+  private record WatchedPeer(Peer peer, Set<String> threads) implements Peer, ForwardedRequests {
 
     @Override
     public Future<CommandResponse> command(CommandRequest request) {
@@ -220,13 +207,8 @@ class DeparturesThreadsTest {
     }
 
     @Override
-    public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-      return peer.installSnapshot(request);
-    }
-
-    @Override
-    public Future<JoinResponse> join(JoinRequest request) {
-      return peer.join(request);
+    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+      return kind.method().apply(peer, request);
     }
 
     @Override

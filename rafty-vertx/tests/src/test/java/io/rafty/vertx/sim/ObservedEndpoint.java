@@ -1,21 +1,11 @@
 package io.rafty.vertx.sim;
 
-import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.ClientCommand;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.message.InstallSnapshot;
-import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -25,9 +15,10 @@ import java.util.function.Supplier;
  * @param caller the server that has sent the request which is being passed
  */
 record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier ended, Supplier<SimServer> caller)
-  implements RaftEndpoint {
+  implements RaftEndpoint, ForwardedRequests {
 
-  private <Q, A> Future<A> observed(Q request, Function<Q, Future<A>> handler) {
+  @Override
+  public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
     SimServer from = caller.get();
     SimCluster cluster = from.cluster();
     boolean foreign = cluster != server.cluster();
@@ -39,7 +30,8 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
     if (!foreign) {
       cluster.judges().observeRequest(from, server, arrived);
     }
-    return handler.apply(arrived).map(answer -> cluster.plant().response(server.id(), from.id(), arrived, answer))
+    return kind.method().apply(node, arrived)
+      .map(answer -> cluster.plant().response(server.id(), from.id(), arrived, answer))
       .andThen(end -> {
         if (end.succeeded() && foreign) {
           cluster.judges().observeForeignResponse(server, from, end.result());
@@ -47,31 +39,6 @@ record ObservedEndpoint(SimServer server, RaftEndpoint node, BooleanSupplier end
           cluster.judges().observeResponse(server, from, arrived, end.result());
         }
       });
-  }
-
-  @Override
-  public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    return observed(request, node::appendEntries);
-  }
-
-  @Override
-  public Future<RequestVoteResponse> requestVote(RequestVote request) {
-    return observed(request, node::requestVote);
-  }
-
-  @Override
-  public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-    return observed(request, node::installSnapshot);
-  }
-
-  @Override
-  public Future<CommandResponse> command(CommandRequest request) {
-    return observed(request, node::command);
-  }
-
-  @Override
-  public Future<JoinResponse> join(JoinRequest request) {
-    return observed(request, node::join);
   }
 
   @Override

@@ -6,25 +6,15 @@ import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.Overtaking;
 import io.rafty.vertx.http.WireCodec;
-import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.message.InstallSnapshot;
-import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.spi.Peer;
-import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
-import java.util.function.BiFunction;
 
 /** A peer over the simulated network. Messages pass through the production codec. */
-final class SimPeer implements Peer {
+final class SimPeer implements Peer, ForwardedRequests {
 
   private final SimCluster cluster;
   private final SimServer from;
@@ -37,8 +27,8 @@ final class SimPeer implements Peer {
     this.name = name;
   }
 
-  private <Q, A> Future<A> call(MessageKind<Q> requestKind, MessageKind<A> responseKind, Q request,
-                                BiFunction<RaftEndpoint, Q, Future<A>> handler) {
+  @Override
+  public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
     Promise<A> response = Promise.promise();
     String address = cluster.names().resolve(from, name);
     if (address.equals(Names.SILENCE)) {
@@ -51,17 +41,17 @@ final class SimPeer implements Peer {
       cluster.world().after(500, () -> response.tryFail("nobody is at " + address));
       return response.future();
     }
-    Buffer bytes = WireCodec.encode(requestKind, request);
+    Buffer bytes = WireCodec.encode(kind.asking(), request);
     SimEnv caller = from.env();
-    boolean overtakes = overtaking.sends(requestKind, request, response.future());
-    send(requestKind, to.id(), bytes.length(), overtakes, () -> {
+    boolean overtakes = overtaking.sends(kind.asking(), request, response.future());
+    send(kind.asking(), to.id(), bytes.length(), overtakes, () -> {
       if (!to.running() || !to.address().equals(address)) {
         sendBack(to, caller, 0, overtakes, () -> response.tryFail("Connection refused by " + address));
         return;
       }
       Q arrived;
       try {
-        arrived = cluster.plant().request(from.id(), to.id(), WireCodec.decode(requestKind, bytes));
+        arrived = cluster.plant().request(from.id(), to.id(), WireCodec.decode(kind.asking(), bytes));
       } catch (MalformedMessageException malformed) {
         sendBack(to, caller, 0, overtakes, () -> response.tryFail(malformed));
         return;
@@ -69,7 +59,7 @@ final class SimPeer implements Peer {
       if (!foreign) {
         cluster.judges().observeRequest(from, to, arrived);
       }
-      handler.apply(to.node().endpoint(), arrived).onComplete(result -> {
+      kind.method().apply(to.node().endpoint(), arrived).onComplete(result -> {
         Buffer reply;
         if (result.succeeded()) {
           A given = cluster.plant().response(to.id(), from.id(), arrived, result.result());
@@ -78,12 +68,12 @@ final class SimPeer implements Peer {
           } else {
             cluster.judges().observeResponse(to, from, arrived, given);
           }
-          reply = WireCodec.encode(responseKind, given);
+          reply = WireCodec.encode(kind.answering(), given);
         } else {
           reply = Messages.failure(result.cause());
         }
         sendBack(to, caller, reply.length(), overtakes,
-          () -> WireCodec.decodeAnswer(responseKind, reply).onComplete(response::tryComplete, response::tryFail));
+          () -> WireCodec.decodeAnswer(kind.answering(), reply).onComplete(response::tryComplete, response::tryFail));
       });
     });
     return response.future();
@@ -115,32 +105,11 @@ final class SimPeer implements Peer {
   }
 
   @Override
-  public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    return call(MessageKind.APPEND_ENTRIES, MessageKind.APPEND_ENTRIES_RESPONSE, request, RaftEndpoint::appendEntries);
-  }
-
-  @Override
-  public Future<RequestVoteResponse> requestVote(RequestVote request) {
-    return call(MessageKind.REQUEST_VOTE, MessageKind.REQUEST_VOTE_RESPONSE, request, RaftEndpoint::requestVote);
-  }
-
-  @Override
-  public Future<CommandResponse> command(CommandRequest request) {
-    return call(MessageKind.COMMAND_REQUEST, MessageKind.COMMAND_RESPONSE, request, RaftEndpoint::command);
-  }
-
-  @Override
-  public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
-    return call(MessageKind.INSTALL_SNAPSHOT, MessageKind.INSTALL_SNAPSHOT_RESPONSE, request,
-      RaftEndpoint::installSnapshot);
-  }
-
-  @Override
   public Future<JoinResponse> join(JoinRequest request) {
     if (cluster.losesGreetings() && isGreeting(request)) {
       return Future.failedFuture("the greeting is lost");
     }
-    return call(MessageKind.JOIN_REQUEST, MessageKind.JOIN_RESPONSE, request, RaftEndpoint::join);
+    return call(PeerRequest.JOIN, request);
   }
 
   /** A server that waits for nothing, as its note shows, or has just been founded, says that it knows no leader. */

@@ -1,15 +1,9 @@
 package io.rafty.vertx.verticle;
 
-import io.rafty.vertx.message.AppendEntries;
-import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.sim.ForwardedRequests;
+import io.rafty.vertx.sim.PeerRequest;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -31,17 +25,7 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told, Consu
   }
 
   private record RecordedPeer(Peer peer, Consumer<InstallSnapshot> told, Consumer<InstallSnapshotResponse> answered)
-    implements Peer {
-
-    @Override
-    public Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-      return peer.appendEntries(request);
-    }
-
-    @Override
-    public Future<RequestVoteResponse> requestVote(RequestVote request) {
-      return peer.requestVote(request);
-    }
+    implements Peer, ForwardedRequests {
 
     @Override
     public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
@@ -50,13 +34,8 @@ record RecordedPeers(PeersProvider others, Consumer<InstallSnapshot> told, Consu
     }
 
     @Override
-    public Future<CommandResponse> command(CommandRequest request) {
-      return peer.command(request);
-    }
-
-    @Override
-    public Future<JoinResponse> join(JoinRequest request) {
-      return peer.join(request);
+    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+      return kind.method().apply(peer, request);
     }
 
     @Override

@@ -2,14 +2,10 @@ package io.rafty.vertx.kill;
 
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.message.CommandRequest;
-import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
-import io.rafty.vertx.message.JoinRequest;
-import io.rafty.vertx.message.JoinResponse;
-import io.rafty.vertx.message.RequestVote;
-import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.sim.ForwardedRequests;
+import io.rafty.vertx.sim.PeerRequest;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -66,7 +62,7 @@ final class ProbedPeers implements PeersProvider {
     return new ProbedPeer(address, others.connect(address));
   }
 
-  private final class ProbedPeer implements Peer {
+  private final class ProbedPeer implements Peer, ForwardedRequests {
 
     private final String address;
     private final Peer peer;
@@ -83,24 +79,14 @@ final class ProbedPeers implements PeersProvider {
     }
 
     @Override
-    public Future<RequestVoteResponse> requestVote(RequestVote request) {
-      return peer.requestVote(request);
-    }
-
-    @Override
     public Future<InstallSnapshotResponse> installSnapshot(InstallSnapshot request) {
       pieces.incrementAndGet();
       return peer.installSnapshot(request);
     }
 
     @Override
-    public Future<CommandResponse> command(CommandRequest request) {
-      return peer.command(request);
-    }
-
-    @Override
-    public Future<JoinResponse> join(JoinRequest request) {
-      return peer.join(request);
+    public <Q, A> Future<A> call(PeerRequest<Q, A> kind, Q request) {
+      return kind.method().apply(peer, request);
     }
 
     @Override
