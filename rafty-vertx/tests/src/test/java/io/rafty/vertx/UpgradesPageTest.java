@@ -23,10 +23,10 @@ class UpgradesPageTest {
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.of(
     "messages between servers", List.of("http/WireVersion", "http/Batch"),
-    "`hard-state` and its copy", List.of("log/StateRecord"),
-    "`*.log`", List.of("log/SegmentHeader"),
-    "the journal of groups", List.of("log/JournalRecord"),
-    "`*.snapshot`, backups", List.of("log/SnapshotFile"),
+    "`hard-state` and its copy", List.of("log/segments/StateRecord"),
+    "`*.log`", List.of("log/segments/SegmentHeader"),
+    "the journal of groups", List.of("log/journal/JournalRecord"),
+    "`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile"),
     "sessions in a snapshot", List.of("session/TableSnapshot"),
     "a folder in a snapshot", List.of("FolderFormat"),
     "commands, results and snapshots of the key-value machine and of shared data", List.of("kv/KvCommand",

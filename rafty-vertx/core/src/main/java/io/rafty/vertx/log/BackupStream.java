@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.Backup;
+import io.rafty.vertx.log.snapshots.SnapshotFile;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;

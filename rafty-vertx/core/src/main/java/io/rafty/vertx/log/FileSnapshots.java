@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.log.snapshots.SnapshotFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;

@@ -2,6 +2,11 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.input.internal.WrittenPath;
+import io.rafty.vertx.log.files.DescriptorReserve;
+import io.rafty.vertx.log.files.FolderLock;
+import io.rafty.vertx.log.files.LocalDigits;
+import io.rafty.vertx.log.files.PrivateFiles;
+import io.rafty.vertx.log.segments.FirstFormats;
 import io.rafty.vertx.spi.DiskUsage;
 import io.vertx.core.Future;
 import java.io.EOFException;

@@ -1,6 +1,8 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.log.segments.ReadLimit;
+import io.rafty.vertx.log.segments.Storage;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;

@@ -6,6 +6,12 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.entries.EntryWriter;
 import io.rafty.vertx.entries.Payload;
+import io.rafty.vertx.log.journal.Backlog;
+import io.rafty.vertx.log.journal.JournalFolder;
+import io.rafty.vertx.log.journal.JournalRecord;
+import io.rafty.vertx.log.segments.Damage;
+import io.rafty.vertx.log.segments.StateRecord;
+import io.rafty.vertx.log.segments.Storage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
@@ -29,7 +35,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The write-ahead log that the groups of one server share: the appends that wait, of all groups, are one write and one
- * sync. Its files are those of a {@link FileLog} whose entries are {@link JournalRecord}s, so torn writes, damage and
+ * sync. Its files are those of a {@link FileLog} whose entries are {@code JournalRecord}s, so torn writes, damage and
  * reused files are handled as in any log. {@link JournaledLog} is the side of a group.
  *
  * <p><b>Limit.</b> When about half of the limit has been written since a ticket began, its group is asked for a
@@ -173,7 +179,7 @@ public final class Journal {
     return disk.submit(() -> files.works() ? folder.parked(ticket) : folder.find(ticket));
   }
 
-  /** As {@link JournalFolder#discard}. */
+  /** As {@code JournalFolder.discard}. */
   Future<?> discard(String owner) {
     return disk.submit(() -> {
       folder.discard(owner);

@@ -1,6 +1,12 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.log.journal.Backlog;
+import io.rafty.vertx.log.journal.JournalRecord;
+import io.rafty.vertx.log.segments.Damage;
+import io.rafty.vertx.log.segments.ReadLimit;
+import io.rafty.vertx.log.segments.StateRecord;
+import io.rafty.vertx.log.segments.Storage;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;

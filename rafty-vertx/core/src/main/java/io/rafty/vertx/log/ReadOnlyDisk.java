@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.log.files.LocalDigits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.log.snapshots.SnapshotFile;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.log.segments.HardStateFile;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.Envelopes;
 import io.rafty.vertx.session.SessionMachine;

@@ -56,6 +56,8 @@ class ArchitectureTest {
         "io.vertx.core.internal.ContextInternal a;", "List<io.rafty.vertx.http.HttpPeers[]> a;"),
       in(".node.inner", "io.rafty.vertx.log.FileLog a;", "Semaphore a;"),
       in(".log", "io.rafty.vertx.node.Env a;", "io.vertx.ext.web.Router a;"),
+      in(".log.segments", "io.rafty.vertx.log.FileLog a;", "io.rafty.vertx.log.journal.Backlog a;"),
+      in(".server", "io.rafty.vertx.log.segments.Storage a;"),
       in(".http", "io.rafty.vertx.log.FileLog a;", "io.netty.buffer.ByteBuf a;"),
       in(".kv", "io.rafty.vertx.node.Env a;"),
       in(".health", "io.rafty.vertx.cluster.RaftClusterManager a;"),
@@ -79,6 +81,7 @@ class ArchitectureTest {
         "io.vertx.core.buffer.Buffer a;", "RejectedException.Reason a;", "record A(int b) { } Runnable c = () -> { };"),
       in(".node", "io.rafty.vertx.session.Envelope a;", "io.vertx.core.Future<?> a;"),
       in(".log", "java.nio.channels.FileChannel a;", "io.vertx.core.Future<?> a;"),
+      in(".log.journal", "io.rafty.vertx.log.Disk a;", "io.rafty.vertx.log.segments.Storage a;"),
       in(".http", "io.vertx.ext.web.Router a;", "io.netty.handler.codec.http.HttpHeaderNames a;"),
       in(".kv", "io.rafty.vertx.http.RaftRouter a;"));
   }

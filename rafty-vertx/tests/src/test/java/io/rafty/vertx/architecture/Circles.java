@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** No package leads back to itself. ArchUnit's slices can exempt a class, but not its one method {@code create}. */
@@ -26,6 +28,9 @@ final class Circles extends ArchCondition<JavaClass> {
 
   /** Released signatures name each other across these: RaftNode takes a Log, whose HardState has a Configuration. */
   private static final Predicate<String> API = names(".* .spi.* .message.*");
+
+  /** A released type cannot move into a child of its package, so they count as one. {@link Layers} orders them. */
+  private static final Pattern FAMILY = Pattern.compile("io\\.rafty\\.vertx\\.(http|log|shared|tool)(?=\\.)");
 
   /** The uses that releases force. A released class cannot leave its package, nor can a default method go. */
   private static final List<Forced> FORCED = List.of(
@@ -73,7 +78,8 @@ final class Circles extends ArchCondition<JavaClass> {
   }
 
   private static String packageOf(String name) {
-    return API.test(name) ? Uses.ROOT : name.substring(0, name.lastIndexOf('.'));
+    Matcher family = FAMILY.matcher(name);
+    return API.test(name) ? Uses.ROOT : family.lookingAt() ? family.group() : name.substring(0, name.lastIndexOf('.'));
   }
 
   @Override

@@ -12,6 +12,7 @@ import com.tngtech.archunit.lang.conditions.ArchConditions;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What each package of the library may use besides itself, in the patterns of {@link Uses#names}. */
@@ -29,6 +30,11 @@ final class Layers {
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* ";
 
+  /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
+  private static final List<Row> CHILDREN = Stream.of(
+    children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"))
+    .flatMap(List::stream).toList();
+
   private static final List<Row> PACKAGES = List.of(
     new Row(".*", BASE + ".options.*"),
     new Row(".spi.*", BASE),
@@ -44,7 +50,7 @@ final class Layers {
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),
     new Row(".session.*", BASE + ".divergence.*"),
     new Row(".divergence.*", BASE),
-    new Row(".log.*", BASE),
+    new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.."),
     new Row(".server.*", BASE + PARTS + HEADERS),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
@@ -94,8 +100,9 @@ final class Layers {
   }
 
   static Stream<ArchRule> rules() {
-    return Stream.concat(PACKAGES.stream().map(Layers::rule), Stream.of(
-      classes().should(ArchConditions.be(named(PACKAGES.stream().map(Row::users).collect(Collectors.joining(" ")))))
+    List<Row> rows = Stream.concat(PACKAGES.stream(), CHILDREN.stream()).toList();
+    return Stream.concat(rows.stream().map(Layers::rule), Stream.of(
+      classes().should(ArchConditions.be(named(rows.stream().map(Row::users).collect(Collectors.joining(" ")))))
         .as("every package has a row in Layers"),
       noClasses().that(named(".protocol..")).should(use(".(Log|Peer|PeersProvider|StateMachine|RaftNode|ChunkSource"
         + "|RaftVerticle|InProcessPeers|TypedNode|TypedStateMachine) .spi.(Log|Peer|PeersProvider|SnapshotStore"
@@ -109,6 +116,13 @@ final class Layers {
       noClasses().that(named(".node..")).should(use("java.util.concurrent.locks.. "
         + "java.util.concurrent.(Concurrent*|*Queue|*Deque|CountDownLatch|Semaphore)"))
         .as("a node has one thread")));
+  }
+
+  /** Each child may use what is allowed, and the children before it. */
+  private static List<Row> children(String parent, String allowed, String... names) {
+    List<String> packages = Stream.of(names).map(name -> parent + "." + name + ".*").toList();
+    return IntStream.range(0, names.length)
+      .mapToObj(at -> new Row(packages.get(at), allowed + " " + String.join(" ", packages.subList(0, at)))).toList();
   }
 
   private static ArchRule rule(Row row) {

@@ -3,6 +3,8 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.log.segments.HardStateFile;
+import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;

@@ -1,6 +1,12 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.log.segments.HardStateFile;
+import io.rafty.vertx.log.segments.Scan;
+import io.rafty.vertx.log.segments.Segment;
+import io.rafty.vertx.log.segments.SegmentHeader;
+import io.rafty.vertx.log.segments.SegmentReader;
+import io.rafty.vertx.log.segments.StateRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.log.files.FolderLock;
+import io.rafty.vertx.log.snapshots.SnapshotFile;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Vertx;

@@ -10,6 +10,8 @@ import io.rafty.vertx.Golden;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownFormatException;
+import io.rafty.vertx.log.journal.JournalRecord;
+import io.rafty.vertx.log.segments.HardStateFile;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;

@@ -34,7 +34,8 @@ final class ApiType {
   /** Names a type of an internal package. Of these, {@code Env} is a parameter of {@code RaftSharedData.create}. */
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
-      + "(protocol|node|session|divergence|entries|guard|server|options|quorum|sim|tool\\.migration"
+      + "(protocol|node|session|divergence|entries|guard|server|options|quorum|sim"
+      + "|log\\.(files|segments|snapshots|journal)|tool\\.migration"
       + "|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */

@@ -24,7 +24,7 @@ final class RealMutations {
     sync("A real file is never synced", "log/FolderDisk", "        channel.force(false);\n", ""),
     sync("A real folder is never synced", "log/FolderDisk", "    FolderLock.sync(folder);\n", ""),
     sync("Of two real files, one is synced", "log/FolderDisk", "      other.force();\n", ""),
-    sync("A new data folder is not synced into its parent", "log/FolderLock", "        sync(path);\n", ""),
+    sync("A new data folder is not synced into its parent", "log/files/FolderLock", "        sync(path);\n", ""),
     sync("A restored file is not synced", "FolderFiles", "    file.force(false);\n", ""),
     sync("A restored folder is not synced", "FolderFiles", "channel.force(true);", "channel.size();"),
     bug("A node reads a clock that can be set", new MutatedSources.Edit("node/VertxEnv",
