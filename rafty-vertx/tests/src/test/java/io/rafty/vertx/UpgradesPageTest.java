@@ -30,7 +30,8 @@ class UpgradesPageTest {
     "sessions in a snapshot", List.of("session/TableSnapshot"),
     "a folder in a snapshot", List.of("FolderFormat"),
     "commands, results and snapshots of the key-value machine and of shared data", List.of("kv/KvCommand",
-      "kv/KvResult", "kv/KvSnapshot", "shared/Command", "shared/SharedReply", "shared/SharedSnapshot"));
+      "kv/KvResult", "kv/KvSnapshot", "shared/format/Command", "shared/format/SharedReply",
+      "shared/state/SharedSnapshot"));
 
   private static String upTo(String newest) {
     return IntStream.rangeClosed(1, Integer.parseInt(newest)).mapToObj(Integer::toString)

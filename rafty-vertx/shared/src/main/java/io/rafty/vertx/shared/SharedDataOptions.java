@@ -3,6 +3,8 @@ package io.rafty.vertx.shared;
 import static io.rafty.vertx.options.OptionBounds.require;
 
 import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.shared.format.Bytes;
+import io.rafty.vertx.shared.format.Limits;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;

@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Golden;
+import io.rafty.vertx.shared.format.Capacity;
+import io.rafty.vertx.shared.format.Change;
+import io.rafty.vertx.shared.format.ClaimId;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Query;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.state.Contention;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Arrays;

@@ -20,6 +20,7 @@ import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.shared.SharedDataException.Reason;
+import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,25 +1,30 @@
 package io.rafty.vertx.shared;
 
 import io.rafty.vertx.ChunkSource;
-import io.rafty.vertx.shared.SharedReply.Status;
+import io.rafty.vertx.shared.format.ClaimId;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.format.Query;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** A state machine, with a clock that a test moves. */
-final class Shared {
+public final class Shared {
 
-  SharedStateMachine machine = SharedStateMachine.create();
+  public SharedStateMachine machine = SharedStateMachine.create();
   long index;
   long time = 1_000;
 
-  Shared at(long millis) {
+  public Shared at(long millis) {
     time = millis;
     return this;
   }
 
-  SharedReply apply(Command command) {
+  public SharedReply apply(Command command) {
     return apply(command.encode());
   }
 
@@ -44,15 +49,15 @@ final class Shared {
     return apply(new Command.Release(new ClaimId(lease, 1, name)));
   }
 
-  SharedReply put(String map, String key, String value) {
+  public SharedReply put(String map, String key, String value) {
     return put(map, key, value, 0, 0);
   }
 
-  SharedReply put(String map, String key, String value, long ttl, long lease) {
+  public SharedReply put(String map, String key, String value, long ttl, long lease) {
     return apply(new Command.Put(map, key, Condition.ANY, ttl, lease, Buffer.buffer(value)));
   }
 
-  Future<SharedReply> ask(Query query) {
+  public Future<SharedReply> ask(Query query) {
     return machine.query(query.encode()).map(SharedReply::decode);
   }
 
@@ -66,11 +71,11 @@ final class Shared {
     return reply == null ? "WAITING" : reply.status() == Status.OK ? "HOLDS" : reply.status().name();
   }
 
-  Buffer snapshot() {
+  public Buffer snapshot() {
     return all(machine.snapshot().result().orElseThrow());
   }
 
-  static Buffer all(ChunkSource chunks) {
+  public static Buffer all(ChunkSource chunks) {
     Buffer all = Buffer.buffer();
     for (Optional<Buffer> next = chunks.next().result(); next.isPresent(); next = chunks.next().result()) {
       all.appendBuffer(next.get());

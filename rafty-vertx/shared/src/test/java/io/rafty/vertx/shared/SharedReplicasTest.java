@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.Golden;
+import io.rafty.vertx.shared.format.ClaimId;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.format.Query;
+import io.rafty.vertx.shared.format.SharedReply;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.shared.SharedReply.Status;
+import io.rafty.vertx.shared.format.Capacity;
+import io.rafty.vertx.shared.format.Change;
+import io.rafty.vertx.shared.format.ClaimId;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.format.Limits;
+import io.rafty.vertx.shared.format.Query;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

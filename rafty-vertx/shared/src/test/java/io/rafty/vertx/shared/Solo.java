@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.node.PassingTime;
+import io.rafty.vertx.shared.access.LeaseKeeper;
+import io.rafty.vertx.shared.access.StateAccess;
+import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.locks.Locks;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.reflect.Proxy;
@@ -13,19 +17,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Shared data on one state machine without Raft, in a time that passes only when a test says so. */
-final class Solo {
+public final class Solo {
 
-  final List<String> logged = new ArrayList<>();
-  final PassingTime clock = new PassingTime() {
+  public final List<String> logged = new ArrayList<>();
+  public final PassingTime clock = new PassingTime() {
     @Override
     public void log(Level level, String line, Optional<Throwable> cause) {
       logged.add(level + " " + line);
     }
   };
-  final Shared state = new Shared();
+  public final Shared state = new Shared();
   /** The failure of linearizable reads, if they fail. */
-  Optional<Throwable> outage = Optional.empty();
-  int mostOpenCommands;
+  public Optional<Throwable> outage = Optional.empty();
+  public int mostOpenCommands;
   private int openCommands;
 
   private final RaftNode node = (RaftNode) Proxy.newProxyInstance(RaftNode.class.getClassLoader(),
@@ -49,12 +53,12 @@ final class Solo {
     return Future.future(promise -> clock.execute(() -> answer.get().onComplete(promise)));
   }
 
-  StateAccess access(SharedDataOptions options) {
+  public StateAccess access(SharedDataOptions options) {
     return new StateAccess(clock, () -> node, options);
   }
 
   /** Lets time pass until a call has ended. */
-  <T> Future<T> ended(Future<T> call) {
+  public <T> Future<T> ended(Future<T> call) {
     for (int millis = 0; !call.isComplete(); millis++) {
       assertTrue(millis < 1_000, "the call does not end");
       clock.pass(millis == 0 ? 0 : 1);
@@ -62,7 +66,7 @@ final class Solo {
     return call;
   }
 
-  static Locks locks(StateAccess access, SharedDataOptions options) {
+  public static Locks locks(StateAccess access, SharedDataOptions options) {
     return new Locks(access, options, LeaseKeeper.RENEWALS);
   }
 

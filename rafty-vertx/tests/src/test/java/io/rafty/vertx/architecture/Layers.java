@@ -32,7 +32,10 @@ final class Layers {
 
   /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
   private static final List<Row> CHILDREN = Stream.of(
-    children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"))
+    children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
+    children(".shared", BASE + ".node.Env .options.* .shared.(Candidacy|Election|FencedLock|Map(Change|State)"
+        + "|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)|SharedData(Exception|Options)|Watch)",
+      "format", "state", "access", "maps", "locks", "services"))
     .flatMap(List::stream).toList();
 
   private static final List<Row> PACKAGES = List.of(
@@ -56,7 +59,7 @@ final class Layers {
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
       + "|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException)"),
-    new Row(".shared.*", BASE + ".node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
+    new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
     new Row(".cluster.internal.group.*", CLUSTER),
     new Row(".cluster.internal.directory.*", CLUSTER),
     new Row(".cluster.internal.shared.*", DIRECTORY),

@@ -35,7 +35,8 @@ final class ApiType {
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|session|divergence|entries|guard|server|options|quorum|sim"
-      + "|log\\.(files|segments|snapshots|journal)|tool\\.migration"
+      + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
+      + "|tool\\.migration"
       + "|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */

@@ -3,7 +3,7 @@ package io.rafty.vertx.sim;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.shared.SharedReference;
+import io.rafty.vertx.shared.state.SharedReference;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.sim.invariant.Observer;

@@ -1,0 +1,68 @@
+package io.rafty.vertx.shared.state;
+
+import io.rafty.vertx.shared.format.Change;
+import io.rafty.vertx.shared.format.Limits;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The latest changes of all maps, so that a watcher misses none between two polls. The oldest are dropped first. */
+final class History {
+
+  /** Some changes, and the revision up to which they are complete. */
+  record Part(List<Change> changes, long through) {
+  }
+
+  private final TreeMap<Long, Change> changes = new TreeMap<>();
+  private long dropped;
+  private long bytes;
+
+  void add(Change change) {
+    changes.put(change.revision(), change);
+    bytes += change.size();
+    while (changes.size() > Limits.CHANGES || bytes > Limits.CHANGE_BYTES) {
+      Change oldest = changes.pollFirstEntry().getValue();
+      bytes -= oldest.size();
+      dropped = oldest.revision();
+    }
+  }
+
+  Collection<Change> changes() {
+    return changes.values();
+  }
+
+  /** The changes after a revision. */
+  Collection<Change> since(long revision) {
+    return changes.tailMap(revision, false).values();
+  }
+
+  /** The revision of the latest change that was dropped. */
+  long dropped() {
+    return dropped;
+  }
+
+  void droppedUpTo(long revision) {
+    dropped = revision;
+  }
+
+  /** The changes of a map after a revision; empty if some changes since then were dropped. */
+  Optional<Part> after(long revision, String map, String prefix, long latest) {
+    if (revision < dropped) {
+      return Optional.empty();
+    }
+    List<Change> found = new ArrayList<>();
+    long size = 0;
+    for (Change change : since(revision)) {
+      if (change.map().equals(map) && change.key().startsWith(prefix)) {
+        found.add(change);
+        size += change.size();
+        if (found.size() == Limits.CHANGES_AT_ONCE || size > Limits.BYTES_AT_ONCE) {
+          return Optional.of(new Part(found, change.revision()));
+        }
+      }
+    }
+    return Optional.of(new Part(found, Math.max(revision, latest)));
+  }
+}

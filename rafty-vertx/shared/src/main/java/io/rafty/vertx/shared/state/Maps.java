@@ -1,0 +1,201 @@
+package io.rafty.vertx.shared.state;
+
+import io.rafty.vertx.shared.MapChange.Kind;
+import io.rafty.vertx.shared.format.Capacity;
+import io.rafty.vertx.shared.format.Change;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Entry;
+import io.rafty.vertx.shared.format.Item;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.format.SharedReply.Status;
+import io.vertx.core.buffer.Buffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** The maps. An entry expires when its time to live is over, or its lease ends. */
+public final class Maps {
+
+  private static final Comparator<Entry> ORDER = (one, other) -> one.compareTo(other.map(), other.key());
+
+  /** The heap for a map besides its entries and the characters of its name. */
+  private static final int MAP_BYTES = 112;
+
+  /** A map that has entries. They all share this instance of its name. */
+  private static final class Named {
+
+    private final String name;
+    private int size;
+
+    private Named(String name) {
+      this.name = name;
+    }
+  }
+
+  private final CommonState common;
+  private final History history = new History();
+  private final Map<String, Named> names = new HashMap<>();
+  private final TreeSet<Entry> byExpiry = new TreeSet<>(Comparator.comparingLong(Entry::expires).thenComparing(ORDER));
+  private final TreeSet<Entry> byLease = new TreeSet<>(Comparator.comparingLong(Entry::lease).thenComparing(ORDER));
+  private Tree<Entry> entries = Tree.empty(ORDER);
+  private long unleasedBytes;
+  /** The map that the current command empties. */
+  private Optional<String> clearing = Optional.empty();
+
+  Maps(CommonState common) {
+    this.common = common;
+  }
+
+  History history() {
+    return history;
+  }
+
+  /** The entries of all maps, as they are now. */
+  public Tree<Entry> all() {
+    return entries;
+  }
+
+  public int size(String map) {
+    Named named = names.get(map);
+    return named == null ? 0 : named.size;
+  }
+
+  /** The number of entries that belong to no lease. */
+  int unleased() {
+    return entries.size() - byLease.size();
+  }
+
+  /** Their size. */
+  long unleasedBytes() {
+    return unleasedBytes;
+  }
+
+  public Optional<Entry> get(String map, String key) {
+    return entries.first(entry -> entry.compareTo(map, key) < 0).filter(entry -> entry.compareTo(map, key) == 0);
+  }
+
+  SharedReply put(Command.Put put, Capacity capacity) {
+    Optional<Entry> before = get(put.map(), put.key());
+    if (!put.condition().holds(before)) {
+      return refused(before);
+    }
+    long more = Item.sizeOf(put.key(), put.value().length()) - before.map(Entry::size).orElse(0L);
+    Optional<SharedReply> full = common.refusal(capacity, before.isPresent() ? 0 : 1, more);
+    if (full.isPresent()) {
+      return full.get();
+    }
+    before.ifPresent(this::unlist);
+    long expires = put.ttl() == 0 ? 0 : common.time() + put.ttl();
+    Entry entry = add(new Entry(put.map(), put.key(), put.value().getBytes(), common.next(), expires, put.lease()));
+    addChange(Kind.PUT, entry, entry.revision(), Optional.of(put.value()));
+    return new SharedReply(Status.OK, entry.revision(), before.map(Entry::value), List.of());
+  }
+
+  private static SharedReply refused(Optional<Entry> entry) {
+    return new SharedReply(Status.CONDITION_FAILED, entry.map(Entry::revision).orElse(0L), entry.map(Entry::value),
+      List.of());
+  }
+
+  SharedReply remove(Command.Remove remove) {
+    Optional<Entry> before = get(remove.map(), remove.key());
+    if (!remove.condition().holds(before)) {
+      return refused(before);
+    }
+    before.ifPresent(entry -> remove(Kind.REMOVED, entry));
+    return new SharedReply(Status.OK, common.revision(), before.map(Entry::value), List.of());
+  }
+
+  /** Begins to empty a map, which {@link #clearOne} completes. Each removal will take one revision. */
+  SharedReply clear(String map) {
+    clearing = Optional.of(map);
+    return SharedReply.of(Status.OK, common.revision() + size(map));
+  }
+
+  /** Removes an entry of the map that is being emptied. False if there is none. */
+  boolean clearOne() {
+    clearing = clearing.filter(names::containsKey);
+    clearing.flatMap(map -> entries.first(entry -> entry.compareTo(map, "") < 0))
+      .ifPresent(entry -> remove(Kind.REMOVED, entry));
+    return clearing.isPresent();
+  }
+
+  /** When the next entry expires; empty if none does. */
+  Optional<Long> nextExpiry() {
+    return byExpiry.isEmpty() ? Optional.empty() : Optional.of(byExpiry.first().expires());
+  }
+
+  /** Removes an entry whose time to live is over. False if there is none. */
+  boolean expireOne() {
+    if (byExpiry.isEmpty() || byExpiry.first().expires() > common.time()) {
+      return false;
+    }
+    remove(Kind.EXPIRED, byExpiry.first());
+    return true;
+  }
+
+  /** Removes an entry of a lease that has ended. False if there is none. */
+  boolean endOne(long lease) {
+    Entry next = byLease.ceiling(new Entry("", "", new byte[0], 0, 0, lease));
+    if (next == null || next.lease() != lease) {
+      return false;
+    }
+    remove(Kind.EXPIRED, next);
+    return true;
+  }
+
+  private void remove(Kind kind, Entry entry) {
+    entries = entries.without(entry);
+    unlist(entry);
+    addChange(kind, entry, common.next(), Optional.empty());
+  }
+
+  private void addChange(Kind kind, Entry entry, long revision, Optional<Buffer> value) {
+    history.add(new Change(kind, entry.map(), entry.key(), revision, value));
+    common.observer().entryChanged(entry.map(), entry.key());
+  }
+
+  /** Adds an entry whose key is new, or whose predecessor was unlisted. Returns it as it is kept. */
+  Entry add(Entry given) {
+    Named map = names.computeIfAbsent(given.map(), Named::new);
+    Entry entry = new Entry(map.name, given.key(), given.bytes(), given.revision(), given.expires(), given.lease());
+    entries = entries.with(entry);
+    if (map.size++ == 0) {
+      common.takeHeap(heapBytes(map));
+    }
+    common.reserve(entry);
+    if (entry.expires() > 0) {
+      byExpiry.add(entry);
+    }
+    if (entry.lease() > 0) {
+      byLease.add(entry);
+    } else {
+      unleasedBytes += entry.size();
+    }
+    return entry;
+  }
+
+  /** Takes an entry out of the indexes and the counts. */
+  private void unlist(Entry entry) {
+    Named map = names.get(entry.map());
+    if (--map.size == 0) {
+      names.remove(map.name);
+      common.takeHeap(-heapBytes(map));
+    }
+    common.free(entry);
+    if (entry.expires() > 0) {
+      byExpiry.remove(entry);
+    }
+    if (entry.lease() > 0) {
+      byLease.remove(entry);
+    } else {
+      unleasedBytes -= entry.size();
+    }
+  }
+
+  private static long heapBytes(Named map) {
+    return MAP_BYTES + 2L * map.name.length();
+  }
+}
