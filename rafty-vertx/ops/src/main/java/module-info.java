@@ -18,4 +18,9 @@ module io.rafty.vertx.ops {
   exports io.rafty.vertx.tool;
 
   opens io.rafty.vertx.tool to info.picocli;
+  opens io.rafty.vertx.tool.backup to info.picocli;
+  opens io.rafty.vertx.tool.folder to info.picocli;
+  opens io.rafty.vertx.tool.recovery to info.picocli;
+  opens io.rafty.vertx.tool.remote to info.picocli;
+  opens io.rafty.vertx.tool.terminal to info.picocli;
 }

@@ -34,7 +34,8 @@ final class TidyRules {
   private static final Pattern IMPORT = Pattern.compile("(?m)^import\\s+[\\w. ]+\\.(\\w+)\\s*;");
   private static final Pattern WILDCARD = Pattern.compile("(?m)^import\\s+[\\w. ]+\\.\\*\\s*;");
   private static final Pattern PUBLIC_TYPE = Pattern.compile(
-    "(?m)^[ \\t]*public\\s+(?:static\\s+|final\\s+|sealed\\s+|non-sealed\\s+|abstract\\s+)*"
+    "(?m)^[ \\t]*(?:@[\\w.]+(?:\\([^()]*\\))?\\s+)*"
+      + "public\\s+(?:static\\s+|final\\s+|sealed\\s+|non-sealed\\s+|abstract\\s+)*"
       + "(?:class|interface|record|enum|@interface)\\s+(\\w+)");
   private static final Pattern TYPE_HEADER =
     Pattern.compile("(?:\\b(?:class|interface|enum|record)|@interface)\\s+\\w");
@@ -147,9 +148,6 @@ final class TidyRules {
     Matcher type = PUBLIC_TYPE.matcher(file.code());
     while (type.find()) {
       String before = file.text().substring(0, type.start()).stripTrailing();
-      while (before.substring(before.lastIndexOf('\n') + 1).stripLeading().startsWith("@")) {
-        before = before.substring(0, before.lastIndexOf('\n')).stripTrailing();
-      }
       if (!before.endsWith("*/") || !before.startsWith("/**", before.lastIndexOf("/*"))) {
         broken.add(file.at(type.start(1)) + ": public type " + type.group(1) + " has no Javadoc");
       }

@@ -124,7 +124,8 @@ class TidyTest {
     finds(TidyRules::methodLength, "class A { void method() {" + "\n".repeat(60) + "} }",
       "enum A { ; A() throws Bad {\n if (a) { b(); }" + "\n".repeat(60) + "} }",
       "class A { interface B { int C = 1; default void d() {" + "\n".repeat(60) + "} } }");
-    finds(TidyRules::javadoc, "\n  public enum Bare { }", "\n  /* no Javadoc */\n  public record Bare() { }");
+    finds(TidyRules::javadoc, "\n  public enum Bare { }", "\n  /* no Javadoc */\n  public record Bare() { }",
+      "\n@Command(name = \"a\",\n  hidden = true)\npublic class Bare { }");
   }
 
   @Test
@@ -152,6 +153,7 @@ class TidyTest {
       "class A { record R() {" + "\n".repeat(90) + "} }",
       "class A { void a() {" + "\n".repeat(40) + "} void b() {" + "\n".repeat(40) + "} }");
     allows(TidyRules::javadoc, "\n/** What it is. */\n@Deprecated\n  public final class Told { }",
+      "\n/** What it is. */\n@Command(name = \"a\",\n  description = \"(b)\")\npublic class Told { }",
       "\nclass Hidden { }");
   }
 

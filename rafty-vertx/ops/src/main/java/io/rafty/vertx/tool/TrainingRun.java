@@ -4,6 +4,8 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.TypedStateMachine;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
 

@@ -3,6 +3,8 @@ package io.rafty.vertx.tool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.json.JsonObject;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,7 +21,7 @@ public record Program(int code, String out, String err) {
 
   static final Instant NOW = Instant.parse("2026-11-23T10:15:30Z");
 
-  static ToolContext surroundings(StringWriter out, StringWriter err, boolean terminal, long seed) {
+  public static ToolContext surroundings(StringWriter out, StringWriter err, boolean terminal, long seed) {
     return surroundings(out, err, terminal, seed, Shell.with(Map.of()));
   }
 
@@ -67,7 +69,7 @@ public record Program(int code, String out, String err) {
     return code == ExitCode.FAILED.number() || code == ExitCode.IO_ERROR.number();
   }
 
-  Program ends(ExitCode expected) {
+  public Program ends(ExitCode expected) {
     assertEquals(expected.number(), code, this::toString);
     return this;
   }

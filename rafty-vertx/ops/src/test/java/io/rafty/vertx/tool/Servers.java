@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Real servers with files and sockets, and a load of puts. */
-final class Servers implements AutoCloseable {
+public final class Servers implements AutoCloseable {
 
   private static final String HOST = "127.0.0.1";
 
@@ -53,7 +53,7 @@ final class Servers implements AutoCloseable {
     }
   }
 
-  Servers(Path folder, String... ids) throws IOException {
+  public Servers(Path folder, String... ids) throws IOException {
     this(folder, KeyValueStateMachine::create, ids);
   }
 
@@ -78,15 +78,15 @@ final class Servers implements AutoCloseable {
     return Program.Shell.with(Map.of("RAFTY_SERVERS", address(at), "RAFTY_TIMEOUT", Waiting.HANGS + "ms")).run(args);
   }
 
-  Vertx vertx() {
+  public Vertx vertx() {
     return vertx;
   }
 
-  String address(String id) {
+  public String address(String id) {
     return addresses.get(id);
   }
 
-  Path data(String id) {
+  public Path data(String id) {
     return folder.resolve(id);
   }
 
@@ -95,7 +95,7 @@ final class Servers implements AutoCloseable {
   }
 
   /** Starts a server with these peers. */
-  void start(String id, List<String> peers) {
+  public void start(String id, List<String> peers) {
     await(tryStart(id, peers));
   }
 
@@ -113,7 +113,7 @@ final class Servers implements AutoCloseable {
     });
   }
 
-  void startTogether(String... ids) {
+  public void startTogether(String... ids) {
     List<Future<String>> started = new ArrayList<>();
     for (String id : ids) {
       started.add(tryStart(id, List.of(ids)));
@@ -122,12 +122,12 @@ final class Servers implements AutoCloseable {
     awaitLeader();
   }
 
-  void stop(String id) {
+  public void stop(String id) {
     running.remove(id);
     await(vertx.undeploy(deployments.remove(id)));
   }
 
-  void stopAll() {
+  public void stopAll() {
     List.copyOf(running.keySet()).forEach(this::stop);
   }
 
@@ -141,7 +141,7 @@ final class Servers implements AutoCloseable {
   }
 
   /** All running servers are voters and have applied the whole log. */
-  void awaitVoters(int count) {
+  public void awaitVoters(int count) {
     until(count + " voters that have applied all entries", () -> running.values().stream().allMatch(server ->
       server.node().state().configuration().voters().size() == count
         && server.node().state().lastApplied() == latest()));
@@ -169,7 +169,7 @@ final class Servers implements AutoCloseable {
       KvCommand.CODEC.encode(KvCommand.put(key, Buffer.buffer("once"), KvCommand.ANY))));
   }
 
-  void put(String at, int count) {
+  public void put(String at, int count) {
     for (int i = 0; i < count; i++) {
       Waiting.answer(() -> put(at));
     }

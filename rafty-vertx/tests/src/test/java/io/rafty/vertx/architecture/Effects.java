@@ -16,7 +16,7 @@ final class Effects {
 
   /** The classes that give nodes, clients and the program a real clock and real randomness. All others use these. */
   private static final String ENVIRONMENT =
-    ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.ToolContext";
+    ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
   /** Their values must be unpredictable, even for somebody who knows a seed. */
   private static final String SECRETS = ".http.Handshake .client.RaftClient";
   /** Vert.x demands that the maps of a cluster manager take objects of any class. */
@@ -47,7 +47,7 @@ final class Effects {
       + "|stream.Collectors.(toSet|toUnmodifiableSet|toUnmodifiableMap))\\(.*"))
     .as("the protocol has no collection whose order differs from run to run");
 
-  static final ArchRule LOGGERS = noClasses().that(not(named(".node.VertxEnv .tool.*")))
+  static final ArchRule LOGGERS = noClasses().that(not(named(".node.VertxEnv .tool.* .tool.terminal.ToolContext")))
     .should().accessTargetWhere(member("java.lang.System.(getLogger\\(.*|out|err)|.*\\.printStackTrace\\(.*"))
     .orShould(use("java.lang.System$Logger *..LoggerFactory java.util.logging.. org.slf4j.. org.apache.log*.."))
     .as("nothing bypasses the log lines of a node");

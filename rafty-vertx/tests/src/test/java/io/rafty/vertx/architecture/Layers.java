@@ -28,6 +28,7 @@ final class Layers {
   private static final String PARTS = ".node.. .log.* .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
+  private static final String TOOL = BASE + ".log.* .http.* .options.* picocli.. io.vertx.ext.web.client.. ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* ";
 
   /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
@@ -35,7 +36,8 @@ final class Layers {
     children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
     children(".shared", BASE + ".node.Env .options.* .shared.(Candidacy|Election|FencedLock|Map(Change|State)"
         + "|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)|SharedData(Exception|Options)|Watch)",
-      "format", "state", "access", "maps", "locks", "services"))
+      "format", "state", "access", "maps", "locks", "services"),
+    children(".tool", TOOL + ".tool.migration.*", "terminal", "remote", "folder", "backup", "recovery"))
     .flatMap(List::stream).toList();
 
   private static final List<Row> PACKAGES = List.of(
@@ -66,7 +68,7 @@ final class Layers {
     new Row(".cluster.internal.*", DIRECTORY + ".cluster.internal.shared.*"),
     new Row(".cluster.internal.vertx.*", DIRECTORY + ".cluster.internal.ClusterNode"),
     new Row(".cluster.*", CLUSTER + ".cluster.."),
-    new Row(".tool.*", BASE + ".tool.. .log.* .http.* .options.* picocli.. io.vertx.ext.web.client.."),
+    new Row(".tool.*", TOOL + ".tool.."),
     new Row(".tool.migration.*", BASE + ".log.* .session.(MigratedCommand|SessionId)"),
     new Row(".metrics.*", API + VERTX + "java.util.. java.time.Duration io.micrometer.core.instrument.."),
     new Row(".health.*", API + VERTX + "java.util.. io.vertx.ext.healthchecks.."),

@@ -9,6 +9,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.http.ClusterGate;
+import io.rafty.vertx.tool.terminal.ExitCode;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;

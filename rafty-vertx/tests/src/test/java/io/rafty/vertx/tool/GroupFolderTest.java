@@ -22,6 +22,8 @@ import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.recovery.Survivor;
+import io.rafty.vertx.tool.terminal.ExitCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;

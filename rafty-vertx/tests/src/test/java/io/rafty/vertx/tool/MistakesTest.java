@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerOptions;

@@ -14,6 +14,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.kv.KeyValueStateMachine;
+import io.rafty.vertx.tool.remote.Cluster;
+import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,0 +1,86 @@
+package io.rafty.vertx.tool.backup;
+
+import io.rafty.vertx.input.internal.InvisibleText;
+import io.rafty.vertx.log.SnapshotScan;
+import io.rafty.vertx.tool.folder.BackupFile;
+import io.rafty.vertx.tool.remote.Cluster;
+import io.rafty.vertx.tool.remote.Server;
+import io.rafty.vertx.tool.remote.ServerOptions;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.Spool;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code rafty backup}. */
+@Command(name = "backup", description = {"Writes the state of a running cluster to a file.",
+  "The backup has every command that was acknowledged before it began. Any server but a witness can make it. The file"
+    + " appears only when it is complete, checked and durable."},
+  customSynopsis = "rafty backup [OPTIONS] [SERVER] FILE")
+public final class BackupCommand implements Callable<Integer> {
+
+  private final ToolContext context;
+
+  @Parameters(arity = "1..2", paramLabel = "[SERVER] FILE", hideParamSyntax = true,
+    description = "the file to create, or - for standard output; before it HOST:PORT, to use no other server")
+  private List<String> arguments = List.of();
+
+  @Option(names = "--overwrite", description = "replace FILE if it exists")
+  private boolean overwrite;
+
+  @Option(names = "--no-progress", description = "show no progress bar")
+  private boolean noProgress;
+
+  @Mixin
+  private Format format = new Format();
+
+  @Mixin
+  private ServerOptions options = new ServerOptions();
+
+  public BackupCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    String name = arguments.get(arguments.size() - 1);
+    Path file = Path.of(name);
+    if (arguments.size() > 2 || name.matches("https?://.*|(localhost|[\\d.]+):\\d+")) {
+      throw new ToolException(ExitCode.USAGE, "name one file to create, as in 'rafty backup monday.backup'");
+    }
+    if (InvisibleText.isIn(name)) {
+      throw new ToolException(ExitCode.USAGE, InvisibleText.refusal("the file's name", name));
+    }
+    boolean piped = file.equals(Spool.PIPE);
+    if (piped && context.terminal()) {
+      throw new ToolException(ExitCode.USAGE, "a backup is not text: redirect the output, or name a file");
+    }
+    Download download = new Download(context, server(), options.longTimeout(), !noProgress);
+    try (Spool spool = Spool.of(file)) {
+      SnapshotScan found = download.to(spool.file(), overwrite);
+      if (piped) {
+        Files.copy(spool.file(), context.bytes());
+      }
+      format.print(piped ? context.err() : context.out(), BackupFile.json(file, found),
+        out -> BackupFile.print(out, file, found));
+    }
+    return ExitCode.OK.number();
+  }
+
+  private Server server() {
+    if (arguments.size() == 2) {
+      return options.at(arguments.subList(0, 1)).get(0);
+    }
+    Cluster cluster = options.cluster();
+    return cluster.reach(cluster.withState());
+  }
+}

@@ -1,0 +1,100 @@
+package io.rafty.vertx.tool.backup;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.tool.folder.AuditLog;
+import io.rafty.vertx.tool.folder.BackupFile;
+import io.rafty.vertx.tool.folder.DataFolder;
+import io.rafty.vertx.tool.folder.Ownership;
+import io.rafty.vertx.tool.migration.FileChanges;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Creates a new cluster from a backup. The snapshot is written first, the hard state last: a server that is started in
+ * between finds a snapshot without a log, and refuses to start instead of founding another cluster.
+ */
+public final class ClusterRestore {
+
+  /** What file systems and storage servers put into the root of a new volume. */
+  private static final Set<String> OF_VOLUMES = Set.of("lost+found", ".snapshot", ".snapshots", ".zfs", ".fseventsd",
+    ".Spotlight-V100", ".Trashes", ".DS_Store", "System Volume Information", "$RECYCLE.BIN");
+
+  private final ToolContext context;
+  private final Path file;
+  private final boolean progress;
+
+  ClusterRestore(ToolContext context, Path file, boolean progress) {
+    this.context = context;
+    this.file = file;
+    this.progress = progress;
+  }
+
+  /** Creates the folders of the first member. Returns the id of the new cluster. */
+  String into(DataFolder folder, Member first) throws IOException {
+    SnapshotMeta backup = BackupFile.check(context, file, progress).meta();
+    mustBeEmpty(folder.log(), folder.snapshots());
+    mustBeEmpty(folder.snapshots(), folder.snapshots());
+    Ownership ownership = Ownership.ofNewServer(folder);
+    String clusterId = context.newClusterId(backup.configuration().clusterId());
+    SnapshotMeta meta = of(backup, clusterId, first);
+    Disk disk = FolderDisk.of(folder.log());
+    Log log = FileLog.create(disk, RaftOptions.DEFAULT_SEGMENT_BYTES);
+    SnapshotStore store = FileSnapshots.create(FolderDisk.of(folder.snapshots()));
+    try {
+      log.open().await();
+      store.open().await();
+      new AuditLog(disk).restored(context, file.toString(), backup, meta);
+      SnapshotStore.Writer writer = store.create(meta).await();
+      BackupFile.read(context, file, progress, "Restoring", block -> writer.write(block).await());
+      writer.commit().await();
+      log.append(hardState(meta, first), List.of()).await();
+      return clusterId;
+    } finally {
+      store.close();
+      log.close();
+      ownership.handOver();
+    }
+  }
+
+  /** The same state at the same entry, but of another cluster, with one member. */
+  public static SnapshotMeta of(SnapshotMeta backup, String clusterId, Member first) {
+    return new SnapshotMeta(backup.lastIncludedIndex(), backup.lastIncludedTerm(),
+      new Configuration(clusterId, List.of(first)), backup.lastIncludedIndex());
+  }
+
+  public static HardState hardState(SnapshotMeta meta, Member first) {
+    return new HardState(first.serverId(), meta.configuration().clusterId(), meta.lastIncludedTerm(), ServerId.NONE);
+  }
+
+  /** The folder of the snapshots may be a volume of its own, mounted in the data folder. */
+  private static void mustBeEmpty(Path folder, Path snapshots) throws IOException {
+    if (Files.exists(folder) && !Files.isDirectory(folder)) {
+      throw new ToolException(ExitCode.CANNOT_CREATE, folder + " is a file: name a folder");
+    }
+    for (Path found : FileChanges.list(folder)) {
+      if (!OF_VOLUMES.contains(found.getFileName().toString())
+        && !found.toAbsolutePath().normalize().equals(snapshots.toAbsolutePath().normalize())) {
+        throw new ToolException(ExitCode.CANNOT_CREATE, "the folder " + folder + " is not empty: it has "
+          + found.getFileName() + ", and a new cluster needs an empty one. Name another folder, or move this one"
+          + " aside");
+      }
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.rafty.vertx.tool.backup;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.internal.InvisibleText;
+import io.rafty.vertx.tool.folder.AuditLog;
+import io.rafty.vertx.tool.folder.DataFolder;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.Spool;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code rafty restore}. */
+@Command(name = "restore", description = {"Makes the data folder of the first server of a new cluster from a backup.",
+  "The new cluster has an id of its own, so servers of the old one can never mix with it. Start the server, and let"
+    + " others with empty folders join it."})
+public final class RestoreCommand implements Callable<Integer> {
+
+  private final ToolContext context;
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "the backup, or - for standard input")
+  private Path file = Path.of("");
+
+  @Parameters(index = "1", paramLabel = "FOLDER", description = "the data folder to create; empty if it exists")
+  private Path folder = Path.of("");
+
+  @Option(names = "--id", required = true, paramLabel = "ID", description = "nodeId of the server")
+  private String id = "";
+
+  @Option(names = "--address", required = true, paramLabel = "HOST:PORT",
+    description = "the address at which other servers reach this one")
+  private String address = "";
+
+  @Option(names = "--snapshots", paramLabel = "FOLDER",
+    description = "where the snapshots are to be, if not in the data folder")
+  private Optional<Path> snapshots = Optional.empty();
+
+  @Mixin
+  private Format format = new Format();
+
+  @Option(names = "--no-progress", description = "show no progress bar")
+  private boolean noProgress;
+
+  public RestoreCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Member first = member();
+    try (Spool spool = Spool.of(file)) {
+      String clusterId = new ClusterRestore(context, spool.filled(context.in()), !noProgress)
+        .into(DataFolder.of(folder, snapshots), first);
+      String owner = Files.getOwner(folder.resolve(AuditLog.NAME)).getName();
+      format.print(context.out(), new JsonObject().put("folder", folder.toString()).put("clusterId", clusterId)
+        .put("id", id).put("address", address).put("owner", owner), out -> {
+          out.println(folder + ": server '" + id + "', the only member of the new cluster " + clusterId);
+          out.println("Start it with nodeId '" + id + "' and the address " + address + ". Then start others,"
+            + " with empty folders and " + address + " among their peers: they join.");
+          out.println("Restore no other server. This one does not serve if it meets the old cluster with a leader: a"
+            + " server that has lost its disk needs no backup, only an empty folder.");
+          out.println("The files belong to user " + owner + ". If the server runs as another, hand them over with"
+            + " 'chown -R'.");
+        });
+    }
+    return ExitCode.OK.number();
+  }
+
+  private Member member() {
+    try {
+      PeerAddress.parse(address);
+      if (InvisibleText.isIn(id)) {
+        throw new IllegalArgumentException(InvisibleText.refusal("the id", id));
+      }
+      return new Member(id, address, MemberRole.VOTER).in(context.newIncarnation());
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(ExitCode.USAGE, e.getMessage(), e);
+    }
+  }
+}

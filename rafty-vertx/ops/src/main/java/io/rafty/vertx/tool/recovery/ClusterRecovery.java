@@ -1,0 +1,90 @@
+package io.rafty.vertx.tool.recovery;
+
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.LogEntry;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.tool.folder.AuditLog;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * Carries out a {@link RecoveryPlan}, with the folder locked. One append writes the hard state and the entry, in this
+ * order. After a crash between the two, the server neither votes nor campaigns until the command is run again.
+ */
+public final class ClusterRecovery {
+
+  private static final int TAIL_ENTRIES = 100;
+  private static final int TAIL_BYTES = 1 << 20;
+
+  private final ToolContext context;
+  private final Disk disk;
+  private final RecoveryPlan plan;
+
+  public ClusterRecovery(ToolContext context, Disk disk, RecoveryPlan plan) {
+    this.context = context;
+    this.disk = disk;
+    this.plan = plan;
+  }
+
+  /** Completes when the new cluster is durable, and the folder is unlocked. */
+  public Future<Void> recover(String reason) {
+    Log log = FileLog.create(disk, RaftOptions.DEFAULT_SEGMENT_BYTES);
+    return log.open().compose(recovered -> ready(log, recovered))
+      .compose(base -> log.read(Math.max(base + 1, plan.self().index() - TAIL_ENTRIES + 1), TAIL_ENTRIES, TAIL_BYTES))
+      .compose(tail -> disk.submit(() -> {
+        new AuditLog(disk).begin(context, reason, plan.toJson(digest(tail)));
+        return true;
+      }))
+      .compose(audited -> log.append(plan.hardState(), List.of(plan.entry())))
+      .compose(appended -> disk.submit(() -> {
+        new AuditLog(disk).done(context, plan.after().clusterId());
+        return true;
+      }))
+      .transform(end -> log.close().transform(closed -> end.succeeded() ? Future.succeededFuture()
+        : Future.failedFuture(end.cause())));
+  }
+
+  /**
+   * Checks that no server has changed the log before the folder was locked. Returns the index after which the log
+   * begins.
+   */
+  private Future<Long> ready(Log log, RecoveredLog found) {
+    long index = found.lastIndex();
+    long term = found.termRuns().isEmpty() ? found.baseTerm()
+      : found.termRuns().get(found.termRuns().size() - 1).term();
+    Survivor self = plan.self();
+    if (index == self.index() && term == self.term()) {
+      return Future.succeededFuture(found.baseIndex());
+    }
+    if (plan.snapshot().filter(meta -> meta.lastIncludedIndex() == self.index()
+      && meta.lastIncludedTerm() == self.term()).isPresent()) {
+      // A crash came before a leader's snapshot had replaced the log (figure 13). Do what the start of a server does.
+      return log.compact(self.index(), self.term()).map(self.index());
+    }
+    return Future.failedFuture(new LogUnavailableException("the log has changed since it was read: it ends with"
+      + " entry " + index + " of term " + term + " now. Stop the server first"));
+  }
+
+  private static String digest(List<LogEntry> tail) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      for (LogEntry entry : tail) {
+        digest.update(Buffer.buffer().appendLong(entry.index()).appendLong(entry.term())
+          .appendByte((byte) entry.type().ordinal()).appendInt(entry.data().length()).appendBuffer(entry.data())
+          .getBytes());
+      }
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code rafty add}. */
+@Command(name = "add", description = {"Makes servers voters, and can remove others in the same step.",
+  "Start each new server first, with an empty data folder and the address of a member among its peers.",
+  "  rafty add d=host4:8080 e=host5:8080 --remove a,b"})
+public final class AddCommand implements Callable<Integer> {
+
+  private final ToolContext context;
+
+  @Parameters(arity = "1..*", paramLabel = "ID[=HOST:PORT]",
+    description = "a server, and where the others reach it; the id is enough for a learner")
+  private List<String> servers = List.of();
+
+  @Option(names = "--remove", paramLabel = "ID", split = ",", description = "remove these members in the same step")
+  private List<String> leaving = List.of();
+
+  @Option(names = "--force", description = RemoveCommand.FORCE)
+  private boolean force;
+
+  @Mixin
+  private Format format = new Format();
+
+  @Mixin
+  private ServerOptions options = new ServerOptions();
+
+  public AddCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    Cluster cluster = options.cluster();
+    Map<String, String> added = new TreeMap<>();
+    for (String server : servers) {
+      String[] parts = server.split("=", 2);
+      added.put(parts[0], parts.length == 2 ? parts[1] : cluster.members().member(server).map(Member::address)
+        .orElseThrow(() -> new ToolException(ExitCode.USAGE, "the cluster does not know '" + server + "': give id and"
+          + " address, as in 'rafty add d=host4:8080'")));
+    }
+    Configuration after = cluster.changeMembers(added, leaving, force);
+    format.print(context.out(), after.toJson(), out -> {
+      out.println("Added " + String.join(", ", added.keySet()) + "."
+        + (leaving.isEmpty() ? "" : " " + RemoveCommand.removed(leaving)));
+      MembersCommand.table(after).print(out);
+    });
+    return ExitCode.OK.number();
+  }
+}

@@ -1,0 +1,48 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.Table;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** The command {@code rafty members}. */
+@Command(name = "members", description = "Lists the members, with their addresses and roles.")
+public final class MembersCommand implements Callable<Integer> {
+
+  private final ToolContext context;
+
+  @Mixin
+  private Format format = new Format();
+
+  @Mixin
+  private ServerOptions options = new ServerOptions();
+
+  public MembersCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    Cluster cluster = options.cluster();
+    Configuration members = cluster.members();
+    if (!cluster.contact().inTouch()) {
+      context.err().println("rafty: warning: server '" + cluster.contact().id() + "' follows no leader, so this list"
+        + " may be out of date; see 'rafty status'");
+    }
+    format.print(context.out(), members.toJson(), table(members)::print);
+    return ExitCode.OK.number();
+  }
+
+  static Table table(Configuration members) {
+    Table table = new Table("SERVER", "ADDRESS", "ROLE", "PRIORITY");
+    members.everybody().forEach(member -> table.add(member.id(), member.address(),
+      members.members().contains(member) ? member.role().name().toLowerCase(Locale.ROOT) : "leaving",
+      member.priority()));
+    return table;
+  }
+}

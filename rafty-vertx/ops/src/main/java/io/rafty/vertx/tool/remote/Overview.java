@@ -1,0 +1,174 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.Role;
+import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.status.ServerStatus;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Table;
+import io.rafty.vertx.tool.terminal.ToolException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.PrintWriter;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What {@code rafty status} prints. The verdict and its words are those of the server's {@link ClusterStatus}.
+ *
+ * @param next the next step; empty if there is none
+ */
+record Overview(ExitCode code, String headline, String next, Table table, JsonObject json) {
+
+  /** Reads the answer to {@code GET /status/cluster}. */
+  static Overview of(JsonObject json) {
+    List<JsonObject> servers = servers(json);
+    Optional<JsonObject> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
+      .map(server -> part(part(server, "report"), "state"));
+    Table table = new Table("SERVER", "ADDRESS", "ROLE", "TERM", "LAG", "DISK", "FREE", "VERSION", "NOTE");
+    servers.forEach(server -> addRow(table, server, leader));
+    ExitCode code = switch (json.getString("health")) {
+      case "WELL", "AT_RISK" -> settled(servers, Cluster.configuration(leader.orElseThrow()))
+        && json.getString("headline").strip().startsWith("Works") ? ExitCode.OK : ExitCode.DEGRADED;
+      case "STOPPED" -> ExitCode.STOPPED;
+      default -> ExitCode.UNAVAILABLE;
+    };
+    return new Overview(code, worded(json.getString("headline").strip()), json.getString("next").strip(), table, json);
+  }
+
+  /** "1 more" would read as if one were lost already. Programs may rely on that wording in JSON. */
+  private static String worded(String headline) {
+    return headline.replaceFirst("can lose (\\d+) more$", "would survive the loss of $1 servers")
+      .replace("loss of 1 servers", "loss of 1 server");
+  }
+
+  private static List<JsonObject> servers(JsonObject json) {
+    return json.getJsonArray("servers").stream().map(JsonObject.class::cast).toList();
+  }
+
+  /** Adds the servers that answer this program, but not the cluster: only their notes tell why. */
+  Overview with(List<Cluster.Contact> others) {
+    String step = next;
+    JsonArray outside = new JsonArray();
+    for (Cluster.Contact other : others) {
+      String address = other.server().toString();
+      Optional<JsonObject> member = servers(json).stream().filter(each -> other.id().equals(each.getString("id")))
+        .findFirst();
+      if (member.filter(known -> known.getBoolean("answers")
+        && (address.equals(known.getString("address")) || other.note().equals(known.getString("detail")))).isEmpty()) {
+        table.add(other.id(), address, Table.UNKNOWN, other.term(), Table.UNKNOWN, Table.UNKNOWN, Table.UNKNOWN,
+          Table.UNKNOWN, "asked directly: " + other.note());
+        outside.add(new JsonObject().put("id", other.id()).put("address", address).put("note", other.note()));
+      }
+      if (other.running() && member.filter(known -> is(known, ServerStatus.Condition.DOWN)
+        && next.equals(known.getString("next"))).isPresent()) {
+        step = other.id() + " runs at " + address + ", but the cluster does not reach it: see its note.";
+      }
+    }
+    return new Overview(code, headline, step, table, json.put("next", step).put("askedDirectly", outside));
+  }
+
+  /** What {@code --wait} waits for. While the cluster works it gives no advice: a restart looks like a failure. */
+  String pending() {
+    if (code != ExitCode.DEGRADED || json.containsKey("groups") || headline.startsWith("Two clusters")) {
+      return headline + ". " + next;
+    }
+    List<String> facts = servers(json).stream().filter(server -> !is(server, ServerStatus.Condition.WELL))
+      .map(server -> server.getString("summary")).toList();
+    return headline + " (" + (facts.isEmpty() ? "members are changing" : String.join("; ", facts)) + ")";
+  }
+
+  /** True if there is nothing to wait for. A learner that is not a spare is about to get its vote. */
+  private static boolean settled(List<JsonObject> servers, Configuration members) {
+    return !members.joint() && servers.stream().allMatch(server -> is(server, ServerStatus.Condition.WELL)
+      || is(server, ServerStatus.Condition.STANDBY)
+        && members.enoughVoters(part(server, "report").getInteger("maxVoters", 0)));
+  }
+
+  private static boolean is(JsonObject server, ServerStatus.Condition condition) {
+    return condition.name().equals(server.getString("condition"));
+  }
+
+  private static void addRow(Table table, JsonObject server, Optional<JsonObject> leader) {
+    JsonObject report = part(server, "report");
+    JsonObject state = part(report, "state");
+    JsonObject disk = part(report, "disk");
+    boolean runs = state.getBoolean("running", false) && !is(server, ServerStatus.Condition.REMOVED);
+    String lag = leader.filter(known -> runs).map(known -> known.getLong("commitIndex") - state.getLong("lastApplied"))
+      .map(entries -> Long.toString(Math.max(0, entries))).orElse(Table.UNKNOWN);
+    String used = disk.containsKey("logBytes")
+      ? Table.size(disk.getLong("logBytes") + disk.getLong("snapshotBytes", 0L)) : Table.UNKNOWN;
+    String note = state.getString("note", "");
+    table.add(server.getString("id"), server.getString("address"), runs ? role(server, state) : Table.UNKNOWN,
+      state.getValue("term", Table.UNKNOWN), lag, used,
+      disk.containsKey("freeBytes") ? Table.size(disk.getLong("freeBytes")) : Table.UNKNOWN,
+      version(report), is(server, ServerStatus.Condition.WELL) ? note
+        : server.getString("summary") + (note.isEmpty() ? "" : ": " + note));
+  }
+
+  /** The version of the library, and those of the state machines that name one. */
+  private static String version(JsonObject report) {
+    return report.getString("version", Table.UNKNOWN) + part(report, "machineVersions").stream()
+      .filter(machine -> machine.getValue() instanceof Number version && version.intValue() != 0)
+      .map(machine -> ", " + (machine.getKey().isEmpty() ? "machine" : machine.getKey()) + " " + machine.getValue())
+      .collect(Collectors.joining());
+  }
+
+  /** Whether the answers of some server may be wrong. */
+  private boolean replicasDiffer() {
+    return json.containsKey("servers")
+      && servers(json).stream().anyMatch(server -> is(server, ServerStatus.Condition.DIVERGED));
+  }
+
+  private static String role(JsonObject server, JsonObject state) {
+    if (server.getBoolean("leads")) {
+      return "leader";
+    }
+    String role = (server.getString("role").equals(MemberRole.VOTER.name()) ? state : server).getString("role");
+    return role.equals(Role.LEADER.name()) ? "deposed" : role.toLowerCase(Locale.ROOT);
+  }
+
+  private static JsonObject part(JsonObject json, String name) {
+    return json.getJsonObject(name, new JsonObject());
+  }
+
+  /** A group that could not be asked. */
+  static Overview unknown(ToolException failure) {
+    return new Overview(failure.code(), "Unknown: " + failure.getMessage(), "", new Table(), failure.toJson());
+  }
+
+  /** A line for each group, with the highest of their exit codes. */
+  static Overview ofGroups(Map<String, Overview> groups) {
+    Table table = new Table("GROUP", "LEADER", "STATUS");
+    JsonObject json = new JsonObject();
+    groups.forEach((name, group) -> {
+      table.add(name, String.valueOf(group.json.getValue("leader", Table.UNKNOWN)), group.headline);
+      json.put(name, group.json);
+    });
+    String worst = Collections.max(groups.keySet(), Comparator.comparing(name -> groups.get(name).code.number()));
+    ExitCode code = groups.get(worst).code;
+    long well = groups.values().stream().filter(group -> group.code == ExitCode.OK).count();
+    return new Overview(code, "Groups that are well: " + well + " of " + groups.size(),
+      code == ExitCode.OK ? "" : "See 'rafty status --group " + worst + "'.", table,
+      new JsonObject().put("groups", json));
+  }
+
+  void print(PrintWriter out, boolean terminal) {
+    // println escapes control characters, because the text comes from servers
+    boolean red = terminal && replicasDiffer();
+    out.print(red ? "\033[1;31m" : "");
+    out.println(headline);
+    out.print(red ? "\033[0m" : "");
+    if (!next.isEmpty()) {
+      out.println(next);
+    }
+    out.println();
+    table.print(out);
+  }
+}

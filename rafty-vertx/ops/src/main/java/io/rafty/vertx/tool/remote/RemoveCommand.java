@@ -1,0 +1,53 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code rafty remove}. */
+@Command(name = "remove", description = {"Removes members permanently.",
+  "To let a removed server join again, move its data folder aside."})
+public final class RemoveCommand implements Callable<Integer> {
+
+  static final String FORCE = "even if no majority of the remaining voters answers: the cluster stops until one does";
+
+  private final ToolContext context;
+
+  @Parameters(arity = "1..*", paramLabel = "ID", description = "a member; it may be down, or the leader")
+  private List<String> ids = List.of();
+
+  @Option(names = "--force", description = FORCE)
+  private boolean force;
+
+  @Mixin
+  private Format format = new Format();
+
+  @Mixin
+  private ServerOptions options = new ServerOptions();
+
+  public RemoveCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    Configuration after = options.cluster().changeMembers(Map.of(), ids, force);
+    format.print(context.out(), after.toJson(), out -> {
+      out.println(removed(ids));
+      MembersCommand.table(after).print(out);
+    });
+    return ExitCode.OK.number();
+  }
+
+  static String removed(List<String> ids) {
+    return "Removed " + String.join(", ", ids) + ": you can stop " + (ids.size() == 1 ? "it." : "them.");
+  }
+}

@@ -1,0 +1,71 @@
+package io.rafty.vertx.tool.remote;
+
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+
+/** The options of all commands that talk to servers: where they are, and how long to wait for them. */
+public final class ServerOptions {
+
+  /** The first server of the example in README. */
+  private static final String DEFAULT = "localhost:8081";
+  /** Never options such as {@code --force}: a forgotten variable must not make a command dangerous. */
+  private static final Set<String> WITH_VARIABLE = Set.of("--servers", "--group", "--timeout", "--secret-file",
+    "--header", "--ca", "--key", "--cert", "--password-file", "--any-host");
+
+  @Option(names = {"-s", "--servers"}, paramLabel = "HOST:PORT", split = ",",
+    description = "any servers of the cluster; default: " + DEFAULT + " [RAFTY_SERVERS]")
+  private List<String> addresses = List.of();
+
+  @Option(names = {"-g", "--group"}, paramLabel = "NAME",
+    description = "the group, on servers that have several [RAFTY_GROUP]")
+  private Optional<String> group = Optional.empty();
+
+  @Option(names = "--timeout", paramLabel = "TIME",
+    description = "how long to wait for an answer, and to keep trying, such as 30s or 5m; default: 10s, and 10m for"
+      + " snapshot, backup and --wait [RAFTY_TIMEOUT]")
+  private Optional<Duration> timeout = Optional.empty();
+
+  @Mixin
+  private Credentials credentials = new Credentials();
+
+  /** The default of an option, such as that of {@code --secret-file} in {@code RAFTY_SECRET_FILE}. */
+  public static Optional<String> fromEnvironment(ArgSpec argument, Map<String, String> variables) {
+    return Optional.of(argument instanceof OptionSpec option ? option.longestName() : "")
+      .filter(WITH_VARIABLE::contains)
+      .map(name -> variables.get("RAFTY_" + name.substring(2).replace('-', '_').toUpperCase(Locale.ROOT)))
+      .map(String::strip).filter(value -> !value.isEmpty());
+  }
+
+  List<Server> servers() {
+    return at(addresses.isEmpty() ? List.of(DEFAULT) : addresses);
+  }
+
+  public List<Server> at(List<String> named) {
+    Consumer<HttpURLConnection> loaded = credentials.load();
+    return named.stream().map(address -> Server.parse(address.strip(), credentials.tls(), loaded))
+      .map(server -> group.map(server::group).orElse(server)).distinct().toList();
+  }
+
+  public Cluster cluster() {
+    return Cluster.find(servers(), timeout());
+  }
+
+  Duration timeout() {
+    return timeout.orElse(Duration.ofSeconds(10));
+  }
+
+  /** For work that takes longer the larger the state is. */
+  public Duration longTimeout() {
+    return timeout.orElse(Duration.ofMinutes(10));
+  }
+}

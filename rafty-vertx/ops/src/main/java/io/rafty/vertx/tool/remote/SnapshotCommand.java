@@ -1,0 +1,78 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.Table;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code rafty snapshot}. */
+@Command(name = "snapshot", description = {"Makes servers take a snapshot now, so that they restart faster.",
+  "They take it one after the other, and keep it on their own disks. For a file, see 'rafty backup'."})
+public final class SnapshotCommand implements Callable<Integer> {
+
+  private final ToolContext context;
+
+  @Parameters(paramLabel = "ID", description = "a member; default: all but witnesses")
+  private List<String> ids = List.of();
+
+  @Mixin
+  private Format format = new Format();
+
+  @Mixin
+  private ServerOptions options = new ServerOptions();
+
+  public SnapshotCommand(ToolContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    Cluster cluster = options.cluster();
+    List<Member> members = ids.isEmpty() ? cluster.withState() : ids.stream().distinct().map(cluster::member).toList();
+    Table table = new Table("SERVER", "ENTRY", "TERM", "SIZE");
+    JsonArray results = new JsonArray();
+    List<ToolException> failures = new ArrayList<>();
+    for (Member member : members) {
+      JsonObject result = new JsonObject().put("id", member.id());
+      try {
+        Taken taken = take(cluster, member);
+        table.add(member.id(), taken.index, taken.term, Table.size(taken.bytes));
+        results.add(result.put("lastIncludedIndex", taken.index).put("lastIncludedTerm", taken.term)
+          .put("bytes", taken.bytes));
+      } catch (ToolException e) {
+        failures.add(e);
+        table.add(member.id(), Table.UNKNOWN, Table.UNKNOWN, Table.UNKNOWN);
+        results.add(result.mergeIn(e.toJson()));
+      }
+    }
+    if (!failures.isEmpty() && failures.size() == members.size()) {
+      throw failures.get(0);
+    }
+    format.print(context.out(), new JsonObject().put("snapshots", results), table::print);
+    failures.forEach(failure -> context.err().println("rafty: " + failure.getMessage()));
+    return failures.stream().map(ToolException::code).findFirst().orElse(ExitCode.OK).number();
+  }
+
+  private record Taken(long index, long term, long bytes) {
+  }
+
+  private Taken take(Cluster cluster, Member member) {
+    if (member.role().witnesses()) {
+      throw new ToolException(ExitCode.REFUSED, "'" + member.id() + "' is a witness, and has no state: name a voter");
+    }
+    Reply reply = cluster.reach(List.of(member))
+      .post("/snapshot", cluster.id(), new JsonObject(), options.longTimeout());
+    return reply.as(json -> new Taken(json.getLong("lastIncludedIndex"), json.getLong("lastIncludedTerm"),
+      json.getLong("bytes"))).orElseThrow(reply::failure);
+  }
+}
