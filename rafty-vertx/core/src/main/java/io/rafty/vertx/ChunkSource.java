@@ -1,5 +1,10 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.folders.Checkpoints;
+import io.rafty.vertx.folders.ChunkLoop;
+import io.rafty.vertx.folders.FolderChunks;
+import io.rafty.vertx.folders.FolderFiles;
+import io.rafty.vertx.folders.FolderRestore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.folders.FolderFailure;
 import io.vertx.core.Future;
 
 /**

@@ -41,7 +41,8 @@ final class Layers {
     .flatMap(List::stream).toList();
 
   private static final List<Row> PACKAGES = List.of(
-    new Row(".*", BASE + ".options.*"),
+    new Row(".*", BASE + ".options.* .folders.*"),
+    new Row(".folders.*", JDK + VERTX + ".guard.*"),
     new Row(".spi.*", BASE),
     new Row(".message.*", API + VERTX + "java.util.."),
     new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),

@@ -1,4 +1,4 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import io.vertx.core.buffer.Buffer;
 import java.io.Closeable;

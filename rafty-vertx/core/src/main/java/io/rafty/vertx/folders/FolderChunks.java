@@ -1,4 +1,4 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads a folder in the {@link FolderFormat}, each chunk on a worker. No file stays open between two chunks. */
-final class FolderChunks {
+public final class FolderChunks {
 
   private static final int CHUNK_BYTES = 256 << 10;
   private static final String FROZEN = "the folder must exist and stay unchanged until the chunks are closed;"
@@ -36,18 +36,18 @@ final class FolderChunks {
   private long size;
   private long position;
 
-  FolderChunks(Vertx vertx, Path root, Runnable onClose) {
+  public FolderChunks(Vertx vertx, Path root, Runnable onClose) {
     this.vertx = vertx;
     this.root = root.toAbsolutePath();
     this.file = root;
     this.onClose = onClose;
   }
 
-  Future<Optional<Buffer>> next() {
+  public Future<Optional<Buffer>> next() {
     return vertx.executeBlocking(() -> ended ? Optional.empty() : Optional.of(read()), false);
   }
 
-  void close() {
+  public void close() {
     onClose.run();
   }
 

@@ -1,4 +1,4 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /**
  * Reads chunks in a loop while they are available at once: a chain of thousands of Futures would overflow the stack.
  */
-final class ChunkLoop {
+public final class ChunkLoop {
 
   private final Supplier<Future<Optional<Buffer>>> chunks;
   private final Predicate<Buffer> taker;
@@ -22,7 +22,7 @@ final class ChunkLoop {
     this.taker = taker;
   }
 
-  static Future<Void> run(Supplier<Future<Optional<Buffer>>> chunks, Predicate<Buffer> taker) {
+  public static Future<Void> run(Supplier<Future<Optional<Buffer>>> chunks, Predicate<Buffer> taker) {
     ChunkLoop loop = new ChunkLoop(chunks, taker);
     loop.go();
     return loop.end.future();

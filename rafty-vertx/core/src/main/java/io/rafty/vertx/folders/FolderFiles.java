@@ -1,4 +1,4 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The steps by which snapshots of folders change a disk. Tests override them, to play crashes and full disks. */
-class FolderFiles {
+public class FolderFiles {
 
   void write(FileChannel file, ByteBuffer bytes) throws IOException {
     while (bytes.hasRemaining()) {

@@ -1,4 +1,4 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Context;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces a folder with the one in some chunks. The new folder is built beside it, and gets its name in the very last
  * step. So whenever a crash leaves something behind, the node restores again, which cleans up.
  */
-final class FolderRestore {
+public final class FolderRestore {
 
   private static final String NEW = ".rafty-new";
   private static final String OLD = ".rafty-old";
@@ -41,7 +41,8 @@ final class FolderRestore {
     this.files = files;
   }
 
-  static Future<Void> run(Vertx vertx, Supplier<Future<Optional<Buffer>>> chunks, Path target, FolderFiles files) {
+  public static Future<Void> run(Vertx vertx, Supplier<Future<Optional<Buffer>>> chunks, Path target,
+                                 FolderFiles files) {
     FolderRestore restore = new FolderRestore(vertx.getOrCreateContext(), chunks, target, files);
     return restore.context.executeBlocking(restore::prepare, false).compose(restore::fill)
       .recover(failure -> restore.onWorker(restore::abandon).transform(ignored -> Future.failedFuture(failure)));

@@ -1,10 +1,10 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 
 /** Becomes a {@code FolderSnapshotException}, which only the API's package can create, before a caller sees it. */
-final class FolderFailure extends RuntimeException {
+public final class FolderFailure extends RuntimeException {
 
   FolderFailure(String message) {
     super(message);

@@ -1,4 +1,4 @@
-package io.rafty.vertx;
+package io.rafty.vertx.folders;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -12,10 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Temporary folders for {@code ChunkSource.ofCheckpoint}. Each has a new name, because the one before may still be
  * read or deleted. Those that this process does not use were left by a crash.
  */
-final class Checkpoints {
+public final class Checkpoints {
 
   /** The application's {@code ChunkSource.Checkpointer}. */
-  interface Checkpointer {
+  public interface Checkpointer {
     void create(Path folder) throws Exception;
   }
 
@@ -26,7 +26,7 @@ final class Checkpoints {
   private Checkpoints() {
   }
 
-  static Future<FolderChunks> take(Vertx vertx, Path parent, Checkpointer checkpointer, FolderFiles files) {
+  public static Future<FolderChunks> take(Vertx vertx, Path parent, Checkpointer checkpointer, FolderFiles files) {
     String name = PREFIX + NUMBERS.incrementAndGet();
     Path folder = parent.toAbsolutePath().resolve(name);
     IN_USE.add(name);
