@@ -28,11 +28,14 @@ final class Layers {
   private static final String PARTS = ".node.. .log.* .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
+  private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
   private static final String TOOL = BASE + ".log.* .http.* .options.* picocli.. io.vertx.ext.web.client.. ";
   private static final String DIRECTORY = CLUSTER + ".cluster.internal.directory.* ";
 
   /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
   private static final List<Row> CHILDREN = Stream.of(
+    children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress|RouteAnswer|RouteRequest)",
+      "names", "wire", "exchange", "link"),
     children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
     children(".shared", BASE + ".node.Env .options.* .shared.(Candidacy|Election|FencedLock|Map(Change|State)"
         + "|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)|SharedData(Exception|Options)|Watch)",
@@ -57,7 +60,7 @@ final class Layers {
     new Row(".session.*", BASE + ".divergence.*"),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
-    new Row(".http.*", BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.."),
+    new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
@@ -92,7 +95,7 @@ final class Layers {
     // one marks a buffer, the other reaches its array
     new Row("..ReproducibleChunk .entries.Bytes", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // asks DNS
-    new Row(".http.NameLookup", "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
+    new Row("..NameLookup", "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
     // handles connections before Vert.x reports them
     new Row(".server.EarlyTls", "io.netty.(buffer|channel|handler.ssl|util.concurrent).*"),
     // only these may need the optional module of the cluster manager

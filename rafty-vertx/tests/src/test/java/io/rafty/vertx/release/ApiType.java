@@ -36,7 +36,7 @@ final class ApiType {
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|session|divergence|entries|folders|guard|server|options|quorum|sim"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
-      + "|tool\\.(terminal|remote|folder|backup|recovery|migration)"
+      + "|http\\.(names|wire|exchange|link)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
       + "|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
