@@ -37,8 +37,9 @@ final class Layers {
     children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress|RouteAnswer|RouteRequest)",
       "names", "wire", "exchange", "link"),
     children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
-    children(".shared", BASE + ".node.Env .options.* .shared.(Candidacy|Election|FencedLock|Map(Change|State)"
-        + "|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)|SharedData(Exception|Options)|Watch)",
+    children(".shared", BASE + ".node.Env .log.InMemorySnapshots .options.* .shared.(Candidacy|Election|FencedLock"
+        + "|Map(Change|State)|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)"
+        + "|SharedData(Exception|Options)|Watch)",
       "format", "state", "access", "maps", "locks", "services"),
     children(".tool", TOOL + ".tool.migration.*", "terminal", "remote", "folder", "backup", "recovery"))
     .flatMap(List::stream).toList();
