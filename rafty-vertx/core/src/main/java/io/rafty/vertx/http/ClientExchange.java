@@ -4,7 +4,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
@@ -14,14 +13,19 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.stream.LongStream;
 import javax.net.ssl.SSLException;
 
 /**
- * The client's end of one exchange, from the attempt to connect to its end; it is never opened again. It sends nothing
- * before the server has agreed with a 200, so it always knows which requests were certainly not sent. Nor does it
- * encode anything until then: the agreement names the version, and so decides whether frames have checksums.
+ * The client's end of one exchange, from the attempt to connect to its end; it is never opened again. It has no timer:
+ * its owner tells it the time, and decides when silence has lasted too long. All state belongs to one context.
  *
- * <p>All small frames of one turn of the event loop are written at once. All state belongs to one context.
+ * <p>A <em>stream</em> sends nothing before the server has agreed with a 200, so it always knows which requests were
+ * certainly not sent. Nor does it encode anything until then: the agreement names the version, and so decides whether
+ * frames have checksums. All small frames of one turn of the event loop are written at once.
+ *
+ * <p>A <em>batch</em> gets its requests before it connects, and writes them once, as the body of an ordinary POST. So
+ * it passes any proxy.
  */
 final class ClientExchange {
 
@@ -65,73 +69,87 @@ final class ClientExchange {
     default void agreed(ClientExchange agreed) {
     }
 
-    /** The exchange has ended, or was never opened; its open requests fail next. Not called once it is retired. */
+    /** A request has got its answer. */
+    default void answered(ClientExchange exchange, Request request) {
+    }
+
+    /**
+     * The exchange has ended, or was never opened; its open requests fail next.
+     *
+     * @param why empty if both ends have finished it, and all requests are answered
+     */
     default void ended(ClientExchange ended, String why) {
-    }
-
-    /** The milliseconds that a request of this size may need to reach the server, beyond the usual timeouts. */
-    default long travelTime(int bytes) {
-      return 0;
-    }
-
-    /** The milliseconds for which an exchange without open requests stays open, beyond the usual timeout. */
-    default long idleGrace() {
-      return 0;
     }
   }
 
-  private static final int SILENT_TICKS = 2;
+  private enum State {
+    CONNECTING,
+    /** The head of a stream is sent, and the server has not agreed yet. */
+    ASKING,
+    STREAMING,
+    /** The body of the POST is complete, and that of the response is not. */
+    FINISHING,
+    OVER
+  }
+
   /** A larger request gets a buffer of its own, and is written at once. */
   private static final int SMALL = 8 << 10;
   private static final int LARGE = 256 << 10;
   /** Never written to. */
   private static final Buffer NOTHING = Buffer.buffer();
 
-  private final Vertx vertx;
   private final Context context;
   private final RequestOptions post;
   private final int maxRequest;
-  private final long idleTimeout;
+  private final boolean batch;
   private final Owner owner;
   private final FrameReader frames;
   private final Map<Long, Request> outstanding = new LinkedHashMap<>();
   /** The newest of them, which are not encoded yet. */
   private final Queue<Request> waiting = new ArrayDeque<>(1);
-  private int version = WireCodec.OLDEST;
+  private State state = State.CONNECTING;
+  /** The version that is offered, and from the agreement on the one that both ends write. */
+  private int version;
   private Buffer out = NOTHING;
   private long lastId = Frames.FAREWELL;
   private long lastEncoded = Frames.FAREWELL;
   private long lastWritten = Frames.FAREWELL;
   private HttpClientRequest request;
-  /** Waits for the server's agreement, and from then on for silence. */
-  private long timer = -1;
-  private int silentTicks;
+  /** The status of the response, or 0 before it arrives. */
+  private int status;
+  private boolean agreed;
   private long heard;
-  private boolean unreached;
-  private boolean open;
+  private long silence;
+  /** True if the silence has begun since time was last counted, so that none of that time belongs to it. */
+  private boolean stirred;
   private boolean encoding;
   private boolean flushScheduled;
-  private boolean retired;
-  private boolean finished;
-  private boolean over;
 
-  /**
-   * Creates the exchange, but does not connect yet.
-   *
-   * @param post        the route, the headers, and the milliseconds to connect and to agree
-   * @param maxRequest  the size of the largest message that is sent
-   * @param maxAnswer   the size of the largest message that is accepted
-   * @param idleTimeout the milliseconds without incoming data after which the exchange ends
-   */
-  ClientExchange(Vertx vertx, Context context, RequestOptions post, int maxRequest, int maxAnswer, long idleTimeout,
-                 Owner owner) {
-    this.vertx = vertx;
+  private ClientExchange(Context context, RequestOptions post, int maxRequest, int maxAnswer, boolean batch,
+                         int version, Owner owner) {
     this.context = context;
     this.post = post;
     this.maxRequest = maxRequest;
-    this.idleTimeout = idleTimeout;
+    this.batch = batch;
+    this.version = version;
     this.owner = owner;
     this.frames = new FrameReader(maxAnswer);
+  }
+
+  /**
+   * Creates a stream, but does not connect yet.
+   *
+   * @param post       the route, the headers, and the milliseconds to connect
+   * @param maxRequest the size of the largest message that is sent
+   * @param maxAnswer  the size of the largest message that is accepted
+   */
+  static ClientExchange stream(Context context, RequestOptions post, int maxRequest, int maxAnswer, Owner owner) {
+    return new ClientExchange(context, post, maxRequest, maxAnswer, false, WireVersion.NEWEST, owner);
+  }
+
+  /** Creates an empty batch. It waits for no agreement, so every server must know its version. */
+  static ClientExchange batch(Context context, RequestOptions post, WireLimits limits, int version, Owner owner) {
+    return new ClientExchange(context, post, limits.message(), limits.answer(), true, version, owner);
   }
 
   void connect(HttpClient client) {
@@ -140,9 +158,8 @@ final class ClientExchange {
       if (failure != null) {
         // for TLS, only the cause says what is wrong
         String why = failure instanceof SSLException ? ": " + failure.getCause() : "";
-        unreached = true;
         end("not connected: " + failure.getMessage() + why);
-      } else if (over) {
+      } else if (isOver()) {
         connected.exceptionHandler(reset -> { }).reset();
       } else {
         begin(connected);
@@ -152,73 +169,78 @@ final class ClientExchange {
 
   private void begin(HttpClientRequest connected) {
     request = connected;
-    // a proxy may wait for the end of a request before it forwards it, but this request does not end
-    timer = vertx.setTimer(post.getConnectTimeout(),
-      late -> end("the server did not answer the exchange within " + post.getConnectTimeout() + " ms"));
-    request.exceptionHandler(lost -> end(lost.getMessage()));
-    request.drainHandler(drained -> writeWaiting());
-    request.response().onComplete((response, failure) -> {
-      if (failure != null) {
-        end(failure.getMessage());
-      } else {
-        response.exceptionHandler(lost -> end(lost.getMessage()));
-        agreed(response);
-      }
-    });
-    request.setChunked(true).putHeader(WireVersion.HEADER, Integer.toString(WireVersion.NEWEST)).writeHead();
+    state = batch ? State.FINISHING : State.ASKING;
+    stir();
+    request.exceptionHandler(this::broken).putHeader(WireVersion.HEADER, Integer.toString(version));
+    request.response().onComplete(this::agreed, this::broken);
+    if (batch) {
+      Buffer body = out;
+      out = NOTHING;
+      lastWritten = lastEncoded;
+      request.send(body);
+    } else {
+      request.drainHandler(drained -> writeWaiting()).setChunked(true).writeHead();
+    }
+  }
+
+  private void broken(Throwable why) {
+    end(why.getMessage() == null || why.getMessage().isEmpty() ? why.toString() : why.getMessage());
   }
 
   private void agreed(HttpClientResponse response) {
-    if (over) {
+    response.exceptionHandler(this::broken);
+    if (isOver()) {
       return;
     }
+    status = response.statusCode();
     String type = post.getHeaders().get(HttpHeaderNames.CONTENT_TYPE);
-    if (response.statusCode() != 200 || !type.equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
-      end("the exchange was answered " + response.statusCode() + (response.statusCode() == 401
-        ? ": client and server do not share a cluster secret" : ""));
+    if (status != 200 || !type.equals(response.getHeader(HttpHeaderNames.CONTENT_TYPE))) {
+      end((batch ? "a request" : "the exchange") + " was answered " + status
+        + (status == 401 ? ": client and server do not share a cluster secret" : ""));
       return;
     }
     try {
       version = WireVersion.agreed(response.getHeader(WireVersion.HEADER));
     } catch (RuntimeException e) {
-      end(e.getMessage());
+      broken(e);
       return;
     }
-    vertx.cancelTimer(timer);
-    open = true;
-    timer = vertx.setPeriodic(Math.max(1, idleTimeout / SILENT_TICKS), tick -> listen());
-    response.endHandler(end -> {
-      if (finished) {
-        // both bodies are complete: the connection is back in its pool, and must not be reset
-        request = null;
-      }
-      end("ended by the server");
-    });
+    agreed = true;
+    state = batch ? State.FINISHING : State.STREAMING;
+    stir();
+    response.endHandler(end -> end(state == State.FINISHING && outstanding.isEmpty() ? "" : "ended by the server"));
     response.handler(this::received);
     owner.agreed(this);
     writeWaiting();
   }
 
-  /** Detects silence. The idle timeout of Vert.x does not suit a stream, because each arriving piece shortens it. */
-  private void listen() {
-    silentTicks++;
-    long grace = outstanding.isEmpty() ? owner.idleGrace() : owner.travelTime(largest());
-    if (silentTicks > SILENT_TICKS && (silentTicks - SILENT_TICKS) * idleTimeout > SILENT_TICKS * grace) {
-      end("silent for more than " + idleTimeout + " ms");
-    }
+  private void stir() {
+    silence = 0;
+    stirred = true;
+  }
+
+  /** Tells the exchange that time has passed. The idle timeout of Vert.x does not suit it: each piece shortens that. */
+  void count(long millis) {
+    silence = stirred || state == State.CONNECTING ? 0 : silence + millis;
+    stirred = false;
+  }
+
+  /** The counted milliseconds in which nothing has arrived, since the exchange last owed nothing. */
+  long silence() {
+    return silence;
   }
 
   void send(Request call) {
     if (outstanding.isEmpty()) {
       // the server had nothing to say until now
-      silentTicks = 0;
+      stir();
     }
     outstanding.put(++lastId, call);
     waiting.add(call);
     encodeWaiting();
     if (call.travelsAlone()) {
       flush();
-    } else if (open && out.length() > 0 && !flushScheduled) {
+    } else if (state == State.STREAMING && out.length() > 0 && !flushScheduled) {
       flushScheduled = true;
       context.runOnContext(turn -> {
         flushScheduled = false;
@@ -230,7 +252,6 @@ final class ClientExchange {
   private void writeWaiting() {
     encodeWaiting();
     flush();
-    endIfRetired();
   }
 
   /**
@@ -238,12 +259,12 @@ final class ClientExchange {
    * they are. The caller of one that fails may add more.
    */
   private void encodeWaiting() {
-    if (encoding || !open || over) {
+    if (encoding || state != (batch ? State.CONNECTING : State.STREAMING)) {
       return;
     }
     encoding = true;
     try {
-      while (!waiting.isEmpty() && (out.length() <= LARGE || !request.writeQueueFull())) {
+      while (!waiting.isEmpty() && (batch || out.length() <= LARGE || !request.writeQueueFull())) {
         long id = lastId - waiting.size() + 1;
         if (encode(id, waiting.remove()) > SMALL) {
           flush();
@@ -292,7 +313,7 @@ final class ClientExchange {
   }
 
   private void flush() {
-    if (open && !over && out.length() > 0 && !request.writeQueueFull()) {
+    if (state == State.STREAMING && out.length() > 0 && !request.writeQueueFull()) {
       Buffer turn = out;
       out = NOTHING;
       lastWritten = lastEncoded;
@@ -301,14 +322,14 @@ final class ClientExchange {
   }
 
   private void received(Buffer piece) {
-    if (over) {
+    if (isOver()) {
       return;
     }
-    silentTicks = 0;
+    stir();
     heard++;
     try {
       frames.add(piece);
-      while (!over && frames.next()) {
+      while (!isOver() && frames.next()) {
         answered(frames.id(), frames.message());
       }
     } catch (MalformedMessageException e) {
@@ -327,7 +348,9 @@ final class ClientExchange {
     }
     call.answered(message);
     outstanding.remove(id);
-    endIfRetired();
+    if (!isOver()) {
+      owner.answered(this, call);
+    }
   }
 
   /** A counter that grows with all data that arrives. */
@@ -335,9 +358,15 @@ final class ClientExchange {
     return heard;
   }
 
-  /** The weight of the largest request without an answer. */
-  int largest() {
-    return outstanding.values().stream().mapToInt(Request::weight).max().orElse(0);
+  /** The weight that may have to travel before any answer: the largest open request, or the whole of a batch. */
+  long bulk() {
+    LongStream weights = outstanding.values().stream().mapToLong(Request::weight);
+    return batch ? weights.sum() : weights.max().orElse(0);
+  }
+
+  /** The bytes of the frames that are not written yet. */
+  int unwritten() {
+    return out.length();
   }
 
   /** About how many bytes of an incomplete answer have arrived. */
@@ -345,61 +374,60 @@ final class ClientExchange {
     return frames.held();
   }
 
+  int status() {
+    return status;
+  }
+
+  /** The IP address of the server. The exchange must have connected. */
+  String remoteAddress() {
+    return request.connection().remoteAddress().hostAddress();
+  }
+
   /** True if the server has ever agreed to the exchange. */
   boolean hasAgreed() {
-    return open;
+    return agreed;
   }
 
-  /** True if the attempt to connect has failed. */
-  boolean foundNoConnection() {
-    return unreached;
+  boolean awaitsAgreement() {
+    return state == State.ASKING;
   }
 
-  /** True if the exchange is open, and the server owes an answer. */
-  boolean isAwaited() {
-    return open && !over && !outstanding.isEmpty();
+  /** True if this is an open stream on which the server owes nothing. */
+  boolean isUnused() {
+    return state == State.STREAMING && outstanding.isEmpty();
   }
 
   boolean isOver() {
-    return over;
+    return state == State.OVER;
   }
 
-  /** Retires the exchange: it gets no more requests, ends after the last answer, and reports nothing to its owner. */
-  void retire() {
-    retired = true;
-    endIfRetired();
-  }
-
-  private void endIfRetired() {
-    if (retired && outstanding.isEmpty()) {
-      end("retired");
-    }
-  }
-
-  /** Ends the exchange like any HTTP request if all requests are answered, and otherwise at once. */
+  /** Ends a stream like any HTTP request if all requests are answered, and otherwise at once. */
   void finish() {
-    if (!open || !outstanding.isEmpty()) {
-      end("closed");
-    } else if (!over && !finished) {
-      finished = true;
+    if (isUnused()) {
+      state = State.FINISHING;
       request.end();
+    } else if (state != State.FINISHING) {
+      end("closed");
     }
+  }
+
+  void endAsSilent(long millis) {
+    end((awaitsAgreement() ? "the server did not answer the exchange within "
+      : batch ? "no answer within " : "silent for more than ") + millis + " ms");
   }
 
   /** Ends the exchange. Requests that were sent fail with an unknown outcome, all others as certainly not sent. */
   void end(String why) {
-    if (over) {
+    if (isOver()) {
       return;
     }
-    over = true;
+    state = State.OVER;
     waiting.clear();
-    vertx.cancelTimer(timer);
-    if (request != null) {
+    // without a reason, both bodies are complete, and the connection is back in its pool
+    if (request != null && !why.isEmpty()) {
       request.reset();
     }
-    if (!retired) {
-      owner.ended(this, why);
-    }
+    owner.ended(this, why);
     outstanding.forEach((id, call) -> {
       if (id <= lastWritten) {
         call.lost(why);
@@ -407,6 +435,12 @@ final class ClientExchange {
         call.notSent(Reason.NO_LEADER, why);
       }
     });
+    outstanding.clear();
+  }
+
+  /** Fails the open requests of an exchange that has ended, because they have certainly not reached the server. */
+  void reject(Reason reason, String why) {
+    outstanding.values().forEach(call -> call.notSent(reason, why));
     outstanding.clear();
   }
 }

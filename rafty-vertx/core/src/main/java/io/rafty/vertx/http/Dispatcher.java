@@ -38,7 +38,7 @@ final class Dispatcher implements Receiver {
     return new Dispatcher(node, node::disconnected);
   }
 
-  /** A {@link Batch} is served as an exchange, but its end says nothing about its sender. */
+  /** A batch is served as an exchange, but its end says nothing about its sender. */
   static Dispatcher ofBatches(RaftEndpoint node) {
     return new Dispatcher(node, leaderId -> { });
   }

@@ -110,7 +110,7 @@ public final class GroupRouter {
     router.post("/exchange").handler(context -> ServerExchange.accept(context, gate,
       message -> receiverOf(message, Group::exchanges),
       exchange -> groups.values().forEach(group -> group.exchanges.broken(exchange)), limits));
-    router.post(Batch.ROUTE).handler(context -> ServerExchange.accept(context, gate,
+    router.post("/batch").handler(context -> ServerExchange.accept(context, gate,
       message -> receiverOf(message, Group::batches), ended -> { }, limits));
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers));
   }

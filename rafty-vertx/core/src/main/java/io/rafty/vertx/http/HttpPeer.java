@@ -15,6 +15,7 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.spi.Peer;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -65,10 +66,16 @@ public final class HttpPeer implements Peer {
   @Deprecated
   public static HttpPeer create(Vertx vertx, HttpClient client, String address, RaftOptions options) {
     RaftOptions checked = new RaftOptions(options).validate();
-    Link link = new Link(vertx, vertx.getOrCreateContext(), Objects.requireNonNull(client, "client"),
+    Link link = link(vertx.getOrCreateContext(), Objects.requireNonNull(client, "client"),
       Objects.requireNonNull(address, "address"), PeerLimits.of(checked, WireLimits.of(checked)),
       Security.open(vertx, checked.getSecurity()));
     return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
+  }
+
+  static Link link(Context context, HttpClient client, String address, PeerLimits limits, Security security) {
+    return new Link(new Dialer(context, client, address, limits, request -> security.secrets().authorize(request),
+      (request, connected) -> NameResolver.hasLeft(client, request, connected)),
+      security.options().guardsConnections());
   }
 
   /**

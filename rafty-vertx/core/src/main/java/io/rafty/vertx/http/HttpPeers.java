@@ -126,7 +126,7 @@ public final class HttpPeers implements PeersProvider {
   }
 
   private Link link(Context on, String address, WireLimits limits) {
-    return new Link(vertx, on, client, address, PeerLimits.of(options, limits), security);
+    return HttpPeer.link(on, client, address, PeerLimits.of(options, limits), security);
   }
 
   /**
@@ -213,8 +213,7 @@ public final class HttpPeers implements PeersProvider {
       if (!keepAlive) {
         get.putHeader(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
       }
-      security.secrets().first()
-        .ifPresent(secret -> get.putHeader(HttpHeaderNames.AUTHORIZATION, Secrets.header(secret)));
+      security.secrets().authorize(get);
       return client.request(get);
     }).compose(request -> {
       long timer = vertx.setTimer(timeout, over -> request.reset());

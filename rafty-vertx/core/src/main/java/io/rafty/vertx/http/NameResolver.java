@@ -7,15 +7,18 @@ import io.vertx.core.Vertx;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Resolves the host names of servers, for all modules of this library. It follows the hosts file and {@code
@@ -61,7 +64,22 @@ public final class NameResolver {
    * @param settings those of the client: if they name a proxy, that resolves the names
    */
   public HttpClient following(HttpClient client, HttpClientOptions settings) {
-    return settings.getProxyOptions() == null ? new FollowingClient(client, this) : client;
+    return settings.getProxyOptions() == null ? new Following(client, this) : client;
+  }
+
+  /** Connections are pooled by address, so none is stale. */
+  private record Following(HttpClient client, NameResolver names) implements HttpClient {
+
+    @Override
+    public Future<HttpClientRequest> request(RequestOptions request) {
+      return NameLookup.isLiteral(request.getHost()) ? client.request(request) : names.direct(request)
+        .compose(directed -> client.request(directed).onFailure(unreached -> names.failed(directed)));
+    }
+
+    @Override
+    public Future<Void> shutdown(Duration timeout) {
+      return client.shutdown(timeout);
+    }
   }
 
   /**
@@ -82,10 +100,14 @@ public final class NameResolver {
     return address.contains(":") ? "[" + address + "]" : address;
   }
 
-  /** True if the host of a request has addresses, and this is none of them. */
-  Future<Boolean> hasLeft(RequestOptions request, String address) {
-    return ask(request.getHost(), host -> host.address(request.getConnectTimeout()).map(any -> !host.has(address)))
-      .otherwise(false);
+  /** True if the client follows names, the host of a request has addresses, and this is none of them. */
+  static Future<Boolean> hasLeft(HttpClient client, RequestOptions request, Supplier<String> connected) {
+    if (!(client instanceof Following following) || NameLookup.isLiteral(request.getHost())) {
+      return Future.succeededFuture(false);
+    }
+    String address = connected.get();
+    return following.names.ask(request.getHost(),
+      host -> host.address(request.getConnectTimeout()).map(any -> !host.has(address))).otherwise(false);
   }
 
   /** The answer arrives on the context of the caller. */

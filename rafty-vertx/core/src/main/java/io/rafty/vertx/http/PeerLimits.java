@@ -3,21 +3,24 @@ package io.rafty.vertx.http;
 import io.rafty.vertx.RaftOptions;
 
 /**
- * The limits and timeouts of the connection to one server.
+ * The limits and timeouts of the connection to one server. All times are milliseconds.
  *
- * @param connectTimeout milliseconds to connect, and to agree on an exchange
- * @param idleTimeout    milliseconds after which a connection that owes an answer, and has no incoming data, is closed
- * @param idleGrace      milliseconds for which an unused connection stays open beyond that
- * @param pause          milliseconds between two attempts to connect
+ * @param connectTimeout to connect, to agree on an exchange, and for an answer before another exchange is tried
+ * @param answerTimeout  of silence after which an exchange that owes an answer is ended
+ * @param unusedTimeout  of silence after which an exchange that owes nothing is ended
+ * @param pause          between two attempts to connect
  */
-record PeerLimits(WireLimits wire, long connectTimeout, long idleTimeout, long idleGrace, long pause) {
+record PeerLimits(WireLimits wire, long connectTimeout, long answerTimeout, long unusedTimeout, long pause) {
 
   static PeerLimits of(RaftOptions options, WireLimits wire) {
     // longer than any request waits for its answer, so silence means that the server is gone
-    long idleTimeout = options.getRequestTimeout() + options.getMaxElectionTimeout();
-    // an idle leader's heartbeats are rare, and its followers would take the end of the exchange for its death
-    long idleGrace = options.getMaxElectionTimeout() * Math.max(0, options.getIdleSlowdown() - 1);
-    return new PeerLimits(wire, options.getMaxElectionTimeout(), idleTimeout, idleGrace,
+    long answerTimeout = options.getRequestTimeout() + options.getMaxElectionTimeout();
+    return new PeerLimits(wire, options.getMaxElectionTimeout(), answerTimeout, unusedTimeout(options),
       options.getHeartbeatInterval());
+  }
+
+  /** More than two heartbeats of an idle leader, whose followers would take the end of the exchange for its death. */
+  static long unusedTimeout(RaftOptions options) {
+    return options.getRequestTimeout() + options.getMaxElectionTimeout() * Math.max(1, options.getIdleSlowdown());
   }
 }

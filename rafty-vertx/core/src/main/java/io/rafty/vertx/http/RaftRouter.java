@@ -125,7 +125,7 @@ public final class RaftRouter {
     router.post("/exchange").handler(context -> ServerExchange.accept(context, gate,
       message -> new RoutedMessage(dispatcher, message), dispatcher::broken, limits));
     Dispatcher batches = Dispatcher.ofBatches(node.endpoint());
-    router.post(Batch.ROUTE).handler(context -> ServerExchange.accept(context, gate,
+    router.post("/batch").handler(context -> ServerExchange.accept(context, gate,
       message -> new RoutedMessage(batches, message), ended -> { }, limits));
     RaftCall.ALL.forEach(call -> post(router, call.path(), call));
     post(router, "/appendEntries", RaftCall.APPEND_ENTRIES);

@@ -40,9 +40,13 @@ public final class RouteExchange {
     void lost(String why);
   }
 
+  private final Vertx vertx;
   private final ClientExchange exchange;
   private final long maxAnswer;
+  private final long connectTimeout;
+  private final long silence;
   private final Promise<Void> agreed = Promise.promise();
+  private long timer = -1;
 
   /**
    * Creates the exchange on the current context, but does not connect yet.
@@ -52,13 +56,21 @@ public final class RouteExchange {
    * @param silence   the milliseconds without any answer after which the exchange ends
    */
   public RouteExchange(Vertx vertx, RequestOptions post, int maxAnswer, long silence) {
+    this.vertx = vertx;
     this.maxAnswer = maxAnswer;
-    this.exchange = new ClientExchange(vertx, vertx.getOrCreateContext(),
+    this.connectTimeout = post.getConnectTimeout();
+    this.silence = silence;
+    this.exchange = ClientExchange.stream(vertx.getOrCreateContext(),
       post.putHeader(HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE), MAX_BODY + RouteRequest.OVERHEAD,
-      maxAnswer + RouteRequest.OVERHEAD, silence, new ClientExchange.Owner() {
+      maxAnswer + RouteRequest.OVERHEAD, new ClientExchange.Owner() {
         @Override
         public void agreed(ClientExchange own) {
           agreed.complete();
+        }
+
+        @Override
+        public void ended(ClientExchange own, String why) {
+          vertx.cancelTimer(timer);
         }
       });
   }
@@ -76,6 +88,15 @@ public final class RouteExchange {
   public Future<Long> open(HttpClient client) {
     Promise<Long> lifetime = Promise.promise();
     exchange.send(new Greeting(maxAnswer, lifetime));
+    // until the server agrees, the timeout for connecting applies
+    long tick = Math.max(1, Math.min(connectTimeout, silence) / 2);
+    timer = vertx.setPeriodic(tick, over -> {
+      exchange.count(tick);
+      long limit = exchange.awaitsAgreement() ? connectTimeout : silence;
+      if (exchange.silence() >= limit) {
+        exchange.endAsSilent(limit);
+      }
+    });
     exchange.connect(client);
     return lifetime.future();
   }

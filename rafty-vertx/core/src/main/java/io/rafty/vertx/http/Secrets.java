@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.RequestOptions;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
@@ -62,9 +63,10 @@ final class Secrets {
     return all.stream().findFirst();
   }
 
-  /** The value of the header {@code Authorization} with this secret. */
-  static String header(byte[] secret) {
-    return SCHEME + " " + new String(secret, StandardCharsets.US_ASCII);
+  /** Adds the first secret to a request, if there is one. */
+  void authorize(RequestOptions request) {
+    first().ifPresent(secret -> request.putHeader(HttpHeaderNames.AUTHORIZATION,
+      SCHEME + " " + new String(secret, StandardCharsets.US_ASCII)));
   }
 
   /** True if a request has one of the secrets. */

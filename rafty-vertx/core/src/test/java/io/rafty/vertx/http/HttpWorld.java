@@ -74,7 +74,7 @@ final class HttpWorld implements AutoCloseable {
   }
 
   HttpPeer peer(HttpClient by, String address) {
-    Link link = new Link(vertx, vertx.getOrCreateContext(), by, address,
+    Link link = HttpPeer.link(vertx.getOrCreateContext(), by, address,
       PeerLimits.of(options, WireLimits.of(options)), Security.open(vertx, options.getSecurity()));
     return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
   }

@@ -59,7 +59,7 @@ class StalledExchangeTest implements ClientExchange.Request {
       .putHeader("content-type", WireCodec.CONTENT_TYPE);
     Context context = world.vertx.getOrCreateContext();
     Promise<Integer> encodedAtOnce = Promise.promise();
-    context.runOnContext(hop -> new ClientExchange(world.vertx, context, post, 2 * BYTES, BYTES, Waiting.HANGS,
+    context.runOnContext(hop -> ClientExchange.stream(context, post, 2 * BYTES, BYTES,
       new ClientExchange.Owner() {
         @Override
         public void agreed(ClientExchange exchange) {

@@ -20,8 +20,8 @@ final class TransportMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/Link", "return limits.idleGrace();",
-        "return 0;", STEADY_LEADER).by(ExtremeRun::run),
+      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/PeerLimits",
+        " * Math.max(1, options.getIdleSlowdown())", "", STEADY_LEADER).by(ExtremeRun::run),
       edit("An exchange was silent while it owed nothing", SOURCE, "http/ClientExchange",
         "if (outstanding.isEmpty()) {", "if (false) {", SAME_OUTCOME).by(ExtremeRun::run),
       edit("A result is no larger than an append", SOURCE, "http/WireLimits",
@@ -31,7 +31,6 @@ final class TransportMutations {
         .by(ExtremeRun::run),
       edit("A request that was written counts as not sent", SOURCE, "http/ClientExchange", "if (id <= lastWritten) {",
         "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
-      edit("An exchange is not opened again", SOURCE, "http/Link", "exchange = null;\n    endRival();", "endRival();",
-        "liveness").by(OVER_HTTP));
+      edit("An exchange is not opened again", SOURCE, "http/Channel", "use(next);", "", "liveness").by(OVER_HTTP));
   }
 }
