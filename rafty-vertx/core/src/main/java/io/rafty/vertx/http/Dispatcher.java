@@ -10,13 +10,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
- * Passes requests of other servers to the node, except malformed ones. It remembers the exchange that the leader uses,
+ * Passes requests of other servers to the node, except malformed ones. It remembers the stream that the leader uses,
  * to tell the node if that breaks.
  */
-final class Dispatcher implements Receiver {
+final class Dispatcher implements ServerExchange.Service {
 
   private record Leader(ServerExchange exchange, String id) {
 
@@ -26,21 +25,10 @@ final class Dispatcher implements Receiver {
   }
 
   private final RaftEndpoint node;
-  private final Consumer<String> disconnected;
   private volatile Optional<Leader> leader = Optional.empty();
 
-  private Dispatcher(RaftEndpoint node, Consumer<String> disconnected) {
+  Dispatcher(RaftEndpoint node) {
     this.node = node;
-    this.disconnected = disconnected;
-  }
-
-  static Dispatcher ofExchanges(RaftEndpoint node) {
-    return new Dispatcher(node, node::disconnected);
-  }
-
-  /** A batch is served as an exchange, but its end says nothing about its sender. */
-  static Dispatcher ofBatches(RaftEndpoint node) {
-    return new Dispatcher(node, leaderId -> { });
   }
 
   /** Handles a message that was posted on its own, outside an exchange. */
@@ -49,11 +37,26 @@ final class Dispatcher implements Receiver {
   }
 
   @Override
-  public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
+  public void take(ServerExchange exchange, long id, Buffer message) {
+    take(exchange, id, RaftCall.of(message), message);
+  }
+
+  private <Q, A> void take(ServerExchange exchange, long id, RaftCall<Q, A> call, Buffer message) {
+    exchange.answerLater(id, message.length(), call.answer(), perform(call, message, exchange));
+  }
+
+  /**
+   * Handles a message that came over an exchange.
+   *
+   * @return completes on any thread
+   * @throws MalformedMessageException if the message is not this type of request; the node was not called
+   */
+  <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
     Q request = WireCodec.decode(call.request(), message);
     Optional<Leader> before = leader;
     Future<A> answer = perform(call, request);
-    if (request instanceof AppendEntries append && before.filter(known -> known.sent(append, exchange)).isEmpty()) {
+    if (request instanceof AppendEntries append && !exchange.isBatch()
+      && before.filter(known -> known.sent(append, exchange)).isEmpty()) {
       answer.onSuccess(response -> {
         // A former leader gets an answer, too, but with a later term than its own. A late answer does not count either:
         // the leader may have changed to another exchange meanwhile.
@@ -69,11 +72,11 @@ final class Dispatcher implements Receiver {
     return answer;
   }
 
-  /** Called when an exchange is broken. */
-  void broken(ServerExchange exchange) {
+  @Override
+  public void broken(ServerExchange exchange) {
     leader.filter(known -> known.exchange == exchange).ifPresent(known -> {
       leader = Optional.empty();
-      disconnected.accept(known.id);
+      node.disconnected(known.id);
     });
   }
 

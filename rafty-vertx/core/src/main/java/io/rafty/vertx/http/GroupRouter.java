@@ -7,7 +7,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -40,23 +39,8 @@ import java.util.function.Function;
  */
 public final class GroupRouter {
 
-  private record Group(RaftNode node, Router peers, Router clients, Inbox exchanges, Inbox batches) {
-  }
-
-  /** Receives for a node that is on a different context from that of the connection. */
-  private record Inbox(Context context, Dispatcher dispatcher) implements Receiver {
-
-    /** A message that one group cannot read is answered with a failure, and the exchange continues for other groups. */
-    @Override
-    public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
-      return Future.future(answer -> context.runOnContext(
-        hop -> Guard.call(() -> dispatcher.perform(call, message, exchange)).onComplete(answer)));
-    }
-
-    /** Called after all messages that came over this exchange. */
-    void broken(ServerExchange exchange) {
-      context.runOnContext(hop -> dispatcher.broken(exchange));
-    }
+  /** A mounted node. Its context is not that of the connections. */
+  private record Group(RaftNode node, Router peers, Router clients, Context context, Dispatcher dispatcher) {
   }
 
   private static final int MOST_MISSED = 16_384;
@@ -107,11 +91,7 @@ public final class GroupRouter {
 
   /** Mounts only the routes for other servers, including those of each group. */
   public void mountPeers(Router router) {
-    router.post("/exchange").handler(context -> ServerExchange.accept(context, gate,
-      message -> receiverOf(message, Group::exchanges),
-      exchange -> groups.values().forEach(group -> group.exchanges.broken(exchange)), limits));
-    router.post("/batch").handler(context -> ServerExchange.accept(context, gate,
-      message -> receiverOf(message, Group::batches), ended -> { }, limits));
+    RaftRouter.mountExchanges(router, gate, new GroupService(), limits);
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers));
   }
 
@@ -147,9 +127,7 @@ public final class GroupRouter {
    * @throws IllegalStateException if a group of that name is mounted already
    */
   public void mount(String name, RaftNode node, Router peers, Router clients) {
-    Context context = vertx.getOrCreateContext();
-    Group group = new Group(node, peers, clients, new Inbox(context, Dispatcher.ofExchanges(node.endpoint())),
-      new Inbox(context, Dispatcher.ofBatches(node.endpoint())));
+    Group group = new Group(node, peers, clients, vertx.getOrCreateContext(), new Dispatcher(node.endpoint()));
     if (groups.putIfAbsent(GroupName.check(name), group) != null) {
       throw new IllegalStateException("group '" + name + "' is already mounted on server '" + nodeId + "'");
     }
@@ -223,40 +201,41 @@ public final class GroupRouter {
       + "': GET " + GroupName.ROOT + " lists its groups");
   }
 
-  private RoutedMessage receiverOf(Buffer message, Function<Group, Inbox> inbox) {
-    MessageKind<?> kind = WireCodec.kindOf(message);
-    if (kind == RaftCall.PULSE.request()) {
-      called = true;
-      return new RoutedMessage(new Echo(), message);
-    }
-    if (kind != MessageKind.ADDRESSED) {
-      throw new MalformedMessageException("a message for server '" + nodeId + "' names no group, but this server has"
-        + " groups: as peers, set the addresses of servers that have the same groups");
-    }
-    Addressed addressed = WireCodec.decode(MessageKind.ADDRESSED, message);
-    Group group = groups.get(addressed.group());
-    if (group == null) {
-      miss(addressed.group());
-    }
-    return new RoutedMessage(group == null ? new Missing(missing(addressed.group())) : inbox.apply(group),
-      addressed.message());
-  }
-
-  /** The receiver for the {@link Pulse} of another server. */
-  private record Echo() implements Receiver {
+  /** Passes each message to the group that it names, and answers the {@link Pulse} of other servers itself. */
+  private final class GroupService implements ServerExchange.Service {
 
     @Override
-    public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
-      return Future.succeededFuture(WireCodec.decode(call.answer(), message));
+    public void take(ServerExchange exchange, long id, Buffer message) {
+      MessageKind<?> kind = WireCodec.kindOf(message);
+      if (kind == MessageKind.GREETING) {
+        called = true;
+        long pulse = WireCodec.decode(MessageKind.GREETING, message);
+        exchange.answer(id, message.length(), MessageKind.GREETING, pulse, null);
+      } else if (kind == MessageKind.ADDRESSED) {
+        Addressed addressed = WireCodec.decode(MessageKind.ADDRESSED, message);
+        pass(exchange, id, message.length(), RaftCall.of(addressed.message()), addressed);
+      } else {
+        throw new MalformedMessageException("a message for server '" + nodeId + "' names no group, but this server has"
+          + " groups: as peers, set the addresses of servers that have the same groups");
+      }
     }
-  }
 
-  /** The receiver for a group that does not exist. */
-  private record Missing(RejectedException why) implements Receiver {
+    /** A message that one group cannot read is answered with a failure, and the exchange continues for other groups. */
+    private <Q, A> void pass(ServerExchange exchange, long id, int size, RaftCall<Q, A> call, Addressed addressed) {
+      Group group = groups.get(addressed.group());
+      if (group == null) {
+        miss(addressed.group());
+        exchange.answer(id, size, call.answer(), null, missing(addressed.group()));
+      } else {
+        group.context.runOnContext(hop -> exchange.answerLater(id, size, call.answer(),
+          Guard.call(() -> group.dispatcher.perform(call, addressed.message(), exchange))));
+      }
+    }
 
+    /** Each group learns of it after all messages that came over this exchange. */
     @Override
-    public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
-      return Future.failedFuture(why);
+    public void broken(ServerExchange exchange) {
+      groups.values().forEach(group -> group.context.runOnContext(hop -> group.dispatcher.broken(exchange)));
     }
   }
 }

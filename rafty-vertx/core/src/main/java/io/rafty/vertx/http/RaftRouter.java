@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -86,7 +87,7 @@ public final class RaftRouter {
     this.vertx = vertx;
     this.node = Objects.requireNonNull(node, "node");
     this.limits = WireLimits.of(new RaftOptions(options).validate());
-    this.dispatcher = Dispatcher.ofExchanges(node.endpoint());
+    this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
     this.gate = SecretGate.servers(security);
   }
@@ -122,13 +123,26 @@ public final class RaftRouter {
 
   /** Mounts only the routes for other servers. */
   public void mountPeers(Router router) {
-    router.post("/exchange").handler(context -> ServerExchange.accept(context, gate,
-      message -> new RoutedMessage(dispatcher, message), dispatcher::broken, limits));
-    Dispatcher batches = Dispatcher.ofBatches(node.endpoint());
-    router.post("/batch").handler(context -> ServerExchange.accept(context, gate,
-      message -> new RoutedMessage(batches, message), ended -> { }, limits));
+    mountExchanges(router, gate, dispatcher, limits);
     RaftCall.ALL.forEach(call -> post(router, call.path(), call));
     post(router, "/appendEntries", RaftCall.APPEND_ENTRIES);
+  }
+
+  /** Mounts the routes for the streams and batches of other servers. */
+  static void mountExchanges(Router router, SecretGate gate, ServerExchange.Service service, WireLimits limits) {
+    BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> router.post(path).handler(context -> {
+      try {
+        if (!isOfServer(context.request())) {
+          throw wrongContentType(context);
+        } else if (gate.allows(context)) {
+          new ServerExchange(context, kind, service, limits).begin();
+        }
+      } catch (MalformedMessageException e) {
+        Statuses.fail(context, e);
+      }
+    });
+    mount.accept("/exchange", ServerExchange.Kind.SERVER_STREAM);
+    mount.accept("/batch", ServerExchange.Kind.SERVER_BATCH);
   }
 
   /** Mounts only the routes for clients and operators. On a shared router, call {@link #mountPeers} first. */
@@ -246,7 +260,7 @@ public final class RaftRouter {
     });
   }
 
-  static MalformedMessageException wrongContentType(RoutingContext context) {
+  private static MalformedMessageException wrongContentType(RoutingContext context) {
     return new MalformedMessageException("this path takes messages between servers, of content type "
       + WireCodec.CONTENT_TYPE + ", not " + contentType(context.request()));
   }

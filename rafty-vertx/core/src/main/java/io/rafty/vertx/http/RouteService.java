@@ -35,6 +35,7 @@ final class RouteService implements ServerExchange.Service {
   /** Empty for commands, which end by themselves. A query may wait for ever, in a place that other clients need. */
   private final Optional<AtomicInteger> queries;
   private long maxAnswer;
+  private long timer;
   private boolean expired;
 
   private RouteService(RoutingContext post, RaftNode node, Security security, Optional<AtomicInteger> queries,
@@ -84,12 +85,17 @@ final class RouteService implements ServerExchange.Service {
       throw new MalformedMessageException("the body of an exchange was read by another handler: mount the routes"
         + " before any BodyHandler");
     }
-    ServerExchange exchange = ServerExchange.ofClient(post, this, limits.ofClient());
-    long timer = post.vertx().setTimer(lifetime, over -> {
+    ServerExchange exchange = new ServerExchange(post, ServerExchange.Kind.CLIENT_STREAM, this, limits.ofClient());
+    timer = post.vertx().setTimer(lifetime, over -> {
       expired = true;
       exchange.endWhenAnswered();
     });
-    exchange.begin(gone -> post.vertx().cancelTimer(timer));
+    exchange.begin();
+  }
+
+  @Override
+  public void broken(ServerExchange exchange) {
+    exchange.context().owner().cancelTimer(timer);
   }
 
   @Override

@@ -9,8 +9,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * The server's end of one exchange. It reads frames, answers them in the order in which the node completes them, and
@@ -30,6 +28,14 @@ final class ServerExchange {
      * @throws MalformedMessageException if the message is not a request of this service
      */
     void take(ServerExchange exchange, long id, Buffer message);
+
+    /** The sender has ended a stream, or its connection is broken. The end of a batch says nothing, and is not told. */
+    void broken(ServerExchange exchange);
+  }
+
+  /** What the sender has opened. */
+  enum Kind {
+    SERVER_STREAM, SERVER_BATCH, CLIENT_STREAM
   }
 
   private static final int LARGE = 256 << 10;
@@ -42,12 +48,12 @@ final class ServerExchange {
   private final HttpServerResponse response;
   private final Service service;
   private final boolean client;
+  private final boolean batch;
   private final WireLimits limits;
   private final int version;
   private final FrameReader frames;
   private final MemoryLimit.Share share;
   private final MemoryLimit.Share unread;
-  private Consumer<ServerExchange> broken = exchange -> { };
   private Buffer out = Buffer.buffer();
   /** The size of the last turn's answers, until there is an answer of the next one. */
   private int lastTurn;
@@ -65,44 +71,17 @@ final class ServerExchange {
   private boolean over;
 
   /**
-   * Opens the exchange that another server requests, or answers why it cannot.
+   * Creates the exchange, but does not agree to it yet.
    *
-   * @param gate    checks the secret of servers
-   * @param routing finds the receiver of each message; throws {@link MalformedMessageException} if a message is not
-   *                valid
-   * @param broken  called when the other server has ended the exchange, or the connection is broken
+   * @throws MalformedMessageException if the sender and this server know no common version
    */
-  static void accept(RoutingContext context, SecretGate gate, Function<Buffer, RoutedMessage> routing,
-                     Consumer<ServerExchange> broken, WireLimits limits) {
-    if (!RaftRouter.isOfServer(context.request())) {
-      Statuses.fail(context, RaftRouter.wrongContentType(context));
-    } else if (gate.allows(context)) {
-      try {
-        new ServerExchange(context, (exchange, id, message) -> {
-          RoutedMessage routed = routing.apply(message);
-          exchange.take(RaftCall.of(routed.message()), id, message.length(), routed);
-        }, false, limits).begin(broken);
-      } catch (MalformedMessageException e) {
-        Statuses.fail(context, e);
-      }
-    }
-  }
-
-  /**
-   * Creates the exchange that a client requests.
-   *
-   * @throws MalformedMessageException if client and server know no common version
-   */
-  static ServerExchange ofClient(RoutingContext asked, Service service, WireLimits limits) {
-    return new ServerExchange(asked, service, true, limits);
-  }
-
-  private ServerExchange(RoutingContext asked, Service service, boolean client, WireLimits limits) {
+  ServerExchange(RoutingContext asked, Kind kind, Service service, WireLimits limits) {
     this.context = asked.vertx().getOrCreateContext();
     this.request = asked.request();
     this.response = request.response();
     this.service = service;
-    this.client = client;
+    this.client = kind == Kind.CLIENT_STREAM;
+    this.batch = kind == Kind.SERVER_BATCH;
     this.limits = limits;
     this.version = WireVersion.agree(request.getHeader(WireVersion.HEADER));
     this.frames = new FrameReader(limits.accepted());
@@ -127,9 +106,12 @@ final class ServerExchange {
     return context;
   }
 
-  /** Agrees to the exchange. Calls {@code whenBroken} when the sender has ended it, or the connection is broken. */
-  void begin(Consumer<ServerExchange> whenBroken) {
-    broken = whenBroken;
+  boolean isBatch() {
+    return batch;
+  }
+
+  /** Agrees to the exchange. */
+  void begin() {
     response.exceptionHandler(lost -> lost());
     response.closeHandler(closed -> lost());
     response.drainHandler(drained -> flush());
@@ -154,7 +136,9 @@ final class ServerExchange {
 
   private void requestEnded() {
     requestEnded = true;
-    broken.accept(this);
+    if (!batch) {
+      service.broken(this);
+    }
   }
 
   /** True if the other server has ended the exchange, or the connection is broken. May be called from any thread. */
@@ -200,9 +184,9 @@ final class ServerExchange {
     }
   }
 
-  private <Q, A> void take(RaftCall<Q, A> call, long id, int size, RoutedMessage routed) {
-    Dispatcher.on(context, routed.receiver().perform(call, routed.message(), this),
-      (answer, failure) -> answer(id, size, call.answer(), answer, failure));
+  /** Answers the request of {@code size} bytes when the result is complete. May be called from any thread. */
+  <A> void answerLater(long id, int size, MessageKind<A> kind, Future<A> result) {
+    Dispatcher.on(context, result, (answer, failure) -> answer(id, size, kind, answer, failure));
   }
 
   /** Answers the request of {@code size} bytes, with the failure if that is not null. */
