@@ -25,9 +25,6 @@ public final class Bodies {
   /** How many bytes of a rejected body may still arrive before the connection is closed. */
   private static final long PATIENCE = 1 << 20;
 
-  /** Answers of up to so many bytes are not counted: the number of connections limits them. */
-  static final int SMALL = 1024;
-
   private static final String FULL = "unread responses have reached their memory limit";
 
   private final RoutingContext context;
@@ -75,7 +72,7 @@ public final class Bodies {
   }
 
   private static void answer(RoutingContext context, Buffer body, Supplier<RaftException> full) {
-    if (body.length() <= SMALL) {
+    if (body.length() <= MemoryLimit.SMALL_ANSWER) {
       context.response().end(body);
       return;
     }

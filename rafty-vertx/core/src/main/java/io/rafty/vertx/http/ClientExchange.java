@@ -339,7 +339,7 @@ final class ClientExchange {
 
   private void answered(long id, Buffer message) {
     if (id == Frames.FAREWELL) {
-      end("ended by the server: " + WireCodec.decode(MessageKind.FAILURE, message).text());
+      end("ended by the server: " + WireKind.FAILURE.decode(message).text());
       return;
     }
     Request call = outstanding.get(id);

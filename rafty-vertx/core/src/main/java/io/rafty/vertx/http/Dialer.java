@@ -35,7 +35,7 @@ record Dialer(Context context, HttpClient client, String address, PeerLimits lim
 
   private RequestOptions post(String route) {
     RequestOptions post = PeerAddress.parse(address).request(HttpMethod.POST, route, limits.connectTimeout())
-      .putHeader(HttpHeaderNames.CONTENT_TYPE, WireCodec.CONTENT_TYPE);
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, Frames.OF_SERVERS);
     authorize.accept(post);
     return post;
   }

@@ -33,7 +33,7 @@ final class Dispatcher implements ServerExchange.Service {
 
   /** Handles a message that was posted on its own, outside an exchange. */
   <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message) {
-    return perform(call, WireCodec.decode(call.request(), message));
+    return perform(call, call.request().decode(message));
   }
 
   @Override
@@ -52,7 +52,7 @@ final class Dispatcher implements ServerExchange.Service {
    * @throws MalformedMessageException if the message is not this type of request; the node was not called
    */
   <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
-    Q request = WireCodec.decode(call.request(), message);
+    Q request = call.request().decode(message);
     Optional<Leader> before = leader;
     Future<A> answer = perform(call, request);
     if (request instanceof AppendEntries append && !exchange.isBatch()

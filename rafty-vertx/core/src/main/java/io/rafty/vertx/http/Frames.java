@@ -11,6 +11,15 @@ final class Frames {
   /** The id of the frame with which a server explains why it ends the exchange; it answers no request. */
   static final long FAREWELL = 0;
 
+  /** The content type of messages between servers, and of their frames. */
+  static final String OF_SERVERS = "application/x-rafty";
+
+  /** The content type of the frames of a client's exchange. */
+  static final String OF_CLIENTS = "application/x-rafty-client";
+
+  /** In place of the name of a group, for a server that has a single node. */
+  static final String NO_GROUP = "";
+
   static final int LENGTH_BYTES = 4;
   static final int ID_BYTES = 8;
 
@@ -25,20 +34,20 @@ final class Frames {
   }
 
   /** Appends a frame and returns the size of its message. */
-  static <T> int append(Buffer out, int version, long id, MessageKind<T> kind, T message) {
-    return append(out, version, id, PendingCall.NO_GROUP, kind, message);
+  static <T> int append(Buffer out, int version, long id, WireKind<T> kind, T message) {
+    return append(out, version, id, NO_GROUP, kind, message);
   }
 
   /** Appends a frame for a group, and returns the size of its message. */
-  static <T> int append(Buffer out, int version, long id, String group, MessageKind<T> kind, T message) {
+  static <T> int append(Buffer out, int version, long id, String group, WireKind<T> kind, T message) {
     int start = out.length();
     WireWriter writer = new WireWriter(out.appendInt(0), version);
     writer.number(id);
-    if (!group.equals(PendingCall.NO_GROUP)) {
+    if (!group.equals(NO_GROUP)) {
       // the message itself follows
-      WireCodec.encode(MessageKind.ADDRESSED, new Addressed(group, Buffer.buffer()), writer);
+      WireKind.ADDRESSED.write(writer, new Addressed(group, Buffer.buffer()));
     }
-    WireCodec.encode(kind, message, writer);
+    kind.write(writer, message);
     int checksum = writer.end();
     if (hasChecksum(version)) {
       out.appendInt(checksum);

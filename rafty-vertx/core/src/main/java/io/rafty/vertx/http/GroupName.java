@@ -30,6 +30,6 @@ public final class GroupName {
 
   /** The path under which a group is mounted; empty for a server without groups. */
   public static String path(String group) {
-    return group.equals(PendingCall.NO_GROUP) ? "" : ROOT + "/" + group;
+    return group.equals(Frames.NO_GROUP) ? "" : ROOT + "/" + group;
   }
 }

@@ -206,13 +206,13 @@ public final class GroupRouter {
 
     @Override
     public void take(ServerExchange exchange, long id, Buffer message) {
-      MessageKind<?> kind = WireCodec.kindOf(message);
-      if (kind == MessageKind.GREETING) {
+      WireKind<?> kind = WireKind.of(message);
+      if (kind == WireKind.GREETING) {
         called = true;
-        long pulse = WireCodec.decode(MessageKind.GREETING, message);
-        exchange.answer(id, message.length(), MessageKind.GREETING, pulse, null);
-      } else if (kind == MessageKind.ADDRESSED) {
-        Addressed addressed = WireCodec.decode(MessageKind.ADDRESSED, message);
+        long pulse = WireKind.GREETING.decode(message);
+        exchange.answer(id, message.length(), WireKind.GREETING, pulse, null);
+      } else if (kind == WireKind.ADDRESSED) {
+        Addressed addressed = WireKind.ADDRESSED.decode(message);
         pass(exchange, id, message.length(), RaftCall.of(addressed.message()), addressed);
       } else {
         throw new MalformedMessageException("a message for server '" + nodeId + "' names no group, but this server has"

@@ -69,7 +69,7 @@ public final class HttpPeer implements Peer {
     Link link = link(vertx.getOrCreateContext(), Objects.requireNonNull(client, "client"),
       Objects.requireNonNull(address, "address"), PeerLimits.of(checked, WireLimits.of(checked)),
       Security.open(vertx, checked.getSecurity()));
-    return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
+    return new HttpPeer(link, Frames.NO_GROUP, link::close);
   }
 
   static Link link(Context context, HttpClient client, String address, PeerLimits limits, Security security) {

@@ -117,7 +117,7 @@ public final class HttpPeers implements PeersProvider {
   @Override
   public Peer connect(String address) {
     Link link = link(vertx.getOrCreateContext(), address, WireLimits.of(options));
-    return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
+    return new HttpPeer(link, Frames.NO_GROUP, link::close);
   }
 
   /** The address of this server, as its options have it. */
@@ -173,7 +173,7 @@ public final class HttpPeers implements PeersProvider {
    */
   public Runnable pulse(Consumer<String> fellSilent) {
     Pulse pulse = new Pulse(server -> Optional.ofNullable(shared.get(server))
-      .map(used -> used.link.call(new PendingCall<>(PendingCall.NO_GROUP, RaftCall.PULSE, 0L)))
+      .map(used -> used.link.call(new PendingCall<>(Frames.NO_GROUP, RaftCall.PULSE, 0L)))
       .orElse(Future.succeededFuture()), fellSilent);
     return () -> pulse.beat(shared.keySet());
   }

@@ -31,6 +31,9 @@ final class MemoryLimit {
   /** The same for answers that their receivers have not taken yet: slow readers do not block commands. */
   static final MemoryLimit UNREAD = new MemoryLimit(HeapShare.ANSWERS.bytes(), HeapShare.ANSWERS_TO_SERVERS.bytes());
 
+  /** Answers of up to so many bytes are not counted: the number of connections limits them. */
+  static final int SMALL_ANSWER = 1024;
+
   /** During an overload, a body or message that receives fewer bytes than this per second is too slow. */
   private static final int LEAST_BYTES = 4 << 10;
   /** So is a body that would need more seconds than these: its room is reserved, whether it arrives or not. */

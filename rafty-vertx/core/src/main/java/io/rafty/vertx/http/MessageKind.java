@@ -11,8 +11,6 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /**
  * The type of a message between servers: its number in the second byte, and how its fields are written and read. There
@@ -22,110 +20,54 @@ import java.util.function.Function;
  */
 public final class MessageKind<T> {
 
+  private static final List<MessageKind<?>> ALL = WireKind.ALL.stream().<MessageKind<?>>map(MessageKind::new).toList();
+
   /** A leader's request to store entries. */
-  public static final MessageKind<AppendEntries> APPEND_ENTRIES =
-    new MessageKind<>(1, "AppendEntries", ProtocolFields::write, ProtocolFields::appendEntries);
+  public static final MessageKind<AppendEntries> APPEND_ENTRIES = of(WireKind.APPEND_ENTRIES);
 
   /** The answer to it. */
   public static final MessageKind<AppendEntriesResponse> APPEND_ENTRIES_RESPONSE =
-    new MessageKind<>(2, "AppendEntriesResponse", ProtocolFields::write, ProtocolFields::appendEntriesResponse);
+    of(WireKind.APPEND_ENTRIES_RESPONSE);
 
   /** A candidate's request for a vote. */
-  public static final MessageKind<RequestVote> REQUEST_VOTE =
-    new MessageKind<>(3, "RequestVote", ProtocolFields::write, ProtocolFields::requestVote);
+  public static final MessageKind<RequestVote> REQUEST_VOTE = of(WireKind.REQUEST_VOTE);
 
   /** The answer to it. */
-  public static final MessageKind<RequestVoteResponse> REQUEST_VOTE_RESPONSE =
-    new MessageKind<>(4, "RequestVoteResponse", ProtocolFields::write, ProtocolFields::requestVoteResponse);
+  public static final MessageKind<RequestVoteResponse> REQUEST_VOTE_RESPONSE = of(WireKind.REQUEST_VOTE_RESPONSE);
 
   /** A request that one server forwards to another. */
-  public static final MessageKind<CommandRequest> COMMAND_REQUEST =
-    new MessageKind<>(5, "CommandRequest", ServiceFields::write, ServiceFields::commandRequest);
+  public static final MessageKind<CommandRequest> COMMAND_REQUEST = of(WireKind.COMMAND_REQUEST);
 
   /** The answer to it. */
-  public static final MessageKind<CommandResponse> COMMAND_RESPONSE =
-    new MessageKind<>(6, "CommandResponse", ServiceFields::write, ServiceFields::commandResponse);
+  public static final MessageKind<CommandResponse> COMMAND_RESPONSE = of(WireKind.COMMAND_RESPONSE);
 
   /** A server that announces itself. */
-  public static final MessageKind<JoinRequest> JOIN_REQUEST =
-    new MessageKind<>(7, "JoinRequest", ServiceFields::write, ServiceFields::joinRequest);
+  public static final MessageKind<JoinRequest> JOIN_REQUEST = of(WireKind.JOIN_REQUEST);
 
   /** The answer to it. */
-  public static final MessageKind<JoinResponse> JOIN_RESPONSE =
-    new MessageKind<>(8, "JoinResponse", ServiceFields::write, ServiceFields::joinResponse);
-
-  static final MessageKind<WireFailure> FAILURE =
-    new MessageKind<>(9, "failure", WireFailure::write, WireFailure::read);
+  public static final MessageKind<JoinResponse> JOIN_RESPONSE = of(WireKind.JOIN_RESPONSE);
 
   /** A piece of a leader's snapshot. */
-  public static final MessageKind<InstallSnapshot> INSTALL_SNAPSHOT =
-    new MessageKind<>(10, "InstallSnapshot", ProtocolFields::write, ProtocolFields::installSnapshot);
+  public static final MessageKind<InstallSnapshot> INSTALL_SNAPSHOT = of(WireKind.INSTALL_SNAPSHOT);
 
   /** The answer to it. */
   public static final MessageKind<InstallSnapshotResponse> INSTALL_SNAPSHOT_RESPONSE =
-    new MessageKind<>(11, "InstallSnapshotResponse", ProtocolFields::write, ProtocolFields::installSnapshotResponse);
+    of(WireKind.INSTALL_SNAPSHOT_RESPONSE);
 
-  /** A message with the name of its group. */
-  static final MessageKind<Addressed> ADDRESSED =
-    new MessageKind<>(12, "Addressed", Addressed::write, Addressed::read);
+  final WireKind<T> wire;
 
-  /** Begins a {@link RouteExchange}: the client names its largest answer, the server the exchange's lifetime. */
-  static final MessageKind<Long> GREETING =
-    new MessageKind<>(13, "greeting", WireWriter::number, in -> in.number("limit"));
-
-  /** A client's command or query. */
-  static final MessageKind<RouteRequest> ROUTE_REQUEST =
-    new MessageKind<>(14, "RouteRequest", RouteRequest::write, RouteRequest::read);
-
-  /** The answer to it. */
-  static final MessageKind<RouteAnswer> ROUTE_ANSWER =
-    new MessageKind<>(15, "RouteAnswer", RouteAnswer::write, RouteAnswer::read);
-
-  private static final List<MessageKind<?>> ALL = List.of(APPEND_ENTRIES, APPEND_ENTRIES_RESPONSE, REQUEST_VOTE,
-    REQUEST_VOTE_RESPONSE, COMMAND_REQUEST, COMMAND_RESPONSE, JOIN_REQUEST, JOIN_RESPONSE, FAILURE,
-    INSTALL_SNAPSHOT, INSTALL_SNAPSHOT_RESPONSE, ADDRESSED, GREETING, ROUTE_REQUEST, ROUTE_ANSWER);
-
-  private final int code;
-  private final String name;
-  private final BiConsumer<WireWriter, T> write;
-  private final Function<WireReader, T> read;
-
-  private MessageKind(int code, String name, BiConsumer<WireWriter, T> write, Function<WireReader, T> read) {
-    this.code = code;
-    this.name = name;
-    this.write = write;
-    this.read = read;
+  private MessageKind(WireKind<T> wire) {
+    this.wire = wire;
   }
 
-  static MessageKind<?> of(WireReader in) {
-    int code = in.octet("kind");
-    if (code < 1 || code > ALL.size()) {
-      throw in.malformed("kind is " + code + " and must be 1 to " + ALL.size());
-    }
-    return ALL.get(code - 1);
-  }
-
-  void write(WireWriter out, T message) {
-    out.octet(code);
-    write.accept(out, message);
-  }
-
-  T read(WireReader in) {
-    try {
-      T message = read.apply(in);
-      in.end();
-      return message;
-    } catch (MalformedMessageException e) {
-      throw new MalformedMessageException(name + ": " + e.getMessage());
-    } catch (IllegalArgumentException e) {
-      // each field is valid, but the record rejects their combination
-      throw new MalformedMessageException(name + ": " + in.malformed(e.getMessage()).getMessage());
-    }
+  @SuppressWarnings("unchecked") // each is at the place of the kind that it wraps
+  static <T> MessageKind<T> of(WireKind<T> wire) {
+    return (MessageKind<T>) ALL.get(WireKind.ALL.indexOf(wire));
   }
 
   /** The name for messages. */
   @Override
   public String toString() {
-    return name;
+    return wire.toString();
   }
 }

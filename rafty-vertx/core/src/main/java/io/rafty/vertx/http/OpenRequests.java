@@ -36,7 +36,7 @@ final class OpenRequests {
 
   /** True if there is no room for this request. */
   boolean full(PendingCall<?, ?> call) {
-    boolean shared = !call.group().equals(PendingCall.NO_GROUP);
+    boolean shared = !call.group().equals(Frames.NO_GROUP);
     Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
     boolean forwarded = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
     boolean command = forwarded && Backlog.isCommand(call);

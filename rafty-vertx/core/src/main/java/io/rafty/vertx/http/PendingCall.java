@@ -8,13 +8,11 @@ import io.vertx.core.buffer.Buffer;
 /**
  * A request without an answer yet.
  *
- * @param group  the group that the request is for, or {@link #NO_GROUP} if the server has a single node
+ * @param group  the group that the request is for, or {@link Frames#NO_GROUP} if the server has a single node
  * @param weight the bytes that count for the limits: at least the size of the request
  */
 record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weight, Promise<A> promise)
   implements ClientExchange.Request {
-
-  static final String NO_GROUP = "";
 
   PendingCall(String group, RaftCall<Q, A> call, Q request) {
     this(group, call, request, call.weight().applyAsInt(request), Promise.promise());
@@ -28,12 +26,12 @@ record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, int weigh
   /** A single node has one message for a peer in a turn, but may forward any number of commands. */
   @Override
   public boolean travelsAlone() {
-    return group.equals(NO_GROUP) && call != RaftCall.COMMAND;
+    return group.equals(Frames.NO_GROUP) && call != RaftCall.COMMAND;
   }
 
   @Override
   public void answered(Buffer message) {
-    WireCodec.decodeAnswer(call.answer(), message).onComplete(promise);
+    call.answer().decodeAnswer(message).onComplete(promise);
   }
 
   @Override

@@ -24,39 +24,39 @@ import java.util.function.ToIntFunction;
  * @param path   the path for a single request outside an exchange
  * @param weight the bytes that a request counts for the limits
  */
-record RaftCall<Q, A>(String path, MessageKind<Q> request, MessageKind<A> answer, ToIntFunction<Q> weight,
+record RaftCall<Q, A>(String path, WireKind<Q> request, WireKind<A> answer, ToIntFunction<Q> weight,
                       BiFunction<RaftRequests, Q, Future<A>> method) {
 
   /** The weight of a message without entries. */
   static final int SMALL = 256;
 
   static final RaftCall<AppendEntries, AppendEntriesResponse> APPEND_ENTRIES = new RaftCall<>("/appendentries",
-    MessageKind.APPEND_ENTRIES, MessageKind.APPEND_ENTRIES_RESPONSE,
+    WireKind.APPEND_ENTRIES, WireKind.APPEND_ENTRIES_RESPONSE,
     message -> SMALL + (int) Entries.of(message.entries()).bytes(), RaftRequests::appendEntries);
 
   static final RaftCall<RequestVote, RequestVoteResponse> REQUEST_VOTE = new RaftCall<>("/requestvote",
-    MessageKind.REQUEST_VOTE, MessageKind.REQUEST_VOTE_RESPONSE, message -> SMALL, RaftRequests::requestVote);
+    WireKind.REQUEST_VOTE, WireKind.REQUEST_VOTE_RESPONSE, message -> SMALL, RaftRequests::requestVote);
 
   static final RaftCall<CommandRequest, CommandResponse> COMMAND = new RaftCall<>("/command",
-    MessageKind.COMMAND_REQUEST, MessageKind.COMMAND_RESPONSE, message -> SMALL + message.body().length(),
+    WireKind.COMMAND_REQUEST, WireKind.COMMAND_RESPONSE, message -> SMALL + message.body().length(),
     (node, request) -> node.command(request).otherwise(CommandResponse::failure));
 
   static final RaftCall<JoinRequest, JoinResponse> JOIN = new RaftCall<>("/join",
-    MessageKind.JOIN_REQUEST, MessageKind.JOIN_RESPONSE, message -> SMALL, RaftRequests::join);
+    WireKind.JOIN_REQUEST, WireKind.JOIN_RESPONSE, message -> SMALL, RaftRequests::join);
 
   static final RaftCall<InstallSnapshot, InstallSnapshotResponse> INSTALL_SNAPSHOT = new RaftCall<>("/installsnapshot",
-    MessageKind.INSTALL_SNAPSHOT, MessageKind.INSTALL_SNAPSHOT_RESPONSE,
+    WireKind.INSTALL_SNAPSHOT, WireKind.INSTALL_SNAPSHOT_RESPONSE,
     message -> SMALL + message.data().length(), RaftRequests::installSnapshot);
 
   /** The question of a {@link Pulse}, which is sent back. It needs no node, and has no route outside an exchange. */
-  static final RaftCall<Long, Long> PULSE = new RaftCall<>("", MessageKind.GREETING, MessageKind.GREETING,
+  static final RaftCall<Long, Long> PULSE = new RaftCall<>("", WireKind.GREETING, WireKind.GREETING,
     message -> SMALL, (node, message) -> Future.succeededFuture(message));
 
   static final List<RaftCall<?, ?>> ALL = List.of(APPEND_ENTRIES, REQUEST_VOTE, COMMAND, JOIN, INSTALL_SNAPSHOT);
 
   /** The type of the request in a message. */
   static RaftCall<?, ?> of(Buffer message) {
-    MessageKind<?> kind = WireCodec.kindOf(message);
+    WireKind<?> kind = WireKind.of(message);
     for (RaftCall<?, ?> call : ALL) {
       if (call.request == kind) {
         return call;

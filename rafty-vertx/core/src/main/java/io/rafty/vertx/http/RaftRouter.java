@@ -241,7 +241,7 @@ public final class RaftRouter {
       throw wrongContentType(context);
     }
     answer(context, WireCodec.CONTENT_TYPE,
-      dispatcher.perform(call, message).map(result -> WireCodec.encode(call.answer(), result)));
+      dispatcher.perform(call, message).map(result -> call.answer().encode(result)));
   }
 
   private void answer(RoutingContext context, String contentType, Future<Buffer> answer) {

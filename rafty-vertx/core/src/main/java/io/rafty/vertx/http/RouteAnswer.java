@@ -15,14 +15,4 @@ public record RouteAnswer(int status, long applied, Buffer body) {
 
   /** The request was not looked at, because the exchange has expired or its connection is full. */
   static final RouteAnswer NOT_TAKEN = new RouteAnswer(0, 0, Buffer.buffer());
-
-  static void write(WireWriter out, RouteAnswer message) {
-    out.count(message.status);
-    out.number(message.applied);
-    out.bytes(message.body);
-  }
-
-  static RouteAnswer read(WireReader in) {
-    return new RouteAnswer(in.count("status"), in.number("applied"), in.copy("body"));
-  }
 }

@@ -19,7 +19,7 @@ import io.vertx.core.http.RequestOptions;
 public final class RouteExchange {
 
   /** The content type of both streams of frames. A server that accepts it says so in {@value #OFFER_HEADER}. */
-  public static final String CONTENT_TYPE = "application/x-rafty-client";
+  public static final String CONTENT_TYPE = Frames.OF_CLIENTS;
 
   /** A header of the answer to {@code /status}. */
   public static final String OFFER_HEADER = "X-Raft-Exchange";
@@ -130,12 +130,12 @@ public final class RouteExchange {
 
     @Override
     public int appendTo(Buffer out, int version, long id) {
-      return Frames.append(out, version, id, MessageKind.GREETING, maxAnswer);
+      return Frames.append(out, version, id, WireKind.GREETING, maxAnswer);
     }
 
     @Override
     public void answered(Buffer message) {
-      lifetime.complete(WireCodec.decode(MessageKind.GREETING, message));
+      lifetime.complete(WireKind.GREETING.decode(message));
     }
 
     @Override
@@ -158,12 +158,12 @@ public final class RouteExchange {
 
     @Override
     public int appendTo(Buffer out, int version, long id) {
-      return Frames.append(out, version, id, MessageKind.ROUTE_REQUEST, request);
+      return Frames.append(out, version, id, WireKind.ROUTE_REQUEST, request);
     }
 
     @Override
     public void answered(Buffer message) {
-      RouteAnswer answer = WireCodec.decode(MessageKind.ROUTE_ANSWER, message);
+      RouteAnswer answer = WireKind.ROUTE_ANSWER.decode(message);
       if (answer.status() == RouteAnswer.NOT_TAKEN.status()) {
         caller.notTaken();
       } else {

@@ -13,21 +13,4 @@ public record RouteRequest(String key, long number, long lowest, long since, Buf
 
   /** The most bytes of a message besides its body. */
   static final int OVERHEAD = 512;
-
-  static void write(WireWriter out, RouteRequest message) {
-    out.number(message.number);
-    out.number(message.lowest);
-    out.number(message.since);
-    if (message.number == 0) {
-      out.text(message.key);
-    }
-    out.bytes(message.body);
-  }
-
-  static RouteRequest read(WireReader in) {
-    long number = in.number("number");
-    long lowest = in.number("lowest");
-    long since = in.number("since");
-    return new RouteRequest(number == 0 ? in.text("key") : "", number, lowest, since, in.copy("body"));
-  }
 }

@@ -85,7 +85,8 @@ final class RouteService implements ServerExchange.Service {
       throw new MalformedMessageException("the body of an exchange was read by another handler: mount the routes"
         + " before any BodyHandler");
     }
-    ServerExchange exchange = new ServerExchange(post, ServerExchange.Kind.CLIENT_STREAM, this, limits.ofClient());
+    ServerExchange exchange = new ServerExchange(post, ServerExchange.Kind.CLIENT_STREAM, this,
+      limits.ofClient(RouteExchange.MAX_BODY + RouteRequest.OVERHEAD));
     timer = post.vertx().setTimer(lifetime, over -> {
       expired = true;
       exchange.endWhenAnswered();
@@ -102,23 +103,23 @@ final class RouteService implements ServerExchange.Service {
   public void take(ServerExchange exchange, long id, Buffer message) {
     int size = message.length();
     if (maxAnswer == 0) {
-      maxAnswer = Math.max(1, WireCodec.decode(MessageKind.GREETING, message));
-      exchange.answer(id, size, MessageKind.GREETING, lifetime, null);
+      maxAnswer = Math.max(1, WireKind.GREETING.decode(message));
+      exchange.answer(id, size, WireKind.GREETING, lifetime, null);
       return;
     }
-    RouteRequest request = WireCodec.decode(MessageKind.ROUTE_REQUEST, message);
+    RouteRequest request = WireKind.ROUTE_REQUEST.decode(message);
     if (expired || !sameSecrets.getAsBoolean() || queries.filter(open -> open.get() >= MOST_QUERIES).isPresent()) {
-      exchange.answer(id, size, MessageKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
+      exchange.answer(id, size, WireKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
     } else if (bodies.add(size)) {
       queries.ifPresent(AtomicInteger::incrementAndGet);
       Dispatcher.on(exchange.context(), Guard.call(() -> route.apply(request)), (result, failure) -> {
         bodies.remove(size);
         queries.ifPresent(AtomicInteger::decrementAndGet);
-        exchange.answer(id, size, MessageKind.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),
+        exchange.answer(id, size, WireKind.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),
           null);
       });
     } else {
-      exchange.answer(id, size, MessageKind.ROUTE_ANSWER, failed(new RejectedException(Reason.OVERLOADED,
+      exchange.answer(id, size, WireKind.ROUTE_ANSWER, failed(new RejectedException(Reason.OVERLOADED,
         "incoming requests have reached their memory limit")), null);
     }
   }

@@ -122,7 +122,7 @@ final class ServerExchange {
       endIfDone();
     });
     response.setChunked(true)
-      .putHeader(HttpHeaderNames.CONTENT_TYPE, client ? RouteExchange.CONTENT_TYPE : WireCodec.CONTENT_TYPE)
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, client ? Frames.OF_CLIENTS : Frames.OF_SERVERS)
       .putHeader(WireVersion.HEADER, Integer.toString(version)).writeHead();
     request.resume();
   }
@@ -185,12 +185,12 @@ final class ServerExchange {
   }
 
   /** Answers the request of {@code size} bytes when the result is complete. May be called from any thread. */
-  <A> void answerLater(long id, int size, MessageKind<A> kind, Future<A> result) {
+  <A> void answerLater(long id, int size, WireKind<A> kind, Future<A> result) {
     Dispatcher.on(context, result, (answer, failure) -> answer(id, size, kind, answer, failure));
   }
 
   /** Answers the request of {@code size} bytes, with the failure if that is not null. */
-  <A> void answer(long id, int size, MessageKind<A> kind, A answer, Throwable failure) {
+  <A> void answer(long id, int size, WireKind<A> kind, A answer, Throwable failure) {
     if (!over) {
       append(kind, id, answer, failure);
       answeredUnwritten++;
@@ -204,14 +204,14 @@ final class ServerExchange {
     }
   }
 
-  private <A> void append(MessageKind<A> kind, long id, A answer, Throwable failure) {
+  private <A> void append(WireKind<A> kind, long id, A answer, Throwable failure) {
     if (lastTurn > 0) {
       // not before there is an answer: thousands of idle connections may have had a large one
       out = Frames.next(lastTurn);
       lastTurn = 0;
     }
     if (failure != null) {
-      Frames.append(out, version, id, MessageKind.FAILURE, WireFailure.of(failure));
+      Frames.append(out, version, id, WireKind.FAILURE, WireFailure.of(failure));
       return;
     }
     int start = out.length();
@@ -219,7 +219,7 @@ final class ServerExchange {
     Buffer written = start > LARGE ? Buffer.buffer() : out;
     int size = Frames.append(written, version, id, kind, answer);
     // there are few servers, but any number of clients
-    int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > Bodies.SMALL ? size : 0;
+    int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > MemoryLimit.SMALL_ANSWER ? size : 0;
     String why = size > limits.answer() ? "but servers accept only " + limits.answer()
       : counted > 0 && !unread.add(counted) ? "and unread answers have reached their memory limit" : "";
     if (!why.isEmpty()) {
@@ -229,7 +229,7 @@ final class ServerExchange {
       if (client) {
         refuse(dropped);
       } else {
-        Frames.append(out, version, id, MessageKind.FAILURE, WireFailure.of(dropped));
+        Frames.append(out, version, id, WireKind.FAILURE, WireFailure.of(dropped));
       }
       return;
     }
@@ -293,7 +293,7 @@ final class ServerExchange {
 
   /** Ends the exchange with a reason. After a malformed frame, the beginning of the next one is unknown. */
   private void refuse(RuntimeException why) {
-    Frames.append(out, version, Frames.FAREWELL, MessageKind.FAILURE, WireFailure.of(why));
+    Frames.append(out, version, Frames.FAREWELL, WireKind.FAILURE, WireFailure.of(why));
     end(true);
   }
 

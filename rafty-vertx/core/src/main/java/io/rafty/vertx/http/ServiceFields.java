@@ -128,4 +128,31 @@ final class ServiceFields {
     return new Member(in.text("id"), in.text("address"), in.choice("role", ROLES), in.count("priority"),
       in.number("incarnation"), in.number("since"));
   }
+
+  static void write(WireWriter out, RouteRequest message) {
+    out.number(message.number());
+    out.number(message.lowest());
+    out.number(message.since());
+    if (message.number() == 0) {
+      out.text(message.key());
+    }
+    out.bytes(message.body());
+  }
+
+  static RouteRequest routeRequest(WireReader in) {
+    long number = in.number("number");
+    long lowest = in.number("lowest");
+    long since = in.number("since");
+    return new RouteRequest(number == 0 ? in.text("key") : "", number, lowest, since, in.copy("body"));
+  }
+
+  static void write(WireWriter out, RouteAnswer message) {
+    out.count(message.status());
+    out.number(message.applied());
+    out.bytes(message.body());
+  }
+
+  static RouteAnswer routeAnswer(WireReader in) {
+    return new RouteAnswer(in.count("status"), in.number("applied"), in.copy("body"));
+  }
 }

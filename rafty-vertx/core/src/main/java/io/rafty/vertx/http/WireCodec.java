@@ -14,24 +14,20 @@ import io.vertx.core.buffer.Buffer;
 public final class WireCodec {
 
   /** The oldest version that this release writes and reads; used for a server whose version is not known yet. */
-  public static final int OLDEST = 1;
+  public static final int OLDEST = WireVersion.OLDEST;
 
   /** The newest version in which the fields of a message have changed. Later ones differ only in their frames. */
   public static final int NEWEST = OLDEST;
 
   /** The content type of one such message, and of a stream of frames. */
-  public static final String CONTENT_TYPE = "application/x-rafty";
+  public static final String CONTENT_TYPE = Frames.OF_SERVERS;
 
   private WireCodec() {
   }
 
   /** Encodes a message in the oldest version. */
   public static <T> Buffer encode(MessageKind<T> kind, T message) {
-    Buffer out = Buffer.buffer();
-    WireWriter writer = new WireWriter(out, OLDEST);
-    encode(kind, message, writer);
-    writer.end();
-    return out;
+    return kind.wire.encode(message);
   }
 
   /**
@@ -41,13 +37,7 @@ public final class WireCodec {
    */
   @Deprecated
   public static Buffer encodeFailure(Throwable failure) {
-    return encode(MessageKind.FAILURE, WireFailure.of(failure));
-  }
-
-  /** Appends an encoded message. */
-  static <T> void encode(MessageKind<T> kind, T message, WireWriter out) {
-    out.octet(out.version());
-    kind.write(out, message);
+    return WireKind.FAILURE.encode(WireFailure.of(failure));
   }
 
   /**
@@ -56,12 +46,7 @@ public final class WireCodec {
    * @throws MalformedMessageException if the bytes are anything else
    */
   public static <T> T decode(MessageKind<T> kind, Buffer bytes) {
-    WireReader in = new WireReader(bytes);
-    MessageKind<?> found = header(in);
-    if (found != kind) {
-      throw in.malformed("expected " + kind + " and found " + found);
-    }
-    return kind.read(in);
+    return kind.wire.decode(bytes);
   }
 
   /**
@@ -72,9 +57,7 @@ public final class WireCodec {
    * @throws MalformedMessageException if the bytes are anything else
    */
   public static <T> Future<T> decodeAnswer(MessageKind<T> kind, Buffer bytes) {
-    return kindOf(bytes) == MessageKind.FAILURE
-      ? Future.failedFuture(decode(MessageKind.FAILURE, bytes).toException())
-      : Future.succeededFuture(decode(kind, bytes));
+    return kind.wire.decodeAnswer(bytes);
   }
 
   /**
@@ -83,16 +66,6 @@ public final class WireCodec {
    * @throws MalformedMessageException if the version or the type is unknown
    */
   public static MessageKind<?> kindOf(Buffer bytes) {
-    return header(new WireReader(bytes));
-  }
-
-  private static MessageKind<?> header(WireReader in) {
-    int version = in.octet("version");
-    if (version < OLDEST || version > WireVersion.NEWEST) {
-      throw in.malformed("version is " + version + ", but this server " + WireVersion.known()
-        + ": upgrade the older of the two");
-    }
-    in.version(version);
-    return MessageKind.of(in);
+    return MessageKind.of(WireKind.of(bytes));
   }
 }

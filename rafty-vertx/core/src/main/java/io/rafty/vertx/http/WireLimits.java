@@ -48,10 +48,9 @@ record WireLimits(int message, int accepted, int command, int commands, long com
       RESERVED_FOR_GROUPS);
   }
 
-  /** The limits of a client's exchange. The client limits the size of answers, {@link RouteService} its queries. */
-  WireLimits ofClient() {
-    return new WireLimits(Integer.MAX_VALUE, RouteExchange.MAX_BODY + RouteRequest.OVERHEAD, command, commands,
-      commandBytes, reserved);
+  /** The limits of a client's exchange, with the size of its largest message. The client limits that of answers. */
+  WireLimits ofClient(int request) {
+    return new WireLimits(Integer.MAX_VALUE, request, command, commands, commandBytes, reserved);
   }
 
   /**

@@ -22,7 +22,7 @@ final class WireReader {
 
   private final Buffer in;
   private int at;
-  private int version = WireCodec.OLDEST;
+  private int version = WireVersion.OLDEST;
 
   WireReader(Buffer in) {
     this.in = in;

@@ -2,7 +2,7 @@ package io.rafty.vertx.http;
 
 
 /**
- * Agrees on the {@link WireCodec} version that two servers write to each other. Each message contains its version, and
+ * Agrees on the version of the messages that two servers write to each other. Each message contains its version, and
  * a server reads all versions that it knows. It writes nothing until both ends of an exchange have named their newest
  * version in this header, and then the newest version that both know. So servers of two releases understand each other,
  * whichever of them opens the exchange.
@@ -14,6 +14,9 @@ final class WireVersion {
    * write.
    */
   static final String HEADER = "X-Raft-Version";
+
+  /** The oldest version that this release writes and reads. */
+  static final int OLDEST = 1;
 
   /** The newest version that this release writes and reads. It adds a checksum to {@link Frames}. */
   static final int NEWEST = 2;
@@ -30,7 +33,7 @@ final class WireVersion {
    */
   static int agree(String offered) {
     int newest = offered == null ? 1 : number(offered);
-    if (newest < WireCodec.OLDEST) {
+    if (newest < OLDEST) {
       throw new MalformedMessageException("a server that knows only message versions up to '" + offered + "' cannot"
         + " talk to this one, which " + known() + ": upgrade it first, if necessary to a release in between");
     }
@@ -44,7 +47,7 @@ final class WireVersion {
    */
   static int agreed(String answered) {
     int version = answered == null ? 1 : number(answered);
-    if (version < WireCodec.OLDEST || version > WireVersion.NEWEST) {
+    if (version < OLDEST || version > WireVersion.NEWEST) {
       throw new MalformedMessageException("the server wants message version '" + answered + "', but this one "
         + known() + ": upgrade the older of the two first, if necessary to a release in between");
     }
@@ -53,7 +56,7 @@ final class WireVersion {
 
   /** The known versions, for error messages. */
   static String known() {
-    return "knows " + (WireCodec.OLDEST == WireVersion.NEWEST ? "" : WireCodec.OLDEST + " to ") + WireVersion.NEWEST;
+    return "knows " + (OLDEST == WireVersion.NEWEST ? "" : OLDEST + " to ") + WireVersion.NEWEST;
   }
 
   private static int number(String text) {

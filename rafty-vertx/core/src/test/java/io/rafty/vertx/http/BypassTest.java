@@ -125,7 +125,7 @@ class BypassTest {
       assertEquals(other, backlog.mayOvertake(new PendingCall<>(group, RaftCall.APPEND_ENTRIES, append(8, 0))));
       assertEquals(other, backlog.mayOvertake(new PendingCall<>(group, RaftCall.COMMAND, HttpWorld.command("y"))));
     }
-    assertTrue(backlog.mayOvertake(new PendingCall<>(PendingCall.NO_GROUP, RaftCall.PULSE, 0L)));
+    assertTrue(backlog.mayOvertake(new PendingCall<>(Frames.NO_GROUP, RaftCall.PULSE, 0L)));
     backlog.end(entries);
     assertFalse(backlog.isCongested());
   }

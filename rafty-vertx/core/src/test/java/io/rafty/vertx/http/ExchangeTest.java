@@ -98,7 +98,7 @@ class ExchangeTest {
 
   private static Buffer append(long term, String leaderId) {
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, MessageKind.APPEND_ENTRIES,
+    Frames.append(frame, WireCodec.OLDEST, 1, WireKind.APPEND_ENTRIES,
       new AppendEntries("c1", new ServerId("b", 1), term, new ServerId(leaderId, 1), 0, 0, List.of(), 0, false, 1));
     return frame;
   }
@@ -241,7 +241,7 @@ class ExchangeTest {
 
   private static Buffer vote(long id) {
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, id, MessageKind.REQUEST_VOTE, HttpWorld.vote(id));
+    Frames.append(frame, WireCodec.OLDEST, id, WireKind.REQUEST_VOTE, HttpWorld.vote(id));
     return frame;
   }
 
@@ -294,7 +294,7 @@ class ExchangeTest {
       raw.write(vote(id));
       Frame answer = raw.answer();
       assertEquals(id, answer.id());
-      assertEquals(Reason.FOREIGN_CLUSTER, WireCodec.decode(MessageKind.FAILURE, answer.message()).reason());
+      assertEquals(Reason.FOREIGN_CLUSTER, WireKind.FAILURE.decode(answer.message()).reason());
     }
   }
 
@@ -303,7 +303,7 @@ class ExchangeTest {
     server = world.serve(node);
     Raw good = new Raw();
     Buffer response = Buffer.buffer();
-    Frames.append(response, WireCodec.OLDEST, 1, MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
+    Frames.append(response, WireCodec.OLDEST, 1, WireKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
     List<Buffer> bad = List.of(
       Buffer.buffer("GET / HTTP/1.1\r\n\r\n"),
       Buffer.buffer().appendInt(-1), Buffer.buffer().appendInt(3),
@@ -316,7 +316,7 @@ class ExchangeTest {
       raw.write(bytes);
       Frame farewell = raw.answer();
       assertEquals(Frames.FAREWELL, farewell.id());
-      assertFalse(WireCodec.decode(MessageKind.FAILURE, farewell.message()).text().isEmpty());
+      assertFalse(WireKind.FAILURE.decode(farewell.message()).text().isEmpty());
       await(raw.ended.future());
     }
     assertEquals(0, node.calls.get());
@@ -329,7 +329,7 @@ class ExchangeTest {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, MessageKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
+    Frames.append(frame, WireCodec.OLDEST, 1, WireKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
     raw.write(frame);
     assertEquals(Reason.NONE, WireCodec.decode(MessageKind.COMMAND_RESPONSE, raw.answer().message()).reason());
     assertEquals(1, node.calls.get());
@@ -342,10 +342,10 @@ class ExchangeTest {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, MessageKind.COMMAND_REQUEST, HttpWorld.command("x"));
+    Frames.append(frame, WireCodec.OLDEST, 1, WireKind.COMMAND_REQUEST, HttpWorld.command("x"));
     raw.write(vote(7).appendBuffer(frame).appendBuffer(vote(8)));
     assertEquals(7, raw.answer().id());
-    assertEquals(Reason.NONE, WireCodec.decode(MessageKind.FAILURE, raw.answer().message()).reason());
+    assertEquals(Reason.NONE, WireKind.FAILURE.decode(raw.answer().message()).reason());
     assertEquals(8, raw.answer().id());
   }
 

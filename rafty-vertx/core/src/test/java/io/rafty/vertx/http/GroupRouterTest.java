@@ -256,7 +256,7 @@ class GroupRouterTest {
     for (int i = 0; i < 2; i++) {
       assertTrue(answers.next());
       if (answers.id() == 1) {
-        assertTrue(WireCodec.decode(MessageKind.FAILURE, answers.message()).text().contains("RequestVote"));
+        assertTrue(WireKind.FAILURE.decode(answers.message()).text().contains("RequestVote"));
       } else {
         assertEquals(5, WireCodec.decode(MessageKind.REQUEST_VOTE_RESPONSE, answers.message()).term());
       }
@@ -267,7 +267,7 @@ class GroupRouterTest {
   private static void frame(Buffer out, long id, String group, Buffer message) {
     int start = out.length();
     out.appendInt(0).appendLong(id);
-    out.appendBuffer(WireCodec.encode(MessageKind.ADDRESSED, new Addressed(group, Buffer.buffer())));
+    out.appendBuffer(WireKind.ADDRESSED.encode(new Addressed(group, Buffer.buffer())));
     out.appendBuffer(message);
     out.setInt(start, out.length() - start - Frames.LENGTH_BYTES);
   }

@@ -219,9 +219,9 @@ class HttpPeerBadDaysTest {
   @Test
   void garbageEndsTheExchange() {
     Buffer wrongKind = Buffer.buffer();
-    Frames.append(wrongKind, WireCodec.OLDEST, 1, MessageKind.REQUEST_VOTE, HttpWorld.vote(1));
+    Frames.append(wrongKind, WireCodec.OLDEST, 1, WireKind.REQUEST_VOTE, HttpWorld.vote(1));
     Buffer wrongId = Buffer.buffer();
-    Frames.append(wrongId, WireCodec.OLDEST, 2, MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
+    Frames.append(wrongId, WireCodec.OLDEST, 2, WireKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
     Buffer noMessage = Buffer.buffer().appendInt(12).appendLong(1).appendInt(0x01040000);
     for (Buffer bytes : List.of(wrongKind, wrongId, noMessage, Buffer.buffer("no frame at all"))) {
       String why = failureAt(answering(bytes));
@@ -233,7 +233,7 @@ class HttpPeerBadDaysTest {
   @Test
   void callersLearnWhyTheServerEndedTheExchange() {
     Buffer farewell = Buffer.buffer();
-    Frames.append(farewell, WireCodec.OLDEST, Frames.FAREWELL, MessageKind.FAILURE,
+    Frames.append(farewell, WireCodec.OLDEST, Frames.FAREWELL, WireKind.FAILURE,
       WireFailure.of(new MalformedMessageException("a frame of 7 bytes")));
     String why = failureAt(answering(farewell));
     assertTrue(why.contains("ended by the server: a frame of 7 bytes"), why);

@@ -76,7 +76,7 @@ final class HttpWorld implements AutoCloseable {
   HttpPeer peer(HttpClient by, String address) {
     Link link = HttpPeer.link(vertx.getOrCreateContext(), by, address,
       PeerLimits.of(options, WireLimits.of(options)), Security.open(vertx, options.getSecurity()));
-    return new HttpPeer(link, PendingCall.NO_GROUP, link::close);
+    return new HttpPeer(link, Frames.NO_GROUP, link::close);
   }
 
   Answer send(HttpServer server, HttpMethod method, String path, String contentType, Buffer body) {

@@ -37,11 +37,15 @@ public final class Messages {
 
   /** The answer to a request that has failed. */
   public static Buffer failure(Throwable cause) {
-    return WireCodec.encode(MessageKind.FAILURE, WireFailure.of(cause));
+    return WireKind.FAILURE.encode(WireFailure.of(cause));
   }
 
   /** A message and its kind. */
   record Sample<T>(MessageKind<T> kind, T message) {
+
+    Sample(WireKind<T> kind, T message) {
+      this(MessageKind.of(kind), message);
+    }
 
     Buffer encoded() {
       return WireCodec.encode(kind, message);
@@ -70,7 +74,7 @@ public final class Messages {
           number(), bytes(), random.nextBoolean())),
       new Sample<>(MessageKind.INSTALL_SNAPSHOT_RESPONSE,
         new InstallSnapshotResponse(number(), random.nextBoolean(), number())),
-      new Sample<>(MessageKind.FAILURE, new WireFailure(one(RejectedException.Reason.values()), text(), text())));
+      new Sample<>(WireKind.FAILURE, new WireFailure(one(RejectedException.Reason.values()), text(), text())));
   }
 
   /** One encoded message of each kind. */

@@ -83,7 +83,7 @@ class StalledExchangeTest implements ClientExchange.Request {
   @Override
   public int appendTo(Buffer out, int version, long id) {
     encoded.incrementAndGet();
-    return Frames.append(out, version, id, MessageKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(BYTES)));
+    return Frames.append(out, version, id, WireKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(BYTES)));
   }
 
   @Override

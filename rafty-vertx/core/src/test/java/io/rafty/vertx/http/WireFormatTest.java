@@ -75,13 +75,13 @@ class WireFormatTest {
     all.put("InstallSnapshotResponse", new Sample<>(MessageKind.INSTALL_SNAPSHOT_RESPONSE,
       new InstallSnapshotResponse(7, true, 8192)));
     for (Reason reason : Reason.values()) {
-      all.put("failure " + reason, new Sample<>(MessageKind.FAILURE, new WireFailure(reason, "leader", "text")));
+      all.put("failure " + reason, new Sample<>(WireKind.FAILURE, new WireFailure(reason, "leader", "text")));
     }
-    all.put("greeting", new Sample<>(MessageKind.GREETING, 10_000L));
+    all.put("greeting", new Sample<>(WireKind.GREETING, 10_000L));
     Buffer body = Buffer.buffer("body");
-    all.put("RouteRequest", new Sample<>(MessageKind.ROUTE_REQUEST, new RouteRequest("", 9, 7, 3, body)));
-    all.put("RouteRequest, with a key", new Sample<>(MessageKind.ROUTE_REQUEST, new RouteRequest("k", 0, 0, 3, body)));
-    all.put("RouteAnswer", new Sample<>(MessageKind.ROUTE_ANSWER, new RouteAnswer(200, 4, body)));
+    all.put("RouteRequest", new Sample<>(WireKind.ROUTE_REQUEST, new RouteRequest("", 9, 7, 3, body)));
+    all.put("RouteRequest, with a key", new Sample<>(WireKind.ROUTE_REQUEST, new RouteRequest("k", 0, 0, 3, body)));
+    all.put("RouteAnswer", new Sample<>(WireKind.ROUTE_ANSWER, new RouteAnswer(200, 4, body)));
     return all;
   }
 
@@ -94,19 +94,19 @@ class WireFormatTest {
     try (Golden golden = Golden.open("wire-1.txt")) {
       samples().forEach((name, sample) -> assertRead(sample, golden.check(name, sample.encoded())));
       Buffer frame = Buffer.buffer();
-      Frames.append(frame, 1, 77, "orders", MessageKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(8, true));
+      Frames.append(frame, 1, 77, "orders", WireKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(8, true));
       Buffer kept = golden.check("frame for a group", frame);
       FrameReader frames = new FrameReader(1000);
       frames.add(kept);
       assertTrue(frames.next());
       assertEquals(77, frames.id());
-      assertEquals("orders", WireCodec.decode(MessageKind.ADDRESSED, frames.message()).group());
+      assertEquals("orders", WireKind.ADDRESSED.decode(frames.message()).group());
     }
   }
 
   private static <T> Buffer framed(String group, Sample<T> sample) {
     Buffer out = Buffer.buffer();
-    Frames.append(out, 2, 77, group, sample.kind(), sample.message());
+    Frames.append(out, 2, 77, group, sample.kind().wire, sample.message());
     return out;
   }
 
@@ -124,7 +124,7 @@ class WireFormatTest {
       samples().forEach((name, sample) -> assertRead(sample, messageIn(golden.check(name, framed("", sample)))));
       Sample<?> vote = samples().get("RequestVoteResponse");
       Buffer addressed = messageIn(golden.check("for a group", framed("orders", vote)));
-      assertRead(vote, WireCodec.decode(MessageKind.ADDRESSED, addressed).message());
+      assertRead(vote, WireKind.ADDRESSED.decode(addressed).message());
     }
   }
 

@@ -10,9 +10,9 @@ public final class Overtaking {
   /** A request is sent. Returns true if it overtakes those before it. */
   public <Q> boolean sends(MessageKind<Q> kind, Q request, Future<?> answer) {
     @SuppressWarnings("unchecked") // its kind has just been compared
-    RaftCall<Q, ?> type = (RaftCall<Q, ?>) RaftCall.ALL.stream().filter(each -> each.request() == kind).findFirst()
-      .orElseThrow();
-    PendingCall<Q, ?> call = new PendingCall<>(PendingCall.NO_GROUP, type, request);
+    RaftCall<Q, ?> type = (RaftCall<Q, ?>) RaftCall.ALL.stream().filter(each -> each.request() == kind.wire)
+      .findFirst().orElseThrow();
+    PendingCall<Q, ?> call = new PendingCall<>(Frames.NO_GROUP, type, request);
     if (backlog.mayOvertake(call)) {
       return true;
     }

@@ -75,10 +75,10 @@ class RouteServiceTest {
       request.exceptionHandler(lost -> { }).setChunked(true).putHeader("content-type", RouteExchange.CONTENT_TYPE)
         .putHeader("authorization", "Bearer " + RouteWorld.SECRET).putHeader(CommandNumber.HEADER, "mine").writeHead();
       response = await(agreed);
-      send(1, MessageKind.GREETING, Long.MAX_VALUE);
+      send(1, WireKind.GREETING, Long.MAX_VALUE);
     }
 
-    <T> void send(int times, MessageKind<T> kind, T message) {
+    <T> void send(int times, WireKind<T> kind, T message) {
       Buffer out = Buffer.buffer();
       for (int i = 0; i < times; i++) {
         Frames.append(out, WireCodec.OLDEST, ++id, kind, message);
@@ -88,14 +88,14 @@ class RouteServiceTest {
     }
 
     int status(RouteRequest request) {
-      send(1, MessageKind.ROUTE_REQUEST, request);
+      send(1, WireKind.ROUTE_REQUEST, request);
       until("an answer", () -> answers.containsKey(id));
-      return WireCodec.decode(MessageKind.ROUTE_ANSWER, answers.get(id)).status();
+      return WireKind.ROUTE_ANSWER.decode(answers.get(id)).status();
     }
 
     String farewell() {
       await(ended.future());
-      return WireCodec.decode(MessageKind.FAILURE, answers.get(Frames.FAREWELL)).text();
+      return WireKind.FAILURE.decode(answers.get(Frames.FAREWELL)).text();
     }
   }
 
@@ -103,7 +103,7 @@ class RouteServiceTest {
     return new RouteRequest("", 1, 1, 0, Buffer.buffer(body));
   }
 
-  private <T> void assertEndsTheExchange(MessageKind<T> kind, T message, String why) {
+  private <T> void assertEndsTheExchange(WireKind<T> kind, T message, String why) {
     Hostile hostile = new Hostile("/command");
     hostile.send(1, kind, message);
     assertTrue(hostile.farewell().contains(why), hostile::farewell);
@@ -112,12 +112,12 @@ class RouteServiceTest {
   @Test
   void messagesOfServersAndOperatorsReachNoNode() {
     String why = "expected RouteRequest";
-    assertEndsTheExchange(MessageKind.REQUEST_VOTE, HttpWorld.vote(9), why);
+    assertEndsTheExchange(WireKind.REQUEST_VOTE, HttpWorld.vote(9), why);
     for (CommandRequest.Kind kind : CommandRequest.Kind.values()) {
-      assertEndsTheExchange(MessageKind.COMMAND_REQUEST, new CommandRequest("", kind, Buffer.buffer("x"), 0), why);
+      assertEndsTheExchange(WireKind.COMMAND_REQUEST, new CommandRequest("", kind, Buffer.buffer("x"), 0), why);
     }
-    assertEndsTheExchange(MessageKind.ADDRESSED,
-      new Addressed("other", WireCodec.encode(MessageKind.ROUTE_REQUEST, first("x"))), why);
+    assertEndsTheExchange(WireKind.ADDRESSED,
+      new Addressed("other", WireKind.ROUTE_REQUEST.encode(first("x"))), why);
     assertEquals(List.of(), world.applied);
   }
 
@@ -169,13 +169,13 @@ class RouteServiceTest {
     assertEquals(RouteAnswer.NOT_TAKEN.status(), hostile.status(first("x")));
     world.polls.get(0).complete(Buffer.buffer("news"));
     await(hostile.ended.future());
-    assertEquals("news", WireCodec.decode(MessageKind.ROUTE_ANSWER, hostile.answers.get(2L)).body().toString());
+    assertEquals("news", WireKind.ROUTE_ANSWER.decode(hostile.answers.get(2L)).body().toString());
   }
 
   /** On a slow machine, an exchange may expire before its first query. */
   private Hostile polling() {
     Hostile hostile = new Hostile(LOCAL);
-    hostile.send(1, MessageKind.ROUTE_REQUEST, first("poll"));
+    hostile.send(1, WireKind.ROUTE_REQUEST, first("poll"));
     until("it polls or has expired", () -> !world.polls.isEmpty() || hostile.ended.future().isComplete());
     return world.polls.isEmpty() ? polling() : hostile;
   }
@@ -214,10 +214,10 @@ class RouteServiceTest {
     deaf.response.pause();
     HttpServerRequest served = world.exchanges.get(0);
     while (!served.response().writeQueueFull()) {
-      deaf.send(1000, MessageKind.ROUTE_REQUEST, first("1000"));
+      deaf.send(1000, WireKind.ROUTE_REQUEST, first("1000"));
       until("they are read", () -> world.queries.get() == deaf.id - 1 || served.response().writeQueueFull());
     }
-    deaf.send(50_000, MessageKind.ROUTE_REQUEST, first("1000"));
+    deaf.send(50_000, WireKind.ROUTE_REQUEST, first("1000"));
     Hostile other = new Hostile(LOCAL);
     long seen;
     do {
@@ -246,7 +246,7 @@ class RouteServiceTest {
     whileFull(MemoryLimit.SHARED, () -> assertEquals(503, hostile.status(first("x"))));
     whileFull(MemoryLimit.UNREAD, () -> {
       hostile.answers.clear();
-      hostile.send(1, MessageKind.ROUTE_REQUEST, first("x"));
+      hostile.send(1, WireKind.ROUTE_REQUEST, first("x"));
       until("a frame", () -> !hostile.answers.isEmpty());
       assertEquals(Set.of(Frames.FAREWELL), hostile.answers.keySet());
       assertTrue(hostile.farewell().contains("memory limit"), hostile::farewell);
@@ -257,7 +257,7 @@ class RouteServiceTest {
   void theExchangesOfOneConnectionShareALimitOfQueries() {
     HttpClient http2 = world.vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2)
       .setHttp2ClearTextUpgrade(false));
-    new Hostile(http2, LOCAL).send(RouteService.MOST_QUERIES, MessageKind.ROUTE_REQUEST, first("poll"));
+    new Hostile(http2, LOCAL).send(RouteService.MOST_QUERIES, WireKind.ROUTE_REQUEST, first("poll"));
     until("all wait", () -> world.polls.size() == RouteService.MOST_QUERIES);
     assertEquals(RouteAnswer.NOT_TAKEN.status(), new Hostile(http2, LOCAL).status(first("x")));
     assertEquals(200, new Hostile(LOCAL).status(first("x")));
@@ -270,7 +270,7 @@ class RouteServiceTest {
     Hostile deaf = new Hostile(LOCAL);
     assertEquals(200, deaf.status(first("x")));
     ConnectionLoad.of(world.exchanges.get(0)).unread().addAndGet(HeapShare.ANSWERS.bytes() / 4);
-    deaf.send(1, MessageKind.ROUTE_REQUEST, first("x"));
+    deaf.send(1, WireKind.ROUTE_REQUEST, first("x"));
     assertTrue(deaf.farewell().contains("memory limit"), deaf::farewell);
     assertEquals(200, new Hostile(LOCAL).status(first("x")));
   }
