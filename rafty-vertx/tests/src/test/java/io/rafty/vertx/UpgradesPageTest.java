@@ -22,7 +22,7 @@ class UpgradesPageTest {
 
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.of(
-    "messages between servers", List.of("http/WireVersion", "http/Batches"),
+    "messages between servers", List.of("http/wire/WireVersion", "http/link/Batches"),
     "`hard-state` and its copy", List.of("log/segments/StateRecord"),
     "`*.log`", List.of("log/segments/SegmentHeader"),
     "the journal of groups", List.of("log/journal/JournalRecord"),

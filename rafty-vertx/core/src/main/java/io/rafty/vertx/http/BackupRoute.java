@@ -6,6 +6,7 @@ import io.rafty.vertx.Backup;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;

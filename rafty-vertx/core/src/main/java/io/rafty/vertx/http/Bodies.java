@@ -5,6 +5,8 @@ import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.exchange.ConnectionLoad;
+import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,6 +1,8 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.http.names.NameLookup;
+import io.rafty.vertx.http.names.ResolvConf;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;

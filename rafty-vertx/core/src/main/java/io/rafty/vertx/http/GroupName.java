@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.wire.Frames;
 import java.util.regex.Pattern;
 
 /** The names of groups, and their paths. */

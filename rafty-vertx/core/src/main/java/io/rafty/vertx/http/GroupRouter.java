@@ -6,6 +6,12 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.http.exchange.ServerExchange;
+import io.rafty.vertx.http.wire.Addressed;
+import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireLimits;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -201,7 +207,7 @@ public final class GroupRouter {
       + "': GET " + GroupName.ROOT + " lists its groups");
   }
 
-  /** Passes each message to the group that it names, and answers the {@link Pulse} of other servers itself. */
+  /** Passes each message to the group that it names, and answers the {@code Pulse} of other servers itself. */
   private final class GroupService implements ServerExchange.Service {
 
     @Override

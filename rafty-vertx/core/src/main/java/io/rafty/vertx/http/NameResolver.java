@@ -1,5 +1,8 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.exchange.Dispatcher;
+import io.rafty.vertx.http.names.KnownHost;
+import io.rafty.vertx.http.names.NameLookup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -4,6 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.input.internal.RepeatedField;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;

@@ -2,6 +2,9 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.http.exchange.ClientExchange;
+import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireKind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -2,6 +2,10 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireFailure;
+import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireVersion;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.http.exchange.ConnectionLoad;
+import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;

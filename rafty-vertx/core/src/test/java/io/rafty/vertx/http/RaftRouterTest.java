@@ -11,6 +11,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.HttpWorld.Answer;
+import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.JoinRequest;

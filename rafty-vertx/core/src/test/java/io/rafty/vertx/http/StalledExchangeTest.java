@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Waiting;
+import io.rafty.vertx.http.exchange.ClientExchange;
+import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.http.wire.FrameReader;
+import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireKind;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;

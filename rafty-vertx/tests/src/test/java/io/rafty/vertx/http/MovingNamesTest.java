@@ -14,6 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
+import io.rafty.vertx.http.names.ResolvConf;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVoteResponse;

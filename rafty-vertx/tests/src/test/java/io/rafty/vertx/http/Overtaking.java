@@ -1,5 +1,9 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.http.link.Backlog;
+import io.rafty.vertx.http.link.PendingCall;
+import io.rafty.vertx.http.wire.Frames;
 import io.vertx.core.Future;
 
 /** Lets a simulated peer decide by the rule of real ones which requests take the bypass. */

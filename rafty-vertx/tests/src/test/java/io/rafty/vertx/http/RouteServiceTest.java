@@ -7,6 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.exchange.ConnectionLoad;
+import io.rafty.vertx.http.exchange.MemoryLimit;
+import io.rafty.vertx.http.wire.Addressed;
+import io.rafty.vertx.http.wire.FrameReader;
+import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Future;

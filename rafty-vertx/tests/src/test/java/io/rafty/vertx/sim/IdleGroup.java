@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.http.Pulses;
+import io.rafty.vertx.http.link.Pulses;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

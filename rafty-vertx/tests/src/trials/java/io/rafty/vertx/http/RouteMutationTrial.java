@@ -39,10 +39,10 @@ class RouteMutationTrial {
       new Edit("http/RouteService", "expired = true;", "")),
     new Bug("A client that does not read is read",
       server(RouteServiceTest::aClientThatDoesNotReadIsNotReadAndItsMemoryIsReleasedWithIt),
-      new Edit("http/ServerExchange", "client ? UNWRITTEN : limits.bytes()", "Integer.MAX_VALUE")),
+      new Edit("http/exchange/ServerExchange", "client ? UNWRITTEN : limits.bytes()", "Integer.MAX_VALUE")),
     new Bug("Clients use the memory of servers",
       server(RouteServiceTest::evenSmallRequestsAndAnswersCountForTheMemoryOfClients),
-      new Edit("http/ServerExchange", "unread = client ?", "unread = false ?")));
+      new Edit("http/exchange/ServerExchange", "unread = client ?", "unread = false ?")));
 
   private static Consumer<Path> client(Consumer<RouteExchangeTest> story) {
     return folder -> {

@@ -20,17 +20,17 @@ final class TransportMutations {
 
   static List<Mutation> all() {
     return List.of(
-      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/PeerLimits",
+      edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/link/PeerLimits",
         " * Math.max(1, options.getIdleSlowdown())", "", STEADY_LEADER).by(ExtremeRun::run),
-      edit("An exchange was silent while it owed nothing", SOURCE, "http/ClientExchange",
+      edit("An exchange was silent while it owed nothing", SOURCE, "http/exchange/ClientExchange",
         "if (outstanding.isEmpty()) {", "if (false) {", SAME_OUTCOME).by(ExtremeRun::run),
-      edit("A result is no larger than an append", SOURCE, "http/WireLimits",
+      edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
         "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
-      edit("Nothing is written after a full queue has drained", SOURCE, "http/ServerExchange",
+      edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
         "response.drainHandler(drained -> flush());", "response.drainHandler(drained -> over = true);", SAME_OUTCOME)
         .by(ExtremeRun::run),
-      edit("A request that was written counts as not sent", SOURCE, "http/ClientExchange", "if (id <= lastWritten) {",
-        "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
-      edit("An exchange is not opened again", SOURCE, "http/Channel", "use(next);", "", "liveness").by(OVER_HTTP));
+      edit("A request that was written counts as not sent", SOURCE, "http/exchange/ClientExchange",
+        "if (id <= lastWritten) {", "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
+      edit("An exchange is not opened again", SOURCE, "http/link/Channel", "use(next);", "", "liveness").by(OVER_HTTP));
   }
 }

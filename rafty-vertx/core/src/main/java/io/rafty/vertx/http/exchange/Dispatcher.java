@@ -1,0 +1,97 @@
+package io.rafty.vertx.http.exchange;
+
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.AppendEntriesResponse;
+import io.rafty.vertx.spi.RaftEndpoint;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Passes requests of other servers to the node, except malformed ones. It remembers the stream that the leader uses,
+ * to tell the node if that breaks.
+ */
+public final class Dispatcher implements ServerExchange.Service {
+
+  private record Leader(ServerExchange exchange, String id) {
+
+    boolean sent(AppendEntries append, ServerExchange over) {
+      return exchange == over && id.equals(append.leaderId().name());
+    }
+  }
+
+  private final RaftEndpoint node;
+  private volatile Optional<Leader> leader = Optional.empty();
+
+  public Dispatcher(RaftEndpoint node) {
+    this.node = node;
+  }
+
+  /** Handles a message that was posted on its own, outside an exchange. */
+  public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message) {
+    return perform(call, call.request().decode(message));
+  }
+
+  @Override
+  public void take(ServerExchange exchange, long id, Buffer message) {
+    take(exchange, id, RaftCall.of(message), message);
+  }
+
+  private <Q, A> void take(ServerExchange exchange, long id, RaftCall<Q, A> call, Buffer message) {
+    exchange.answerLater(id, message.length(), call.answer(), perform(call, message, exchange));
+  }
+
+  /**
+   * Handles a message that came over an exchange.
+   *
+   * @return completes on any thread
+   * @throws MalformedMessageException if the message is not this type of request; the node was not called
+   */
+  public <Q, A> Future<A> perform(RaftCall<Q, A> call, Buffer message, ServerExchange exchange) {
+    Q request = call.request().decode(message);
+    Optional<Leader> before = leader;
+    Future<A> answer = perform(call, request);
+    if (request instanceof AppendEntries append && !exchange.isBatch()
+      && before.filter(known -> known.sent(append, exchange)).isEmpty()) {
+      answer.onSuccess(response -> {
+        // A former leader gets an answer, too, but with a later term than its own. A late answer does not count either:
+        // the leader may have changed to another exchange meanwhile.
+        if (response instanceof AppendEntriesResponse appended && appended.term() == append.term()
+          && (leader == before || leader.isEmpty() && !exchange.isBroken())) {
+          leader = Optional.of(new Leader(exchange, append.leaderId().name()));
+          if (exchange.isBroken()) {
+            broken(exchange);
+          }
+        }
+      });
+    }
+    return answer;
+  }
+
+  @Override
+  public void broken(ServerExchange exchange) {
+    leader.filter(known -> known.exchange == exchange).ifPresent(known -> {
+      leader = Optional.empty();
+      node.disconnected(known.id);
+    });
+  }
+
+  private <Q, A> Future<A> perform(RaftCall<Q, A> call, Q request) {
+    return Guard.call(() -> call.method().apply(node, request));
+  }
+
+  /** Passes the result of a call, which may complete on any thread, to the context of a connection. */
+  public static <T> void on(Context context, Future<T> call, BiConsumer<T, Throwable> end) {
+    call.onComplete((result, failure) -> {
+      if (Vertx.currentContext() == context && Context.isOnEventLoopThread()) {
+        end.accept(result, failure);
+      } else {
+        context.runOnContext(hop -> end.accept(result, failure));
+      }
+    });
+  }
+}

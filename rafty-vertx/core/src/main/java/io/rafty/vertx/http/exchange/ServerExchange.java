@@ -1,0 +1,322 @@
+package io.rafty.vertx.http.exchange;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.wire.FrameReader;
+import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireFailure;
+import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireVersion;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.ext.web.RoutingContext;
+
+/**
+ * The server's end of one exchange. It reads frames, answers them in the order in which the node completes them, and
+ * writes all answers of one turn of the event loop at once.
+ *
+ * <p>The number and the bytes of unanswered requests are limited: above the limits, the server stops reading until TCP
+ * flow control stops the client. All state belongs to the context of the request.
+ */
+public final class ServerExchange {
+
+  /** Carries out the requests of an exchange. */
+  public interface Service {
+
+    /**
+     * Begins a request, and calls {@link ServerExchange#answer} once, now or later.
+     *
+     * @throws MalformedMessageException if the message is not a request of this service
+     */
+    void take(ServerExchange exchange, long id, Buffer message);
+
+    /** The sender has ended a stream, or its connection is broken. The end of a batch says nothing, and is not told. */
+    void broken(ServerExchange exchange);
+  }
+
+  /** What the sender has opened. */
+  public enum Kind {
+    SERVER_STREAM, SERVER_BATCH, CLIENT_STREAM
+  }
+
+  private static final int LARGE = 256 << 10;
+
+  /** No more requests of a client are read while so many bytes of answers wait to be written. */
+  private static final int UNWRITTEN = 64 << 10;
+
+  private final Context context;
+  private final HttpServerRequest request;
+  private final HttpServerResponse response;
+  private final Service service;
+  private final boolean client;
+  private final boolean batch;
+  private final WireLimits limits;
+  private final int version;
+  private final FrameReader frames;
+  private final MemoryLimit.Share share;
+  private final MemoryLimit.Share unread;
+  private Buffer out = Buffer.buffer();
+  /** The size of the last turn's answers, until there is an answer of the next one. */
+  private int lastTurn;
+  private int unreadBytes;
+  private boolean flushScheduled;
+  private int unanswered;
+  private long unansweredBytes;
+  private int answeredUnwritten;
+  private long answeredBytesUnwritten;
+  private boolean paused;
+  private boolean reading;
+  /** True once the other server sends nothing more. Read by any thread. */
+  private volatile boolean requestEnded;
+  private boolean ending;
+  private boolean over;
+
+  /**
+   * Creates the exchange, but does not agree to it yet.
+   *
+   * @throws MalformedMessageException if the sender and this server know no common version
+   */
+  public ServerExchange(RoutingContext asked, Kind kind, Service service, WireLimits limits) {
+    this.context = asked.vertx().getOrCreateContext();
+    this.request = asked.request();
+    this.response = request.response();
+    this.service = service;
+    this.client = kind == Kind.CLIENT_STREAM;
+    this.batch = kind == Kind.SERVER_BATCH;
+    this.limits = limits;
+    this.version = WireVersion.agree(request.getHeader(WireVersion.HEADER));
+    this.frames = new FrameReader(limits.accepted());
+    this.share = MemoryLimit.SHARED.open(context, !client, this::stalled);
+    this.unread = client ? MemoryLimit.UNREAD.open(context, ConnectionLoad.of(request))
+      : MemoryLimit.UNREAD.open(context, true, () -> { });
+    unread.whole();
+  }
+
+  /** Ignored while paused: this server has stopped reading. */
+  private void stalled() {
+    if (!over && !paused) {
+      refuse(overloaded("a message arrives too slowly"));
+    }
+  }
+
+  private static RejectedException overloaded(String why) {
+    return new RejectedException(RejectedException.Reason.OVERLOADED, why + ", and other requests need the memory");
+  }
+
+  public Context context() {
+    return context;
+  }
+
+  boolean isBatch() {
+    return batch;
+  }
+
+  /** Agrees to the exchange. */
+  public void begin() {
+    response.exceptionHandler(lost -> lost());
+    response.closeHandler(closed -> lost());
+    response.drainHandler(drained -> flush());
+    request.exceptionHandler(lost -> lost());
+    request.handler(this::received);
+    request.endHandler(end -> {
+      requestEnded();
+      endIfDone();
+    });
+    response.setChunked(true)
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, client ? Frames.OF_CLIENTS : Frames.OF_SERVERS)
+      .putHeader(WireVersion.HEADER, Integer.toString(version)).writeHead();
+    request.resume();
+  }
+
+  private void lost() {
+    over = true;
+    share.close();
+    unread.close();
+    requestEnded();
+  }
+
+  private void requestEnded() {
+    requestEnded = true;
+    if (!batch) {
+      service.broken(this);
+    }
+  }
+
+  /** True if the other server has ended the exchange, or the connection is broken. May be called from any thread. */
+  boolean isBroken() {
+    return requestEnded;
+  }
+
+  private boolean full() {
+    return unanswered >= limits.calls() || unansweredBytes >= limits.bytes()
+      || out.length() >= (client ? UNWRITTEN : limits.bytes());
+  }
+
+  private void received(Buffer piece) {
+    if (over) {
+      return;
+    }
+    frames.add(piece);
+    read();
+    if (!over && !share.hold(piece.length(), frames.held())) {
+      refuse(overloaded("a message uses too much memory"));
+    }
+  }
+
+  private void read() {
+    reading = true;
+    try {
+      while (!over && !full() && frames.next()) {
+        if (frames.id() == Frames.FAREWELL) {
+          throw new MalformedMessageException("a request must not have the correlation id " + Frames.FAREWELL);
+        }
+        unanswered++;
+        unansweredBytes += frames.message().length();
+        service.take(this, frames.id(), frames.message());
+      }
+    } catch (MalformedMessageException e) {
+      refuse(e);
+    } finally {
+      reading = false;
+    }
+    if (!over && !paused && full()) {
+      paused = true;
+      request.pause();
+    }
+  }
+
+  /** Answers the request of {@code size} bytes when the result is complete. May be called from any thread. */
+  public <A> void answerLater(long id, int size, WireKind<A> kind, Future<A> result) {
+    Dispatcher.on(context, result, (answer, failure) -> answer(id, size, kind, answer, failure));
+  }
+
+  /** Answers the request of {@code size} bytes, with the failure if that is not null. */
+  public <A> void answer(long id, int size, WireKind<A> kind, A answer, Throwable failure) {
+    if (!over) {
+      append(kind, id, answer, failure);
+      answeredUnwritten++;
+      answeredBytesUnwritten += size;
+      if (answeredUnwritten == unanswered && !client && !reading && !paused) {
+        // no other answer can join it, and the node may go on to apply entries in this turn
+        flush();
+      } else {
+        scheduleFlush();
+      }
+    }
+  }
+
+  private <A> void append(WireKind<A> kind, long id, A answer, Throwable failure) {
+    if (lastTurn > 0) {
+      // not before there is an answer: thousands of idle connections may have had a large one
+      out = Frames.next(lastTurn);
+      lastTurn = 0;
+    }
+    if (failure != null) {
+      Frames.append(out, version, id, WireKind.FAILURE, WireFailure.of(failure));
+      return;
+    }
+    int start = out.length();
+    // with many bytes waiting, an answer is written apart: removing it again would copy them all
+    Buffer written = start > LARGE ? Buffer.buffer() : out;
+    int size = Frames.append(written, version, id, kind, answer);
+    // there are few servers, but any number of clients
+    int counted = client ? Frames.LENGTH_BYTES + Frames.ID_BYTES + size : size > MemoryLimit.SMALL_ANSWER ? size : 0;
+    String why = size > limits.answer() ? "but servers accept only " + limits.answer()
+      : counted > 0 && !unread.add(counted) ? "and unread answers have reached their memory limit" : "";
+    if (!why.isEmpty()) {
+      // the receiver does not know whether its request was carried out
+      out = written == out ? out.getBuffer(0, start) : out;
+      RuntimeException dropped = new IllegalStateException("the answer has " + size + " bytes, " + why);
+      if (client) {
+        refuse(dropped);
+      } else {
+        Frames.append(out, version, id, WireKind.FAILURE, WireFailure.of(dropped));
+      }
+      return;
+    }
+    unreadBytes += counted;
+    if (written != out) {
+      out.appendBuffer(written);
+    }
+  }
+
+  private void scheduleFlush() {
+    if (!flushScheduled) {
+      flushScheduled = true;
+      context.runOnContext(turn -> {
+        flushScheduled = false;
+        flush();
+      });
+    }
+  }
+
+  private void flush() {
+    if (over || response.writeQueueFull()) {
+      return;
+    }
+    if (out.length() > 0) {
+      Buffer turn = out;
+      out = Buffer.buffer();
+      lastTurn = turn.length();
+      Future<Void> written = response.write(turn);
+      if (unreadBytes > 0) {
+        int counted = unreadBytes;
+        unreadBytes = 0;
+        written.onComplete(taken -> unread.remove(counted));
+      }
+      unanswered -= answeredUnwritten;
+      unansweredBytes -= answeredBytesUnwritten;
+      answeredUnwritten = 0;
+      answeredBytesUnwritten = 0;
+    }
+    if (paused && !full()) {
+      read();
+      share.hold(0, over ? 0 : frames.held());
+      if (!over && !full()) {
+        paused = false;
+        request.resume();
+      }
+    }
+    endIfDone();
+  }
+
+  /** Ends the exchange as soon as no request is open. */
+  public void endWhenAnswered() {
+    ending = true;
+    endIfDone();
+  }
+
+  private void endIfDone() {
+    if ((requestEnded || ending) && unanswered == 0 && !over) {
+      end(!requestEnded);
+    }
+  }
+
+  /** Ends the exchange with a reason. After a malformed frame, the beginning of the next one is unknown. */
+  private void refuse(RuntimeException why) {
+    Frames.append(out, version, Frames.FAREWELL, WireKind.FAILURE, WireFailure.of(why));
+    end(true);
+  }
+
+  private void end(boolean early) {
+    over = true;
+    share.close();
+    Buffer last = out;
+    out = Buffer.buffer();
+    response.end(last).onComplete(written -> {
+      unread.close();
+      // a request that stayed open would keep its unfinished frame in memory, which no limit counts any more
+      if (early && request.version() == HttpVersion.HTTP_2) {
+        response.reset();
+      } else if (early) {
+        request.connection().close();
+      }
+    });
+  }
+}

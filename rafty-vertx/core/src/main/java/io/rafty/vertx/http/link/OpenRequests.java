@@ -1,0 +1,75 @@
+package io.rafty.vertx.http.link;
+
+import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.http.wire.Frames;
+import io.rafty.vertx.http.wire.WireLimits;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Counts the open requests to one server, for each group that shares the connection. A group may use at most half of
+ * the capacity that the other groups leave free. One unresponsive group therefore cannot block the others. If several
+ * do so together, each other group can still send one command, in the room that is reserved for heartbeats.
+ */
+final class OpenRequests {
+
+  private static final class Load {
+
+    private int calls;
+    private long bytes;
+
+    private void add(int more, long weight) {
+      calls += more;
+      bytes += weight;
+    }
+  }
+
+  /** Requests up to this weight are not limited by bytes: heartbeats, and renewals of locks, for example. */
+  private static final int LIGHT = 4 * RaftCall.SMALL;
+
+  private static final Load NOTHING = new Load();
+
+  private final WireLimits limits;
+  private final Load all = new Load();
+  private final Map<String, Load> groups = new HashMap<>();
+
+  OpenRequests(WireLimits limits) {
+    this.limits = limits;
+  }
+
+  /** True if there is no room for this request. */
+  boolean full(PendingCall<?, ?> call) {
+    boolean shared = !call.group().equals(Frames.NO_GROUP);
+    Load own = shared ? groups.getOrDefault(call.group(), NOTHING) : NOTHING;
+    boolean forwarded = call.call() == RaftCall.COMMAND && (!shared || own.calls > 0);
+    boolean command = forwarded && Backlog.isCommand(call);
+    // operators and read indexes may use half of the room for heartbeats
+    int calls = command ? limits.commands() : limits.calls() - (forwarded ? limits.reserved() / 2 : 0);
+    long bytes = command ? limits.commandBytes() : limits.bytes();
+    return all.calls + own.calls >= calls
+      || call.weight() > LIGHT && all.bytes + own.bytes + counted(call) > bytes;
+  }
+
+  /** A group may allow a message that is larger than the room of its server, and must be able to send it. */
+  private long counted(PendingCall<?, ?> call) {
+    return call.weight() > limits.commandBytes() ? limits.commandBytes() / 2 : call.weight();
+  }
+
+  void begin(PendingCall<?, ?> call) {
+    all.add(1, counted(call));
+    groups.computeIfAbsent(call.group(), first -> new Load()).add(1, counted(call));
+  }
+
+  void end(PendingCall<?, ?> call) {
+    all.add(-1, -counted(call));
+    groups.computeIfPresent(call.group(), (group, load) -> {
+      load.add(-1, -counted(call));
+      return load.calls == 0 ? null : load;
+    });
+  }
+
+  @Override
+  public String toString() {
+    return all.calls + " requests and " + all.bytes + " bytes";
+  }
+}

@@ -1,0 +1,131 @@
+package io.rafty.vertx.http.wire;
+
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.zip.CRC32C;
+
+/**
+ * Splits the arriving bytes into frames. A frame that arrives in one piece is a slice of it. One that is spread over
+ * several is copied once, when it is complete, so the length that a sender announces never allocates memory.
+ */
+public final class FrameReader {
+
+  private static final int MIN_MESSAGE = 2;
+  /** Pieces below this size are joined at once: each takes more than a hundred bytes besides its own. */
+  private static final int TINY = 1 << 10;
+  private static final Buffer NOTHING = Buffer.buffer();
+
+  private final int maxMessage;
+  private final Deque<Bytes> pieces = new ArrayDeque<>(2);
+  private final CRC32C crc = new CRC32C();
+  /** How many bytes of the first piece are read already. */
+  private int read;
+  private int unread;
+  private long id;
+  private Buffer message = NOTHING;
+
+  public FrameReader(int maxMessage) {
+    this.maxMessage = maxMessage;
+  }
+
+  public void add(Buffer piece) {
+    Bytes last = pieces.peekLast();
+    unread += piece.length();
+    if (last != null && last.length() < TINY && piece.length() < TINY) {
+      pieces.removeLast();
+      pieces.add(Bytes.of(Buffer.buffer(last.length() + piece.length())
+        .appendBytes(last.array(), last.start(), last.length()).appendBuffer(piece)));
+    } else if (piece.length() > 0) {
+      pieces.add(Bytes.of(piece));
+    }
+  }
+
+  /** Moves to the next frame, if it is complete. If there are no more bytes, this releases the memory. */
+  public boolean next() {
+    message = NOTHING;
+    if (unread < Frames.LENGTH_BYTES) {
+      return false;
+    }
+    int length = announced();
+    if (length < Frames.ID_BYTES + MIN_MESSAGE || length - Frames.ID_BYTES > maxMessage) {
+      throw new MalformedMessageException("a frame of " + length + " bytes; allowed: " + (Frames.ID_BYTES + MIN_MESSAGE)
+        + " to " + (Frames.ID_BYTES + (long) maxMessage) + ", from the options maxBytesPerAppend and maxCommandBytes");
+    }
+    if (unread - Frames.LENGTH_BYTES < length) {
+      return false;
+    }
+    Bytes frame = first(Frames.LENGTH_BYTES + length);
+    int start = frame.start() + read + Frames.LENGTH_BYTES;
+    int end = start + length;
+    id = Bytes.longAt(frame.array(), start);
+    boolean checked = Frames.hasChecksum(frame.array()[start + Frames.ID_BYTES]);
+    message = frame.slice(start + Frames.ID_BYTES, checked ? checked(frame.array(), start, end) : end);
+    unread -= Frames.LENGTH_BYTES + length;
+    skip(Frames.LENGTH_BYTES + length);
+    return true;
+  }
+
+  private int announced() {
+    Bytes piece = first(Frames.LENGTH_BYTES);
+    return Bytes.intAt(piece.array(), piece.start() + read);
+  }
+
+  /** The first piece, after so many of the unread bytes have been brought together in it. */
+  private Bytes first(int length) {
+    Bytes piece = pieces.element();
+    if (piece.length() - read >= length) {
+      return piece;
+    }
+    Bytes joined = Bytes.allocate(length);
+    for (int at = 0; at < length; ) {
+      piece = pieces.element();
+      int count = Math.min(length - at, piece.length() - read);
+      System.arraycopy(piece.array(), piece.start() + read, joined.array(), at, count);
+      at += count;
+      skip(count);
+    }
+    if (read > 0) {
+      piece = pieces.remove();
+      pieces.addFirst(Bytes.of(piece.slice(piece.start() + read, piece.end())));
+    }
+    pieces.addFirst(joined);
+    read = 0;
+    return joined;
+  }
+
+  private void skip(int count) {
+    read += count;
+    if (read == pieces.element().length()) {
+      pieces.remove();
+      read = 0;
+    }
+  }
+
+  /** Checks the frame that has these bytes after its length. Returns where its message ends. */
+  private int checked(byte[] array, int start, int end) {
+    int last = end - Integer.BYTES;
+    crc.reset();
+    crc.update(array, start, last - start);
+    if (last < start + Frames.ID_BYTES || Bytes.intAt(array, last) != (int) crc.getValue()) {
+      throw new MalformedMessageException("a frame of " + (Frames.LENGTH_BYTES + end - start) + " bytes has a wrong"
+        + " checksum, so it was changed on its way: check the network and its cards");
+    }
+    return last;
+  }
+
+  /** The bytes of memory in use. */
+  public int held() {
+    return read + unread;
+  }
+
+  public long id() {
+    return id;
+  }
+
+  public Buffer message() {
+    return message;
+  }
+}

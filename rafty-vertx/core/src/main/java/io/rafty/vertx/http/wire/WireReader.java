@@ -1,0 +1,164 @@
+package io.rafty.vertx.http.wire;
+
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Reads fields from a buffer, and trusts none of them: it compares every length with the remaining bytes before it
+ * allocates memory. Any error is a {@link MalformedMessageException}.
+ */
+final class WireReader {
+
+  /** What Java decodes invalid UTF-8 to. */
+  private static final char REPLACEMENT = 0xFFFD;
+
+  private final Buffer in;
+  private int at;
+  private int version = WireVersion.OLDEST;
+
+  WireReader(Buffer in) {
+    this.in = in;
+  }
+
+  void version(int of) {
+    version = of;
+  }
+
+  /** The version of the message, which decides whether it has the fields of later versions. */
+  int version() {
+    return version;
+  }
+
+  private void need(String field, long bytes) {
+    if (bytes > in.length() - at) {
+      throw malformed(field + " needs " + bytes + " bytes and " + (in.length() - at) + " are left");
+    }
+  }
+
+  MalformedMessageException malformed(String what) {
+    return new MalformedMessageException(what + ", at byte " + at + " of " + in.length());
+  }
+
+  int octet(String field) {
+    need(field, 1);
+    return in.getUnsignedByte(at++);
+  }
+
+  boolean flag(String field) {
+    return choice(field, List.of(false, true));
+  }
+
+  <E> E choice(String field, List<E> values) {
+    need(field, 1);
+    int ordinal = in.getUnsignedByte(at);
+    if (ordinal >= values.size()) {
+      throw malformed(field + " is " + ordinal + " and must be below " + values.size());
+    }
+    at++;
+    return values.get(ordinal);
+  }
+
+  int count(String field) {
+    need(field, 4);
+    int value = in.getInt(at);
+    if (value < 0) {
+      throw malformed(field + " is negative: " + value);
+    }
+    at += 4;
+    return value;
+  }
+
+  long number(String field) {
+    need(field, 8);
+    long value = in.getLong(at);
+    if (value < 0) {
+      throw malformed(field + " is negative: " + value);
+    }
+    at += 8;
+    return value;
+  }
+
+  String text(String field) {
+    int length = count(field);
+    need(field, length);
+    byte[] bytes = in.getBytes(at, at + length);
+    String value = new String(bytes, StandardCharsets.UTF_8);
+    // otherwise an id would change when it is encoded again
+    if (value.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(bytes, value.getBytes(StandardCharsets.UTF_8))) {
+      throw malformed(field + " is not UTF-8");
+    }
+    at += length;
+    return value;
+  }
+
+  ServerId server(String field) {
+    return new ServerId(text(field), number(field));
+  }
+
+  /** A slice of the message, not a copy: it keeps the whole message in memory. */
+  Buffer bytes(String field) {
+    int length = count(field);
+    need(field, length);
+    at += length;
+    return length == 0 ? Buffer.buffer() : in.slice(at - length, at);
+  }
+
+  /** As {@link #bytes}, for a value that may be kept for long. */
+  Buffer copy(String field) {
+    int length = count(field);
+    need(field, length);
+    at += length;
+    return Buffer.buffer(length).appendBuffer(in, at - length, length);
+  }
+
+  /** The remaining bytes, as a slice. */
+  Buffer rest() {
+    Buffer rest = in.slice(at, in.length());
+    at = in.length();
+    return rest;
+  }
+
+  /** Reads a list whose elements have at least {@code minBytes} each, so that a wrong count allocates no memory. */
+  <T> List<T> list(String field, int minBytes, Function<WireReader, T> element) {
+    int count = count(field);
+    need(field, (long) count * minBytes);
+    List<T> values = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      values.add(element.apply(this));
+    }
+    return values;
+  }
+
+  /** A list of entries, which keeps the whole message in memory. */
+  Entries entries(String field) {
+    int count = count(field);
+    need(field, (long) count * EntryRun.HEAD);
+    if (count == 0) {
+      return Entries.NONE;
+    }
+    Bytes bytes = Bytes.of(in);
+    Entries entries = Entries.read(bytes, bytes.start() + at, count);
+    at += (int) entries.encodedBytes();
+    return entries;
+  }
+
+  /** True if at least {@code minBytes} are left. Optional fields are at the end of a message. */
+  boolean more(int minBytes) {
+    return in.length() - at >= minBytes;
+  }
+
+  void end() {
+    if (at != in.length()) {
+      throw malformed((in.length() - at) + " bytes too many");
+    }
+  }
+}
