@@ -7,6 +7,7 @@ import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
+import io.rafty.vertx.http.link.PeerLimits;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -49,8 +50,7 @@ public final class Ports {
 
   private ServerPort port(String host, int number, Optional<Predicate<HttpServerRequest>> servers) {
     // servers themselves end a silent exchange after half this time
-    long silence = 2 * (options.getRequestTimeout()
-      + options.getMaxElectionTimeout() * Math.max(1, options.getIdleSlowdown()));
+    long silence = 2 * PeerLimits.unusedTimeout(options);
     Connections connections = new Connections(process.connections(limits), limits.getIdleTimeout(), silence, servers);
     return new ServerPort(options.getNodeId(), host, number, limits, connections, new EarlyTls(connections::arrived));
   }
