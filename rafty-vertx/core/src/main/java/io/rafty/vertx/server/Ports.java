@@ -49,8 +49,8 @@ public final class Ports {
   }
 
   private ServerPort port(String host, int number, Optional<Predicate<HttpServerRequest>> servers) {
-    // servers themselves end a silent exchange after half this time
-    long silence = 2 * PeerLimits.unusedTimeout(options);
+    // servers themselves end a silent exchange before that
+    long silence = 2 * PeerLimits.longestSilence(options);
     Connections connections = new Connections(process.connections(limits), limits.getIdleTimeout(), silence, servers);
     return new ServerPort(options.getNodeId(), host, number, limits, connections, new EarlyTls(connections::arrived));
   }

@@ -57,11 +57,38 @@ class StalledExchangeTest implements ClientExchange.Request {
     }).actualPort();
   }
 
+  private RequestOptions post() {
+    return new RequestOptions().setMethod(HttpMethod.POST).setHost(HttpWorld.LOOPBACK).setPort(serverThatDoesNotRead())
+      .setConnectTimeout(Waiting.HANGS).putHeader("content-type", WireCodec.CONTENT_TYPE);
+  }
+
+  @Test
+  void theTimeBeforeARequestIsNotTheServersSilence() {
+    RequestOptions post = post();
+    Context context = world.vertx.getOrCreateContext();
+    Promise<List<Long>> silences = Promise.promise();
+    context.runOnContext(hop -> ClientExchange.stream(context, post, 2 * BYTES, BYTES, new ClientExchange.Owner() {
+      @Override
+      public void agreed(ClientExchange exchange) {
+        tick(exchange);
+        long unused = tick(exchange);
+        exchange.send(StalledExchangeTest.this);
+        long asked = tick(exchange);
+        exchange.send(StalledExchangeTest.this);
+        silences.complete(List.of(unused, asked, tick(exchange)));
+      }
+    }).connect(client));
+    assertEquals(List.of(1000L, 0L, 1000L), await(silences.future()));
+  }
+
+  private static long tick(ClientExchange exchange) {
+    exchange.count(1000);
+    return exchange.silence();
+  }
+
   @Test
   void requestsWaitAsTheyAreAndThenArriveInOrder() {
-    RequestOptions post = new RequestOptions().setMethod(HttpMethod.POST).setHost(HttpWorld.LOOPBACK)
-      .setPort(serverThatDoesNotRead()).setConnectTimeout(Waiting.HANGS)
-      .putHeader("content-type", WireCodec.CONTENT_TYPE);
+    RequestOptions post = post();
     Context context = world.vertx.getOrCreateContext();
     Promise<Integer> encodedAtOnce = Promise.promise();
     context.runOnContext(hop -> ClientExchange.stream(context, post, 2 * BYTES, BYTES,

@@ -16,12 +16,17 @@ public record PeerLimits(WireLimits wire, long connectTimeout, long answerTimeou
   public static PeerLimits of(RaftOptions options, WireLimits wire) {
     // longer than any request waits for its answer, so silence means that the server is gone
     long answerTimeout = options.getRequestTimeout() + options.getMaxElectionTimeout();
-    return new PeerLimits(wire, options.getMaxElectionTimeout(), answerTimeout, unusedTimeout(options),
+    // well before the other server's port would end it, at twice the longest silence
+    long unusedTimeout = longestSilence(options) * 3 / 2;
+    return new PeerLimits(wire, options.getMaxElectionTimeout(), answerTimeout, unusedTimeout,
       options.getHeartbeatInterval());
   }
 
-  /** More than two heartbeats of an idle leader, whose followers would take the end of the exchange for its death. */
-  public static long unusedTimeout(RaftOptions options) {
+  /**
+   * The milliseconds for which a healthy exchange may be silent. They cover two heartbeats of an idle leader, whose
+   * followers would take the end of the exchange for its death.
+   */
+  public static long longestSilence(RaftOptions options) {
     return options.getRequestTimeout() + options.getMaxElectionTimeout() * Math.max(1, options.getIdleSlowdown());
   }
 }

@@ -22,8 +22,6 @@ final class TransportMutations {
     return List.of(
       edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/link/PeerLimits",
         " * Math.max(1, options.getIdleSlowdown())", "", STEADY_LEADER).by(ExtremeRun::run),
-      edit("An exchange was silent while it owed nothing", SOURCE, "http/exchange/ClientExchange",
-        "if (outstanding.isEmpty()) {", "if (false) {", SAME_OUTCOME).by(ExtremeRun::run),
       edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
         "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
       edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
