@@ -81,7 +81,7 @@ public enum ConditionKind {
     return stableName.equals(condition.kind());
   }
 
-  /** The event for a change of a condition, whose detail is empty at its end. New kinds have none: events are sealed. */
+  /** The event for a change; the detail is empty at the end. New kinds have no event, since events are sealed. */
   public Optional<RaftEvent> event(String nodeId, String subject, String detail, long figure) {
     boolean holds = !detail.isEmpty();
     return switch (this) {

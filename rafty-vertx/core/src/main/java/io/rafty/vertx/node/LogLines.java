@@ -80,7 +80,8 @@ public final class LogLines {
   /** Logs the event of a condition that holds, or has ended. */
   public void condition(RaftEvent event, ConditionKind.Log log, boolean holds) {
     Level level = holds && log != ConditionKind.Log.INFO ? Level.WARNING : Level.INFO;
-    write(log == ConditionKind.Log.ALARM ? level : unlessQuiet(level), event.getClass().getSimpleName(), event.details());
+    write(log == ConditionKind.Log.ALARM ? level : unlessQuiet(level), event.getClass().getSimpleName(),
+      event.details());
   }
 
   private Level unlessQuiet(Level level) {

@@ -313,11 +313,9 @@ public final class RaftCore {
       .ifPresent(leader -> leader.fetched(fetch.to(), fetch.fromIndex(), entries));
   }
 
-  /**
-   * Rejects a command that would wait behind so many bytes, if they are more than {@code most}, or for another reason.
-   */
-  public void admit(long waiting, long most) {
-    leader().admit(waiting, most);
+  /** Rejects a command, unless this server leads and may append it. */
+  public void admit() {
+    leader().admit();
   }
 
   /** Appends commands that were just admitted, at least one, and returns the index of the first. */
@@ -329,11 +327,6 @@ public final class RaftCore {
   /** True while the log has a write in progress. Its end causes a turn. */
   public boolean isWriting() {
     return replica.writes().outstanding();
-  }
-
-  /** False if this server would send the caller of a command to another one. */
-  public boolean takesCommands() {
-    return leadership.isPresent() && !leadership.get().yielding() && replica.applied().failedAt() == 0;
   }
 
   /** The state machine has failed: this server opens its terms with that data from now on, and at once if it leads. */

@@ -108,7 +108,7 @@ public final class CoreBench {
 
   /** A client's command. Returns its index. */
   public long propose(Buffer command) {
-    core.admit(core.uncommittedBytes(), options.getMaxPendingBytes());
+    core.admit();
     return core.propose(now, List.of(Payload.of(command)));
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
-    + ".options.(FixedLimits|HeapShare|Hosts) ";
+    + ".conditions.* .options.(FixedLimits|HeapShare|Hosts) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX;
@@ -54,6 +54,7 @@ final class Layers {
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),
+    new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
     new Row(".guard.*", "java.util.. io.vertx.core.Future"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
@@ -62,7 +63,7 @@ final class Layers {
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", HTTP + ".http.."),
-    new Row(".server.*", BASE + PARTS + HEADERS),
+    new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
       + "|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException)"),

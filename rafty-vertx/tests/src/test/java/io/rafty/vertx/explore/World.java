@@ -111,7 +111,7 @@ final class World {
       case CAMPAIGN -> runs && !leads && campaign(action);
       case PAUSE -> runs && input(action, Process::pause);
       case PROPOSE -> leads && input(action, process -> {
-        process.core().admit(0, Long.MAX_VALUE);
+        process.core().admit();
         process.core().propose(process.now(), List.of(Payload.of(Buffer.buffer("x" + number))));
       });
       case REMOVE -> leads && input(action, process ->

@@ -34,7 +34,7 @@ final class ApiType {
   /** Names a type of an internal package. Of these, {@code Env} is a parameter of {@code RaftSharedData.create}. */
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
-      + "(protocol|node|session|divergence|entries|folders|guard|server|options|quorum|sim"
+      + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
       + "|http\\.(names|wire|exchange|link)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
       + "|(\\w+\\.)*internal)\\.");

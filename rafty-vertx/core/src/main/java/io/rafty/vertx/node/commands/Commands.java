@@ -204,7 +204,7 @@ public final class Commands implements Feature, RequestTable.Performer {
           rejections.add(() -> command.handler().succeed(refusal.get()));
           continue;
         }
-        core.admit(0, 0);
+        core.admit();
         overload.admitToMachine(now, core.appliedState().backlog() + admitted.size(), proposals.deadline(), envelope);
         overload.admitToCommit(now, core.term(), waiting, envelope);
         limits.admitEntry(envelope, waiting);

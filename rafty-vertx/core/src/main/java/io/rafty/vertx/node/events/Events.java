@@ -68,7 +68,8 @@ public final class Events implements Feature {
 
   @Override
   public long deadline() {
-    return conditions.has(ConditionKind.REMOVED) || conditions.has(ConditionKind.ISOLATED) ? Long.MAX_VALUE : isolatedFrom;
+    return conditions.has(ConditionKind.REMOVED) || conditions.has(ConditionKind.ISOLATED) ? Long.MAX_VALUE
+      : isolatedFrom;
   }
 
   @Override
@@ -114,7 +115,8 @@ public final class Events implements Feature {
   public void diverged(SortedMap<String, Long> members) {
     conditions.subjects(ConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))
       .forEach(other -> conditions.clear(ConditionKind.DIVERGED, other));
-    members.forEach((other, index) -> conditions.set(ConditionKind.DIVERGED, other, "its state differs from others", index));
+    members.forEach((other, index) ->
+      conditions.set(ConditionKind.DIVERGED, other, "its state differs from others", index));
     announcer.publishConditions();
   }
 

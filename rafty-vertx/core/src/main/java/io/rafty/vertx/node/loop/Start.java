@@ -5,6 +5,7 @@ import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.input.internal.InvisibleText;
+import io.rafty.vertx.input.internal.SnapshotFit;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
@@ -107,17 +108,10 @@ final class Start {
   }
 
   private static void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
-    String cluster = snapshot.map(meta -> meta.configuration().clusterId()).orElse(recovered.hardState().clusterId());
-    if (!cluster.equals(recovered.hardState().clusterId())) {
-      throw new LogUnavailableException("the newest snapshot is of cluster " + cluster + ", but the log "
-        + (recovered.hardState().fresh() ? "is empty" : "belongs to cluster " + recovered.hardState().clusterId())
-        + ": restore the log that belongs to the snapshot" + OR_REJOIN);
-    }
-    if (recovered.baseIndex() > snapshot.map(SnapshotMeta::lastIncludedIndex).orElse(0L)) {
-      throw new LogUnavailableException("the log begins after entry " + recovered.baseIndex() + ", but "
-        + snapshot.map(meta -> "the newest snapshot ends with entry " + meta.lastIncludedIndex())
-          .orElse("there is no snapshot") + ": restore the snapshot folder that belongs to the log" + OR_REJOIN);
-    }
+    SnapshotFit.otherCluster(snapshot, recovered.hardState()).or(() -> SnapshotFit.gap(snapshot, recovered.baseIndex()))
+      .ifPresent(misfit -> {
+        throw new LogUnavailableException(misfit.what() + ": " + misfit.remedy() + OR_REJOIN);
+      });
   }
 
   private Future<Void> checkCluster(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
@@ -142,16 +136,6 @@ final class Start {
       .orElse(Configuration.NONE);
   }
 
-  /**
-   * True if the log lacks the last entry that the snapshot covers, or has another entry in its place. Snapshot and log
-   * are written one after the other, so a crash can leave a new snapshot beside the old log. Then the snapshot replaces
-   * the log, as it would have without the crash (Raft paper, figure 13, rules 6 and 7).
-   */
-  private static boolean replaces(SnapshotMeta meta, RecoveredLog log) {
-    long index = meta.lastIncludedIndex();
-    return index > log.lastIndex() || TermRun.termAt(index, log.termRuns(), log.baseTerm()) != meta.lastIncludedTerm();
-  }
-
   /** The log after the snapshot has replaced it. */
   private static RecoveredLog replaced(SnapshotMeta meta, RecoveredLog log) {
     return new RecoveredLog(log.hardState(), meta.lastIncludedIndex(), meta.lastIncludedTerm(),
@@ -159,7 +143,8 @@ final class Start {
   }
 
   private Future<Beginning> restore(RecoveredLog found, Optional<SnapshotMeta> snapshot) {
-    Optional<SnapshotMeta> newer = snapshot.filter(meta -> replaces(meta, found));
+    Optional<SnapshotMeta> newer = snapshot.filter(meta -> SnapshotFit.replacesLog(meta, found.baseIndex(),
+      found.lastIndex(), index -> TermRun.termAt(index, found.termRuns(), found.baseTerm())));
     RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
       : context.log().compact(recovered.baseIndex(), recovered.baseTerm());

@@ -9,7 +9,7 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.protocol.members.Probes;
+import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.HardState;
 import io.vertx.core.Future;
@@ -76,7 +76,7 @@ public final class ClusterCheck {
   }
 
   private Future<JoinResponse> ask(String address) {
-    return peerCache.at(address, context.now()).join(Probes.asStranger(context.options()));
+    return peerCache.at(address, context.now()).join(MemberManager.asStranger(context.options()));
   }
 
   private void heard(String address, JoinResponse answer) {

@@ -12,9 +12,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.members.LoneStart;
 import io.rafty.vertx.protocol.members.MemberManager;
-import io.rafty.vertx.protocol.members.Probes;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -58,8 +56,7 @@ final class ClusterWatch {
   /** A restored server listens before it leads, so that it acknowledges nothing beside a majority that it can hear. */
   void begin() {
     if (restored().isPresent()) {
-      core.campaignNotBefore(context.now()
-        + (LoneStart.HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval());
+      core.campaignNotBefore(context.now() + MemberManager.calledWithin(options));
     }
   }
 
@@ -127,7 +124,7 @@ final class ClusterWatch {
       throw new RejectedException(RejectedException.Reason.STOPPED, core.retirement());
     }
     // a question is returned only to a server that would not be asked anyway, or two would ask each other for ever
-    boolean news = Probes.isOfStranger(request)
+    boolean news = MemberManager.isOfStranger(request)
       ? restored().isPresent() && peers.stream().noneMatch(peer -> MemberManager.samePlace(peer, request.address()))
       : on && Descent.isRestored(core.clusterId());
     if (news) {
@@ -167,8 +164,8 @@ final class ClusterWatch {
       silent(address);
     } else if (rivals.size() < MOST_RIVALS || rivals.containsKey(address)) {
       rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
-      conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId() + ", but "
-        + address + " to cluster " + theirs.clusterId()
+      conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
+        + ", but " + address + " to cluster " + theirs.clusterId()
         + ": keep all data folders, and see what 'rafty status' says at each of the two");
     }
   }

@@ -18,7 +18,7 @@ import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.members.Probes;
+import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -143,7 +143,7 @@ public final class Peers implements Feature {
 
   private void introduce(Ready.SendJoin join) {
     JoinRequest request =
-      Probes.isOfStranger(join.message()) ? join.message() : join.message().withApplication(application);
+      MemberManager.isOfStranger(join.message()) ? join.message() : join.message().withApplication(application);
     call(() -> peerCache.at(join.address(), env.now()).join(request), response -> {
       core.answered(env.now(), join, response);
       watch.answered(join.address(), response);

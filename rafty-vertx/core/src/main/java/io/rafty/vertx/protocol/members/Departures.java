@@ -94,7 +94,7 @@ final class Departures {
 
   /**
    * These members in their new roles. The others stop in any case, so if a voter is among those, absent voters that
-   * would block the rest lose their votes. A roll call comes first: to a leader that was paused, all voters seem absent.
+   * would block the rest lose their votes. A roll call comes first: to a leader that was paused, all seem absent.
    */
   private Optional<List<Member>> survivors(List<Member> members, Leadership leader) {
     boolean voterGoes = ChangeRules.voters(members).size() < replica.configuration().voters().size();

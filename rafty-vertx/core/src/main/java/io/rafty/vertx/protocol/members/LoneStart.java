@@ -22,10 +22,10 @@ import java.util.stream.Stream;
  * has removed it and the caller has missed this. What the server has acknowledged by then is for an operator to keep or
  * to give up.
  */
-public final class LoneStart {
+final class LoneStart {
 
   /** A leader calls its members once a heartbeat, and may need a few to connect. */
-  public static final int HEARTBEATS = 5;
+  static final int HEARTBEATS = 5;
 
   private enum State {
     /** No cluster can know this server, or its owner decides what happens when two clusters meet. */

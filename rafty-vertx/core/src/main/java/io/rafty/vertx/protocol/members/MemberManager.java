@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
@@ -78,6 +79,20 @@ public final class MemberManager {
   /** A request to skip an entry. It is sent as a membership change, so that an earlier release rejects it. */
   public static Buffer skipRequest(long index) {
     return Buffer.buffer(Skipping.SKIP + index);
+  }
+
+  /** Asks a server for its cluster, without introducing this one. */
+  public static JoinRequest asStranger(RaftOptions options) {
+    return Probes.asStranger(options);
+  }
+
+  public static boolean isOfStranger(JoinRequest request) {
+    return Probes.isOfStranger(request);
+  }
+
+  /** The milliseconds within which any leader calls a member that has started. */
+  public static long calledWithin(RaftOptions options) {
+    return (LoneStart.HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
   }
 
   /** True if both addresses lead to the same place, as far as their text shows. */
@@ -290,7 +305,8 @@ public final class MemberManager {
     Configuration now = replica.configuration();
     Optional<List<Member>> better = (seats.managed() ? seats.among(now.members(), leader.health())
       : new Promotion(now, replica.selfId(), leader.health(),
-        id -> leader.matchIndex(id) >= replica.membership().index()).next()).filter(next -> !next.equals(now.members()));
+        id -> leader.matchIndex(id) >= replica.membership().index()).next())
+      .filter(next -> !next.equals(now.members()));
     if (better.isEmpty()) {
       rules.endRollCall();
     }

@@ -20,11 +20,11 @@ import java.util.function.Predicate;
  * <p>A probe begins with its first question, so it never has an answer from before the reason to ask. It is forgotten
  * an election timeout after it could have been repeated.
  */
-public final class Probes {
+final class Probes {
 
   /** Servers answer a stranger with their cluster. A member's request would also change its entry in the log. */
   private static final String NO_SUCH_CLUSTER = "?";
-  /** The most probes of one question that others can prompt: a flood of addresses must not become one of connections. */
+  /** The most probes of one question that others can prompt: a flood of addresses must not open connections. */
   private static final int MOST_PROMPTED = 64;
 
   /** Why an address is asked. */
@@ -94,11 +94,11 @@ public final class Probes {
   }
 
   /** Asks a server for its cluster, without introducing this one. */
-  public static JoinRequest asStranger(RaftOptions options) {
+  static JoinRequest asStranger(RaftOptions options) {
     return new JoinRequest(NO_SUCH_CLUSTER, new ServerId(options.getNodeId(), 0), options.getAddress(), List.of());
   }
 
-  public static boolean isOfStranger(JoinRequest request) {
+  static boolean isOfStranger(JoinRequest request) {
     return request.clusterId().equals(NO_SUCH_CLUSTER);
   }
 

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Judges a leader's followers by two ages, in milliseconds. A follower's <em>silence</em> is the age of its last answer,
- * and its <em>lag</em> the age of the oldest commit that it lacks. Both are needed: heartbeats are answered without the
- * disk, so an answer shows only that a process runs.
+ * Judges a leader's followers by two ages, in milliseconds. A follower's <em>silence</em> is the age of its last
+ * answer, and its <em>lag</em> the age of the oldest commit that it lacks. Both are needed: heartbeats are answered
+ * without the disk, so an answer shows only that a process runs.
  *
  * <p>A good verdict needs evidence from the follower. A bad verdict needs time in which to collect it, so a follower
  * that is new to this leader is neither healthy nor behind. The leader itself is healthy, and a stranger is silent.

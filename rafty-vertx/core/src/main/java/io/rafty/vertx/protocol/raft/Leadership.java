@@ -67,8 +67,8 @@ public final class Leadership {
     return replica.now() - began >= millis;
   }
 
-  /** Rejects a client's command, unless it can be appended behind at most {@code most} bytes that are not committed. */
-  public void admit(long waiting, long most) {
+  /** Rejects a client's command, unless this leader may append it. */
+  public void admit() {
     if (replica.applied().failedAt() > 0) {
       throw replica.applied().refusal();
     }
@@ -76,11 +76,6 @@ public final class Leadership {
       String target = transfer.map(Transfer::target).orElse(replica.selfId());
       throw new RejectedException(RejectedException.Reason.TRANSFERRING, "leadership is being handed over by server '"
         + replica.selfId() + "' to '" + target + "': retry a little later", target);
-    }
-    if (waiting > most) {
-      throw new RejectedException(RejectedException.Reason.OVERLOADED, waiting
-        + " bytes wait to be committed; option maxPendingBytes allows " + replica.options().getMaxPendingBytes()
-        + ". Retry a little later", replica.selfId());
     }
   }
 
@@ -237,17 +232,19 @@ public final class Leadership {
   public void describe(Conditions conditions) {
     for (Progress follower : followers.all()) {
       String id = follower.id();
-      conditions.set(ConditionKind.FOLLOWER_SET_BACK, id, !follower.hasLostEntries() ? "" : "server '" + id + "' has lost"
-        + " entries that it had stored, and gets them again: its data folder is an old copy, or its disk does not keep"
-        + " what is synced. Find out which: on two servers, this can lose commands");
+      conditions.set(ConditionKind.FOLLOWER_SET_BACK, id, !follower.hasLostEntries() ? "" : "server '" + id
+        + "' has lost entries that it had stored, and gets them again: its data folder is an old copy, or its disk does"
+        + " not keep what is synced. Find out which: on two servers, this can lose commands");
       if (!health.mayBeAlive(id)) {
-        conditions.forget(ConditionKind.FOLLOWER_BEHIND, id::equals);
-        conditions.set(ConditionKind.FOLLOWER_LOST, id, "the leader does not hear from it");
+        conditions.set(ConditionKind.FOLLOWER_LOST, id, "it has fallen silent, and has not recovered yet");
       } else if (health.storesSlowly(id)) {
-        conditions.forget(ConditionKind.FOLLOWER_LOST, id::equals);
-        conditions.set(ConditionKind.FOLLOWER_BEHIND, id, "it answers, but does not keep up with the log",
+        conditions.set(ConditionKind.FOLLOWER_BEHIND, id, "it has fallen behind, and has not recovered yet",
           replica.log().lastIndex() - follower.matchIndex());
       } else if (health.isHealthy(id)) {
+        if (!conditions.detail(ConditionKind.FOLLOWER_LOST, id).isEmpty()) {
+          // one event ends both
+          conditions.forget(ConditionKind.FOLLOWER_BEHIND, id::equals);
+        }
         conditions.clear(ConditionKind.FOLLOWER_LOST, id);
         conditions.clear(ConditionKind.FOLLOWER_BEHIND, id);
       }

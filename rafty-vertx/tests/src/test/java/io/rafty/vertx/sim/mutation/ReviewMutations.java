@@ -32,7 +32,7 @@ final class ReviewMutations {
       edit("A server with a new disk passes for the member that it was", REVIEW, "protocol/raft/Replica",
         "Math.max(1, random.nextLong() >>> 11)", "1", "leader completeness").by(FUZZER),
       edit("A new log is begun beside old snapshots", REVIEW, "node/loop/Start",
-        "if (!cluster.equals(recovered.hardState().clusterId())) {", "if (cluster.equals(\"no cluster\")) {",
+        "otherCluster(snapshot, ", "otherCluster(Optional.empty(), ",
         "durability", "one change at a time"),
       edit("A flipped bit in the last write is taken for a torn write", REVIEW, "log/segments/Recovery",
         "&& scan.follows(frame)) {\n        throw", "&& end < 0) {\n        throw", "durability"),

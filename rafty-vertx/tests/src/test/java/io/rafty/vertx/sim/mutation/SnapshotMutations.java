@@ -18,8 +18,7 @@ final class SnapshotMutations {
         .by(SnapshotScript::conflict),
       edit("A snapshot that was found beside another log does not replace it", "Figure 13, rule 7",
         "node/loop/Start",
-        "return index > log.lastIndex() || TermRun.termAt(index, log.termRuns(), log.baseTerm())"
-          + " != meta.lastIncludedTerm();", "return false;",
+        "meta -> SnapshotFit.replacesLog(", "meta -> false && SnapshotFit.replacesLog(",
         "fail stop", "committed entries").by(SnapshotScript::crash),
       edit("The state machine is not restored from a leader's snapshot", "Figure 13, rule 8", "node/snapshots/Restore",
         "context.machine().restore(index, chunks)", "io.vertx.core.Future.<Void>succeededFuture()",
