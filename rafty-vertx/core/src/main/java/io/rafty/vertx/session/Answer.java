@@ -59,7 +59,7 @@ public final class Answer {
     return new Answer(new byte[] {(byte) kind.ordinal()});
   }
 
-  /** An answer without bytes, which differs from all others: see {@link Batch}. */
+  /** An answer without bytes, which differs from all others: see {@link MachineBatch}. */
   static Answer standIn() {
     return new Answer(new byte[0]);
   }

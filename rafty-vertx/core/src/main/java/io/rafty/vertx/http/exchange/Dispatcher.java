@@ -1,6 +1,7 @@
 package io.rafty.vertx.http.exchange;
 
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.spi.RaftEndpoint;
