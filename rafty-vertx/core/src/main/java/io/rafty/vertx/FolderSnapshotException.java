@@ -12,7 +12,8 @@ import io.vertx.core.Future;
 public final class FolderSnapshotException extends RaftException {
 
   private FolderSnapshotException(FolderFailure failure) {
-    super(failure.getMessage(), failure.getCause());
+    super(String.valueOf(failure.getMessage()));
+    initCause(failure.getCause());
     setStackTrace(failure.getStackTrace());
   }
 

@@ -143,7 +143,8 @@ public final class WireKind<T> {
       throw new MalformedMessageException(name + ": " + e.getMessage());
     } catch (IllegalArgumentException e) {
       // each field is valid, but the record rejects their combination
-      throw new MalformedMessageException(name + ": " + in.malformed(e.getMessage()).getMessage());
+      throw new MalformedMessageException(name + ": "
+        + in.malformed(String.valueOf(e.getMessage())).getMessage());
     }
   }
 

@@ -13,7 +13,7 @@ import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 
 /** What a running node tells about itself: it publishes its state and its conditions after each turn. */
 public final class Events implements Feature {
@@ -112,7 +112,7 @@ public final class Events implements Feature {
   }
 
   /** The members whose state differs, each with the first entry after which that is known. */
-  public void diverged(SortedMap<String, Long> members) {
+  public void diverged(Map<String, Long> members) {
     conditions.subjects(ConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))
       .forEach(other -> conditions.clear(ConditionKind.DIVERGED, other));
     members.forEach((other, index) ->

@@ -13,6 +13,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -103,7 +104,8 @@ final class Inbox {
     return add(kind, copied, (node, now, caller) -> work.begin(node, now, (result, failure) -> {
       position.set(node.position());
       caller.complete(result, failure);
-    })).onComplete(end -> span.end(position.get(), Optional.ofNullable(end.cause())));
+    })).onComplete(end -> span.end(Objects.requireNonNull(position.get()),
+      Optional.ofNullable(end.cause())));
   }
 
   private Future<Buffer> add(RequestKind kind, int copied, Work work) {

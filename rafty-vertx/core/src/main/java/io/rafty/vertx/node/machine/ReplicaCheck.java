@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -116,7 +115,7 @@ final class ReplicaCheck {
     Map<String, Fingerprint> all = new HashMap<>(others);
     mine.ifPresent(present -> all.put(self, present));
     Comparison comparison = Comparison.of(all, core.state().configuration());
-    SortedMap<String, Long> diverged = comparison.diverged();
+    Map<String, Long> diverged = comparison.diverged();
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
       () -> comparison.needsBranch(self).ifPresent(this::branch));

@@ -128,7 +128,7 @@ final class SnapshotTaker {
       skips = core.appliedState().decided().stream().filter(index -> !listed.contains(index)).toList();
       begunAt = context.now();
       whole = core.snapshots().possible() && (requested() || !context.machines().syncs()
-        || copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty());
+        || (copies.due(appliedBytes) && !core.snapshots().witnesses(core.snapshots().next()).isEmpty()));
       replaces = again;
       size = 0;
       spacing.begun(appliedBytes);

@@ -33,12 +33,16 @@ final class AddressCheck {
     if (address.equals(replica.options().getAddress())) {
       return false;
     }
-    if (met(server, address)
-      || replica.member(server).map(replica.membership()::addressOf).filter(address::equals).isPresent()) {
+    if (met(server, address) || isMemberAt(server, address)) {
       return true;
     }
+    probes.forget(Question.CLAIMED_ADDRESS, probe -> isMemberAt(probe.about, probe.address));
     probes.ask(address, Question.CLAIMED_ADDRESS, server, copyCheck.introduction(List.of()));
     return false;
+  }
+
+  private boolean isMemberAt(ServerId server, String address) {
+    return replica.member(server).map(replica.membership()::addressOf).filter(address::equals).isPresent();
   }
 
   /** True if the server has recently answered from that address. Asks nothing. */

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -33,8 +32,8 @@ final class JoinClient {
   /** A member asks the voters, and so many of the other servers in turn: in a large cluster, all may ask at once. */
   private static final int OTHERS_ASKED = 4;
 
-  private static final Set<Standing> UNDER_WAY =
-    Set.of(Standing.NOT_LEADER, Standing.PENDING, Standing.ACCEPTED, Standing.ADDRESS_IN_USE);
+  private static final List<Standing> UNDER_WAY =
+    List.of(Standing.NOT_LEADER, Standing.PENDING, Standing.ACCEPTED, Standing.ADDRESS_IN_USE);
 
   private final Replica replica;
   private final Probes probes;
@@ -78,7 +77,7 @@ final class JoinClient {
     seedsKnown = true;
     seeds.clear();
     addresses.stream().filter(address -> !Addresses.same(address, self())).forEach(seeds::add);
-    probes.forget(Question.ROUND, address -> !seeds.contains(address));
+    probes.forget(Question.ROUND, probe -> !seeds.contains(probe.address));
     peers = sortedPeers();
   }
 

@@ -131,7 +131,7 @@ final class LoneStart {
       learned = Stream.concat(Stream.of(caller), voters.stream()).toList();
     } else if (state == State.LISTENING) {
       inDoubt = Optional.of(theirs);
-      probes.forget(Question.VOTER_OF_CALLER, address -> true);
+      probes.forget(Question.VOTER_OF_CALLER, any -> true);
       voters.forEach(address -> probes.ask(address, Question.VOTER_OF_CALLER, Probes.asStranger(options)));
     }
     return replica.fresh();

@@ -55,7 +55,7 @@ final class Probes {
     final String address;
     private final Question question;
     /** The server that is looked for, if it is a particular one. */
-    private final ServerId about;
+    final ServerId about;
     final long since;
     private long askedAt = Progress.NEVER;
     private long pause;
@@ -164,9 +164,9 @@ final class Probes {
     return probe.question != Question.ROUND && !replica.recent(probe.askedAt + probe.pause);
   }
 
-  /** The reason for this question is over at these addresses. */
-  void forget(Question question, Predicate<String> addresses) {
-    probes.removeIf(probe -> probe.question == question && addresses.test(probe.address));
+  /** The reason for this question is over for these probes. */
+  void forget(Question question, Predicate<Probe> over) {
+    probes.removeIf(probe -> probe.question == question && over.test(probe));
   }
 
   /** A request was answered, or has failed. A stranger is told less, so its answers are kept apart. */

@@ -9,6 +9,7 @@ import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +45,7 @@ public final class AppliedState {
   private Cure cure = Cure.REPAIR;
   private Buffer opening = Buffer.buffer();
   /** For each member whose state was compared, whether it differs from the majority's. */
-  private Map<String, Boolean> diverged = Map.of();
+  private Map<String, Boolean> diverged = Collections.emptyMap();
 
   AppliedState(Replica replica, Optional<SnapshotMeta> snapshot, long lastApplied) {
     this.replica = replica;

@@ -40,11 +40,11 @@ public final class FollowerHealth {
 
   /** Notes the commit index, at most once in a heartbeat interval. Called at every tick of the leader. */
   void tick() {
-    long newest = committedAt.lastKey();
-    if (replica.commitIndex() > newest && replica.now() - committedAt.get(newest) >= options.getHeartbeatInterval()) {
+    if (replica.commitIndex() > committedAt.lastKey()
+      && replica.now() - committedAt.lastEntry().getValue() >= options.getHeartbeatInterval()) {
       committedAt.put(replica.commitIndex(), replica.now());
-      long second = committedAt.higherKey(committedAt.firstKey());
-      if (replica.now() - committedAt.get(second) > Threshold.GONE.millis(options)) {
+      Map.Entry<Long, Long> second = committedAt.higherEntry(committedAt.firstKey());
+      if (replica.now() - second.getValue() > Threshold.GONE.millis(options)) {
         committedAt.pollFirstEntry();
       }
     }

@@ -70,6 +70,8 @@ final class HalfSnapshots {
     SimServer behind = cluster.servers().stream().filter(server -> server != leader).findFirst().orElseThrow();
     cluster.run(500);
     cluster.isolate(behind.id());
+    // the log is kept for a follower that may be alive
+    cluster.run(2_000);
     for (int word = 0; word < WORDS; word++) {
       cluster.await(cluster.request(leader.id(), "word number " + word));
     }
