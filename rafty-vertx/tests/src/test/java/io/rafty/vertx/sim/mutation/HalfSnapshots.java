@@ -75,7 +75,8 @@ final class HalfSnapshots {
     for (int word = 0; word < WORDS; word++) {
       cluster.await(cluster.request(leader.id(), "word number " + word));
     }
-    cluster.run(500);
+    // the leader gives up the snapshot that it began to send meanwhile, and then sends its newest
+    cluster.run(12_000);
     cluster.heal();
     // at 100 bytes per second, past the notes and into the words
     cluster.run(3_600);
