@@ -19,6 +19,7 @@ class RestoredServerTest extends Story {
 
   private static final List<String> ALL = List.of("a", "b", "c");
   private static final String JOIN = "To join that cluster, move this data folder";
+  private static final String IF_SAME = "Only if it was made from the same backup or from newer data, move this";
 
   private final SimCluster cluster = newCluster();
   private final SimulatedTool tool = new SimulatedTool(cluster);
@@ -148,7 +149,7 @@ class RestoredServerTest extends Story {
     assertEquals(2, others.size());
     for (String id : others) {
       String note = cluster.server(id).state().note();
-      assertTrue(note.contains("Restore or recover only one server") && note.contains(JOIN), note);
+      assertTrue(note.contains("Restore or recover only one server") && note.contains(IF_SAME), note);
     }
     others.forEach(id -> rejoins(id, "old"));
   }
@@ -159,8 +160,24 @@ class RestoredServerTest extends Story {
     ALL.forEach(this::restore);
     start("b", ALL);
     write(cluster, "anew");
-    assertTrue(refusal(start("a", ALL)).contains(JOIN));
-    assertTrue(refusal(start("c", ALL)).contains(JOIN));
+    assertTrue(refusal(start("a", ALL)).contains(IF_SAME));
+    assertTrue(refusal(start("c", ALL)).contains(IF_SAME));
+  }
+
+  @Test
+  void aSurvivorIsNotToldToGiveUpItsDataForAnOlderBackup() {
+    stopAll();
+    restore("b");
+    start("b", ALL);
+    cluster.runUntil("the backup serves", 2_000, () -> cluster.server("b").state().isLeader());
+    tool.recover(cluster.server("a"));
+
+    String advice = refusal(start("a", ALL));
+    assertFalse(advice.contains(JOIN), advice);
+    assertTrue(advice.contains(IF_SAME) && advice.contains("Otherwise, keep all data folders"), advice);
+    cluster.server("b").kill();
+    start("a", ALL);
+    rejoins("b", "old", "newer");
   }
 
   @Test

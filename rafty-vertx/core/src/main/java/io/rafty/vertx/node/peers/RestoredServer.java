@@ -3,7 +3,6 @@ package io.rafty.vertx.node.peers;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.protocol.members.MemberManager;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -38,24 +37,35 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
       int order = (led ? Stage.LEADING : Stage.LISTENING).compareTo(stage);
       return order > 0 || (order == 0 && theirs.clusterId().compareTo(clusterId) < 0)
         ? Optional.of(refusal(found + ", which was made from the same cluster. Restore or recover only one server,"
-          + " and let the others join it")) : Optional.empty();
+          + " and let the others join it", descent)) : Optional.empty();
     }
     boolean concerned = descent == Descent.PREDECESSOR || descent == Descent.SIBLING
       || theirs.everybody().stream().anyMatch(member -> MemberManager.samePlace(member.address(), address));
-    return led && concerned ? Optional.of(refusal(found + ", which has a leader")) : Optional.empty();
+    return led && concerned ? Optional.of(refusal(found + ", which has a leader", descent)) : Optional.empty();
   }
 
   /** The same for a message of a leader, which does not say where that is. */
   Optional<String> givesWayToLeaderOf(String other) {
-    return List.of(Descent.PREDECESSOR, Descent.SIBLING).contains(Descent.of(other, clusterId))
-      ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member")) : Optional.empty();
+    Descent descent = Descent.of(other, clusterId);
+    return descent == Descent.PREDECESSOR || descent == Descent.SIBLING
+      ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member", descent)) : Optional.empty();
   }
 
-  private String refusal(String why) {
-    return "this server was restored or recovered, and does not serve: " + why + (untouched
-      ? ". To join that cluster, move this data folder and any database aside, and start this server with that"
-        + " cluster's servers as its peers"
-      : ". This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other one"
-        + " lacks: keep all data folders, and choose a cluster as 'Two clusters' in the manual says");
+  private String refusal(String why, Descent other) {
+    return "this server was restored or recovered, and does not serve: " + why + ". " + advice(other);
+  }
+
+  /** Only the cluster that the data has come from is known to have all of it. Any other may be from an older backup. */
+  private String advice(Descent other) {
+    String join = "move this data folder and any database aside, and start this server with that cluster's servers as"
+      + " its peers";
+    String choose = "keep all data folders, and choose a cluster as 'Two clusters' in the manual says";
+    if (!untouched) {
+      return "This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other one"
+        + " lacks: " + choose;
+    }
+    return other == Descent.PREDECESSOR ? "To join that cluster, " + join
+      : "That cluster may lack commands that this server has. Only if it was made from the same backup or from newer"
+        + " data, " + join + ". Otherwise, " + choose;
   }
 }
