@@ -67,6 +67,9 @@ final class KnownCluster {
       return Optional.of(HttpResponses.refused(json.containsKey("clusterId") ? "belongs to no cluster yet"
         : "does not name its cluster at /status: is it a rafty-vertx server?", 0));
     }
+    if (Boolean.TRUE.equals(json.getValue(FixedLimits.RETIRED))) {
+      return Optional.of(HttpResponses.refused("does not serve beside another cluster: see its status", 0));
+    }
     if (clusterId.isEmpty()) {
       clusterId = id;
     }

@@ -2,6 +2,7 @@ package io.rafty.vertx.conditions;
 
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftEvent;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -24,6 +25,7 @@ public enum ConditionKind {
   IMPLAUSIBLE_MESSAGE(Note.HEADLINE, Log.NONE),
   CALL_OVERDUE(Note.ALWAYS, Log.ADVICE),
   SNAPSHOTS_FAILING(Note.HEADLINE, Log.ALARM),
+  PORT_FULL(Note.HEADLINE, Log.ADVICE),
   DISCOVERY_FAILING(Note.CAUSE, Log.NONE),
   CONNECTION_FAILING(Note.CAUSE, Log.WARNING),
   DIVERGED(Note.NONE, Log.ALARM),
@@ -79,6 +81,12 @@ public enum ConditionKind {
   /** True if the condition is of this kind. */
   public boolean is(NodeCondition condition) {
     return stableName.equals(condition.kind());
+  }
+
+  /** Why a server with these conditions leaves all callers to another cluster; empty if it does not. */
+  public static Optional<String> retirement(List<NodeCondition> conditions) {
+    return conditions.stream().filter(each -> GAVE_WAY.is(each) || FOUNDED_SECOND_CLUSTER.is(each))
+      .map(NodeCondition::detail).findFirst();
   }
 
   /** The event for a change; the detail is empty at the end. New kinds have no event, since events are sealed. */

@@ -5,11 +5,13 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -17,6 +19,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
@@ -159,7 +162,9 @@ public final class RaftRouter {
     new OperatorRoutes(node, limits, (context, answer) -> answer(context, JSON, answer)).mount(router, security);
     Routes.reading(router, "/status").handler(context -> {
       context.response().putHeader(RouteExchange.OFFER_HEADER, RouteExchange.CONTENT_TYPE);
-      context.json(node.state().toJson());
+      JsonObject status = node.state().toJson();
+      ConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
+      context.json(status);
     });
     Routes.reading(router, "/status/cluster").handler(context -> answer(context, JSON, clusterStatus()));
   }

@@ -27,6 +27,9 @@ public final class FixedLimits {
   /** The {@code User-Agent} of the program {@code rafty}, whose questions a port answers beyond its limit. */
   public static final String TOOL_AGENT = "rafty";
 
+  /** The field of {@code /status} that is true if the server has left all callers to another cluster. */
+  public static final String RETIRED = "retired";
+
   /** Begins the message for a result beyond its limit. Clients do not send such a command again. */
   public static final String RESULT_TOO_LARGE = "the command was applied, but its result is too large";
 

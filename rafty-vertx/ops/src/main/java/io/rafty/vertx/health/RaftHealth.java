@@ -14,6 +14,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.ext.healthchecks.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
@@ -86,6 +87,10 @@ public final class RaftHealth {
     NodeState state = vitals.state();
     if (!state.running()) {
       return List.of("it does not run: " + state.note());
+    }
+    Optional<String> retirement = ConditionKind.retirement(node.conditions());
+    if (retirement.isPresent()) {
+      return List.of(retirement.get());
     }
     List<String> reasons = new ArrayList<>();
     if (state.configuration().equals(Configuration.NONE)) {

@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.client.RaftClient;
+import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
@@ -89,6 +93,12 @@ class MistakesTest {
     servers.adjust(options -> { });
     once("c was restored or recovered beside another cluster", "c", "status").ends(ExitCode.STOPPED);
     once("This cluster works: keep its servers running", "a", "status");
+    String mistakenFirst = servers.address("c") + "," + servers.address("a") + "," + servers.address("b");
+    Program.run("backup", temp.resolve("next.backup"), "--servers", mistakenFirst).ends(ExitCode.OK);
+    RaftClient client = RaftClient.create(servers.vertx(), new RaftClientOptions().setRequestTimeout(60_000)
+      .setServers(List.of(mistakenFirst.split(","))));
+    await(client.request(KvCommand.CODEC.encode(KvCommand.put("new client", Buffer.buffer("x"), KvCommand.ANY))));
+    await(client.close());
 
     long written = servers.server("a").node().state().lastIndex();
     servers.stop("a");

@@ -5,6 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Reports;
 import io.rafty.vertx.tool.terminal.ToolException;
@@ -33,20 +34,22 @@ public final class Cluster {
   /**
    * A server that has answered, with what it knows.
    *
-   * @param leader the id of the leader; empty if the server knows none, or does not run
+   * @param leader  the id of the leader; empty if the server knows none, or does not run
+   * @param retired true if it has given way to another cluster: it counts only if no other server answers
    */
   record Contact(Server server, String id, boolean running, long term, String leader, Configuration members,
-                 String note) {
+                 String note, boolean retired) {
 
     private static final Comparator<Contact> BEST_INFORMED = Comparator.comparing(Contact::running)
-      .thenComparing(Contact::isMember).thenComparing(Contact::inTouch).thenComparing(Contact::term)
-      .thenComparing(contact -> contact.id.equals(contact.leader));
+      .thenComparing(contact -> !contact.retired).thenComparing(Contact::isMember).thenComparing(Contact::inTouch)
+      .thenComparing(Contact::term).thenComparing(contact -> contact.id.equals(contact.leader));
 
     private static Optional<Contact> of(Reply reply) {
       return reply.as(json -> new Contact(reply.server(), Objects.requireNonNull(json.getString("id")),
         json.getBoolean("running"), json.getLong("term"),
         json.getBoolean("running") && json.getValue("leader") instanceof String leader ? leader : "",
-        configuration(json), String.valueOf(json.getValue("note"))));
+        configuration(json), String.valueOf(json.getValue("note")),
+        Boolean.TRUE.equals(json.getValue(FixedLimits.RETIRED))));
     }
 
     private boolean isMember() {
@@ -89,10 +92,12 @@ public final class Cluster {
 
   /** Asks the named servers, and the members that they know if none of them is in touch with a leader. */
   static Cluster find(List<Server> named, Duration timeout) {
-    List<Reply> replies = ask(named, "/status", timeout, reply -> Contact.of(reply).isPresent() || isUnrouted(reply));
+    List<Reply> replies = ask(named, "/status", timeout,
+      reply -> Contact.of(reply).filter(found -> !found.retired).isPresent() || isUnrouted(reply));
     List<Contact> contacts = contacts(replies).toList();
     Contact best = contacts.stream().max(Contact.BEST_INFORMED).orElseThrow(() -> noContact(replies, timeout));
-    List<Contact> joined = contacts.stream().filter(each -> !each.members.clusterId().isEmpty()).toList();
+    List<Contact> joined = contacts.stream().filter(each -> !each.retired && !each.members.clusterId().isEmpty())
+      .toList();
     for (Contact other : joined) {
       if (!other.members.clusterId().equals(joined.get(0).members.clusterId())) {
         throw new ToolException(ExitCode.USAGE, joined.get(0).server + " and " + other.server + " belong to different"
