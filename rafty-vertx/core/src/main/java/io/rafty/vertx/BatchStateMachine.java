@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /**
  * A state machine that takes all waiting commands at once, so that they share one change of thread and one transaction.
  * The node never waits to fill a batch: a batch has what was committed while the previous one was being applied.
+ * The first batches are small, and so are those of commands with large results.
  */
 public interface BatchStateMachine extends StateMachine {
 

@@ -56,6 +56,18 @@ public final class RunningChecksum {
     add(entry, crc.getValue());
   }
 
+  /** The same for a result of which only the {@link #hash} was kept. */
+  public void result(long entry, long hash) {
+    add(entry, hash);
+  }
+
+  /** What a result adds to the sum. May be called from any thread. */
+  public static long hash(byte[] result) {
+    CRC32C own = new CRC32C();
+    own.update(result, 0, result.length);
+    return own.getValue();
+  }
+
   /** The command was refused. The reason does not count: messages of parsers and of the JVM vary between versions. */
   public void refusal(long entry) {
     refusals.add(entry);

@@ -2,8 +2,8 @@ package io.rafty.vertx.options;
 
 /**
  * All that the library keeps in memory under load, as parts of the heap. No other class divides the heap, so that
- * {@code HeapShareTest} can add the parts up. What they leave is for the state machine, its sessions, the connections
- * and the garbage collector.
+ * {@code HeapShareTest} can add the parts up. What they leave is for the state machine, its sessions and the
+ * garbage collector.
  */
 public enum HeapShare {
 
@@ -15,6 +15,8 @@ public enum HeapShare {
   ANSWERS(16),
   /** The same for servers, which may also use what the clients leave. */
   ANSWERS_TO_SERVERS(16),
+  /** Open connections with their headers: the default of {@code maxConnections}. */
+  CONNECTIONS(16),
   /** Connections whose next request waits until the client reads. */
   WAITING_CONNECTIONS(32),
   /** Open requests: {@code maxPendingBytes}. That option also limits the next two, so their shares must be the same. */
@@ -25,6 +27,8 @@ public enum HeapShare {
   UNCOMMITTED(16),
   /** Committed entries that are still needed: {@code tailBytes}. */
   TAIL(32),
+  /** The results of a batch that a state machine is applying. */
+  RESULTS(32),
   /** Entries that were read from the log for two followers that lag: {@code maxAppendsInFlight}. */
   IN_FLIGHT(16),
   /** The entries in the journal of groups. */

@@ -3,6 +3,8 @@ package io.rafty.vertx.session;
 import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -14,21 +16,29 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consecutive entries for one {@link BatchStateMachine}. The sessions decide on each entry in turn, as they do for
  * single commands, so that nothing depends on where a batch ends. An answer without bytes stands in for each answer
- * until the state machine has given it.
+ * until the state machine has given it. A result for which the batch has no room counts in the checksum, but is not
+ * kept: one that ended the process would do so on every server, and again after each restart.
  */
 public final class MachineBatch {
+
+  /** Results of up to so many bytes are always kept: the number of commands limits them. */
+  private static final int SMALL = 1024;
 
   private final Slot slot;
   private final BatchStateMachine machine;
   private final Outcomes outcomes;
+  private final BatchSize size;
   private final List<Item> items = new ArrayList<>();
   /** One for each entry. Entries that repeat a command or are skipped have one, too, but no item. */
   private final List<Answer> answers = new ArrayList<>();
+  private long resultBytes;
+  private long keptBytes;
 
-  MachineBatch(Slot slot, BatchStateMachine machine, Outcomes outcomes) {
+  MachineBatch(Slot slot, BatchStateMachine machine, Outcomes outcomes, BatchSize size) {
     this.slot = slot;
     this.machine = machine;
     this.outcomes = outcomes;
+    this.size = size;
   }
 
   /** Adds a command for the state machine, and returns the stand-in for its answer. */
@@ -77,11 +87,16 @@ public final class MachineBatch {
   public List<Answer> finish() {
     IdentityHashMap<Answer, Answer> given = new IdentityHashMap<>(items.size());
     for (Item item : items) {
-      outcomes.record(slot, item.index, item.answer(), item.unreadable);
+      if (item.answer().kind() == Answer.Kind.FORGOTTEN) {
+        outcomes.result(slot, item.index, item.droppedHash);
+      } else {
+        outcomes.record(slot, item.index, item.answer(), item.unreadable);
+      }
       item.keeper.accept(item.answer());
       given.put(item.standIn, item.answer());
     }
     answers.replaceAll(answer -> given.getOrDefault(answer, answer));
+    size.ended(answers.size(), resultBytes);
     return answers;
   }
 
@@ -93,6 +108,7 @@ public final class MachineBatch {
     private final Answer standIn = Answer.standIn();
     private Consumer<Answer> keeper = nobody -> { };
     private @Nullable Answer answer;
+    private long droppedHash;
     private boolean unreadable;
     private @Nullable IllegalStateException outdated;
 
@@ -120,6 +136,15 @@ public final class MachineBatch {
     @Override
     public void succeed(@Nullable Buffer result) {
       answer = Answer.given(result).result();
+      resultBytes += answer.length();
+      if (keptBytes == 0 || answer.length() <= SMALL || keptBytes + answer.length() <= size.room()) {
+        keptBytes += answer.length() > SMALL ? answer.length() : 0;
+      } else {
+        droppedHash = RunningChecksum.hash(answer.bytes());
+        answer = Answer.withheld(FixedLimits.RESULT_TOO_LARGE + " for its batch: it has " + (answer.length() - 1)
+          + " bytes, and the results before it have " + keptBytes + " of " + size.room()
+          + ". Do not send it again: fetch the data with queries");
+      }
     }
 
     @Override

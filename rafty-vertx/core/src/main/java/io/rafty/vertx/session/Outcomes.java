@@ -34,6 +34,14 @@ final class Outcomes {
     }
   }
 
+  /** Records a result of which only the hash was kept. */
+  void result(Slot slot, long index, long hash) {
+    slot.gaveResult(index);
+    if (compared) {
+      checksum.result(index, hash);
+    }
+  }
+
   /** The state machine had applied a command before the node started. */
   void unknown(Slot slot, long index) {
     slot.hadApplied(index);

@@ -12,6 +12,7 @@ import io.rafty.vertx.entries.EntryWriter;
 import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -34,7 +35,6 @@ public final class SessionMachine implements StateMachine {
     boolean isBefore(EntryRun run, long index);
   }
 
-  private static final int MAX_BATCH = 1024;
   private static final int MAX_BATCH_BYTES = 4 << 20;
 
   private final Machines machines;
@@ -48,6 +48,7 @@ public final class SessionMachine implements StateMachine {
   private Optional<Runnable> unrecorded = Optional.empty();
   /** The batch that takes the commands at the moment, instead of the state machine. */
   private Optional<MachineBatch> collecting = Optional.empty();
+  private BatchSize batchSize = new BatchSize(HeapShare.RESULTS.bytes());
   private boolean running;
   private long restoredBytes;
   private boolean restoredWhole = true;
@@ -133,6 +134,12 @@ public final class SessionMachine implements StateMachine {
     return this;
   }
 
+  /** Sets the size of the heap, of which the results of a batch get their share. Called before the node starts. */
+  public SessionMachine inHeap(long heap) {
+    batchSize = new BatchSize(HeapShare.RESULTS.of(heap));
+    return this;
+  }
+
   /** The checksum of all outcomes; empty if none is computed. */
   public Optional<RunningChecksum> checksum() {
     return outcomes.checksum();
@@ -164,14 +171,14 @@ public final class SessionMachine implements StateMachine {
     if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
       return Optional.empty();
     }
-    MachineBatch batch = new MachineBatch(slot.get(), machine, outcomes);
+    MachineBatch batch = new MachineBatch(slot.get(), machine, outcomes, batchSize);
     collecting = Optional.of(batch);
     long bytes = 0;
     for (int position = from; position < entries.size(); position++) {
       EntryRun run = entries.runAt(position);
       long index = entries.firstIndex() + position;
-      if (batch.size() > 0 && (batch.size() == MAX_BATCH || bytes > MAX_BATCH_BYTES || ends.isBefore(run, index)
-        || !machineOf(run, index).equals(name))) {
+      if (batch.size() > 0 && (batch.size() == batchSize.commands() || bytes > MAX_BATCH_BYTES
+        || ends.isBefore(run, index) || !machineOf(run, index).equals(name))) {
         break;
       }
       bytes += run.length(index);

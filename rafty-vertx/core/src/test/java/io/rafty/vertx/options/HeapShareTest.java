@@ -20,20 +20,20 @@ class HeapShareTest {
   }
 
   @Test
-  void aServerLeavesThreeEighthsOfItsHeap() {
-    assertEquals(HEAP * 5 / 8, allBut(HeapShare.SHARED_DATA, HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
+  void aServerLeavesMoreThanAQuarterOfItsHeap() {
+    assertEquals(HEAP / 32 * 23, allBut(HeapShare.SHARED_DATA, HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
   }
 
   @Test
-  void aServerWithSharedDataLeavesAnEighth() {
-    assertEquals(HEAP * 7 / 8, allBut(HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
+  void sharedDataFitsBesideAllOtherShares() {
+    assertEquals(HEAP / 32 * 31, allBut(HeapShare.CLUSTER_CALLS, HeapShare.CLUSTER_ANSWERS));
   }
 
-  /** It serves no clients, keeps no journal, and passes its own calls on when they have had their turn. */
+  /** It serves no clients, has no journal and no batches, and passes its own calls on when they have had their turn. */
   @Test
   void theClusterManagerLeavesMoreThanAnEighth() {
     assertEquals(HEAP * 27 / 32, allBut(HeapShare.BODIES, HeapShare.ANSWERS, HeapShare.WAITING_CONNECTIONS,
-      HeapShare.JOURNAL, HeapShare.INBOX));
+      HeapShare.CONNECTIONS, HeapShare.JOURNAL, HeapShare.RESULTS, HeapShare.INBOX));
   }
 
   @Test

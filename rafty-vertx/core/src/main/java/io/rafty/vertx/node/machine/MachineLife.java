@@ -26,7 +26,8 @@ public final class MachineLife {
     this.given = machines;
     this.lines = lines;
     this.sessions = options.isWitness() ? SessionMachine.ofWitness(given, new Stateless())
-      : SessionMachine.of(given, task -> onContext(env, task)).compared(options.isCompareReplicas());
+      : SessionMachine.of(given, task -> onContext(env, task)).compared(options.isCompareReplicas())
+        .inHeap(env.heap());
   }
 
   private static void onContext(Env env, Runnable task) {
