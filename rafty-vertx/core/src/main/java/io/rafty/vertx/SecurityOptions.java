@@ -342,8 +342,8 @@ public final class SecurityOptions {
   }
 
   /**
-   * Most connections to one port, including those in the TLS handshake; fewer if the process may not open enough files.
-   * Beyond that limit, only other servers and operators can connect.
+   * Most connections to one port, including those in the TLS handshake; fewer if the process may not open enough files,
+   * or if the default does not fit the heap. Beyond that limit, only other servers, operators and probes can connect.
    */
   public int getMaxConnections() {
     return maxConnections;

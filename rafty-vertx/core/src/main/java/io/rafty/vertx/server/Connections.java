@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -30,17 +31,24 @@ import java.util.regex.Pattern;
  * connection open, as they would with the idle timeout of Vert.x. Runs on one context.
  *
  * <p>A port has some extra room above the limit. A connection in that room may stay only if its request comes from
- * another server or an operator. If the extra room is full, the oldest connection in it without an open request is
- * closed. Clients that use up the limit, or stay silent, therefore cannot keep members or operators out.
+ * another server, an operator or a probe. If the extra room is full, the oldest connection in it without an open
+ * request is closed. Clients that use up the limit, or stay silent, therefore cannot keep members or operators out.
  */
 final class Connections {
 
   private static final int TICKS = 2;
   private static final int SWITCHED = 101;
   private static final int ROOM_FOR_SERVERS = 64;
-  /** Not {@code /status}, which clients ask too, nor {@code /backup}, which could keep the room for minutes. */
   private static final Pattern OF_OPERATORS =
-    Pattern.compile("(/groups/[^/]+)?/(status/cluster|members(/[^/]+)?|leader|skip|snapshot)");
+    Pattern.compile("(/groups/[^/]+)?/(status/cluster|members(/[^/]+)?|leader|skip|snapshot|metrics|health(/[^/]+)?)");
+  /** Clients ask for the status too, and a download keeps its room for minutes. */
+  private static final Pattern OF_THE_PROGRAM = Pattern.compile(".*/(status|backup)");
+  /** About what an idle connection keeps on the heap, without and with TLS. */
+  private static final int PLAIN_BYTES = 5 << 10;
+  private static final int TLS_BYTES = 16 << 10;
+  /** Headers are held twice: by the request, and by the decoder, whose buffer never shrinks. */
+  private static final int HEADER_COPIES = 2;
+  private static final int HEADER_STEP = 512;
 
   /** The open requests of one connection, and for how many ticks it was idle. */
   private final class ConnectionState {
@@ -52,6 +60,7 @@ final class Connections {
     private final List<Reference<HttpServerRequest>> requests = new ArrayList<>();
     /** The connection forgets a request that it has upgraded. */
     private Optional<HttpServerResponse> upgrade = Optional.empty();
+    private long bytes;
     private boolean overLimit;
     private boolean waits;
     private int idleTicks;
@@ -89,7 +98,7 @@ final class Connections {
   /** The most connections that may wait until their client reads: each may take 256 KiB. */
   private static final long MAX_WAITING = Math.max(2, HeapShare.WAITING_CONNECTIONS.bytes() >> 18);
 
-  private final int limit;
+  private final ProcessLimits.Port most;
   private final int room;
   private final long idleTimeout;
   private final int maxSilentTicks;
@@ -97,22 +106,36 @@ final class Connections {
   private final Map<HttpConnection, ConnectionState> connections = new LinkedHashMap<>();
   /** Closes connections that are in the TLS handshake; the oldest comes first. */
   private final Set<Runnable> arriving = new LinkedHashSet<>();
+  private Consumer<String> onFull = why -> { };
+  private long bytes;
+  private boolean full;
   private long timer = -1;
 
   /**
    * Begins without connections.
    *
-   * @param limit       the most connections
+   * @param most        the most connections, and the heap that they may take
    * @param idleTimeout in milliseconds, 0 for no limit
    * @param silence     the milliseconds within which servers on an exchange always send something
    * @param servers     true for a request of another server; empty if the port is not for servers
    */
-  Connections(int limit, long idleTimeout, long silence, Optional<Predicate<HttpServerRequest>> servers) {
-    this.limit = limit;
-    this.room = Math.min(ROOM_FOR_SERVERS, Math.max(2, limit / 4));
+  Connections(ProcessLimits.Port most, long idleTimeout, long silence, Optional<Predicate<HttpServerRequest>> servers) {
+    this.most = most;
+    this.room = Math.min(ROOM_FOR_SERVERS, Math.max(2, most.connections() / 4));
     this.idleTimeout = idleTimeout;
     this.maxSilentTicks = idleTimeout == 0 ? 0 : (int) Math.max(TICKS, silence * TICKS / idleTimeout + 1);
     this.servers = servers.orElse(request -> false);
+  }
+
+  /** Sets who is told why clients are refused, and then with an empty text that there is room again. */
+  void onFull(Consumer<String> listener) {
+    onFull = listener;
+  }
+
+  /** The most connections, if further ones take as much heap as those that are open. */
+  private long limit() {
+    long each = connections.isEmpty() ? PLAIN_BYTES : bytes / connections.size();
+    return Math.min(most.connections(), Math.max(1, most.bytes() / each));
   }
 
   /** Milliseconds without any traffic after which no connection can be of use any more; 0 for no limit. */
@@ -133,7 +156,7 @@ final class Connections {
   /** Registers a connection that begins its TLS handshake. Run the result when the handshake is over. */
   Runnable arrived(Runnable sendAway) {
     arriving.add(sendAway);
-    if (arriving.size() + connections.size() > limit + room && (arriving.size() > 1 || !makeRoom())) {
+    if (arriving.size() + connections.size() > limit() + room && (arriving.size() > 1 || !makeRoom())) {
       Runnable first = arriving.iterator().next();
       arriving.remove(first);
       first.run();
@@ -144,14 +167,42 @@ final class Connections {
   void opened(HttpConnection connection) {
     // its requests fail by themselves; without a handler, Vert.x would log an error for each peer that dies
     connection.exceptionHandler(broken -> { });
-    if (connections.size() >= limit + room && !makeRoom()) {
+    if (connections.size() >= limit() + room && !makeRoom()) {
       connection.close();
       return;
     }
     ConnectionState state = new ConnectionState();
-    state.overLimit = connections.size() >= limit;
+    state.overLimit = connections.size() >= limit();
     connections.put(connection, state);
-    connection.closeHandler(closed -> connections.remove(connection));
+    weigh(state, connection, 0);
+    connection.closeHandler(closed -> forget(connection));
+  }
+
+  /** Returns true if the connection takes more heap than before, with headers of this size. */
+  private boolean weigh(ConnectionState state, HttpConnection connection, long headerBytes) {
+    long more = (connection.isSsl() ? TLS_BYTES : PLAIN_BYTES) + HEADER_COPIES * headerBytes - state.bytes;
+    state.bytes += Math.max(0, more);
+    bytes += Math.max(0, more);
+    return more > 0;
+  }
+
+  private static long headerBytes(HttpServerRequest request) {
+    long sum = request.uri().length();
+    for (Map.Entry<String, String> header : request.headers()) {
+      sum += header.getKey().length() + header.getValue().length();
+    }
+    // in steps, so that a slightly longer path cannot put a connection over the limit
+    return sum & -HEADER_STEP;
+  }
+
+  private void forget(HttpConnection connection) {
+    ConnectionState state = connections.remove(connection);
+    bytes -= state == null ? 0 : state.bytes;
+    // well below the limit, or each client that comes and goes would be logged
+    if (full && connections.size() <= limit() * 3 / 4) {
+      full = false;
+      onFull.accept("");
+    }
   }
 
   /** Closes the oldest connection above the limit that has no open request, if there is one. */
@@ -159,7 +210,7 @@ final class Connections {
     Optional<HttpConnection> leaves = connections.entrySet().stream()
       .filter(each -> each.getValue().overLimit && !each.getValue().isBusy()).map(Map.Entry::getKey).findFirst();
     leaves.ifPresent(first -> {
-      connections.remove(first);
+      forget(first);
       first.close();
     });
     return leaves.isPresent();
@@ -171,13 +222,10 @@ final class Connections {
     if (state == null) {
       return false;
     }
-    state.overLimit &= connections.size() > limit;
+    boolean grew = weigh(state, request.connection(), headerBytes(request));
+    state.overLimit = (state.overLimit || grew) && connections.size() > limit();
     if (state.overLimit && !servers.test(request) && !isOfOperator(request)) {
-      request.response().setStatusCode(503).putHeader(HttpHeaderNames.RETRY_AFTER, "1")
-        .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
-        .end(new JsonObject().put("error", RejectedException.Reason.OVERLOADED.name())
-          .put("reason", "the limit of connections is reached").toBuffer())
-        .onComplete(said -> request.connection().close());
+      refuse(request);
       return false;
     }
     state.idleTicks = 0;
@@ -189,11 +237,25 @@ final class Connections {
     return true;
   }
 
+  private void refuse(HttpServerRequest request) {
+    if (!full) {
+      full = true;
+      onFull.accept("port " + request.localAddress().port() + " refuses clients at " + limit() + " connections: let"
+        + " them share connections, or raise " + (limit() < most.connections() ? "the heap"
+        : "option 'security.maxConnections' and the limit of open files"));
+    }
+    request.response().setStatusCode(503).putHeader(HttpHeaderNames.RETRY_AFTER, "1")
+      .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON)
+      .end(new JsonObject().put("error", RejectedException.Reason.OVERLOADED.name())
+        .put("reason", "the limit of connections is reached").toBuffer())
+      .onComplete(said -> request.connection().close());
+  }
+
   /** This decides only on room. Whether the sender may do what it asks is checked by the routes. */
   private static boolean isOfOperator(HttpServerRequest request) {
     String path = Objects.requireNonNullElse(request.path(), "");
-    return OF_OPERATORS.matcher(path).matches()
-      || (path.endsWith("/status") && FixedLimits.TOOL_AGENT.equals(request.getHeader(HttpHeaderNames.USER_AGENT)));
+    return OF_OPERATORS.matcher(path).matches() || (OF_THE_PROGRAM.matcher(path).matches()
+      && FixedLimits.TOOL_AGENT.equals(request.getHeader(HttpHeaderNames.USER_AGENT)));
   }
 
   private static boolean isOver(Reference<HttpServerRequest> known) {

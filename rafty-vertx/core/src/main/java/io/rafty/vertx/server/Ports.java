@@ -51,7 +51,8 @@ public final class Ports {
   private ServerPort port(String host, int number, Optional<Predicate<HttpServerRequest>> servers) {
     // servers themselves end a silent exchange before that
     long silence = 2 * PeerLimits.longestSilence(options);
-    Connections connections = new Connections(process.connections(limits), limits.getIdleTimeout(), silence, servers);
+    Connections connections = new Connections(process.port(limits), limits.getIdleTimeout(), silence, servers);
+    connections.onFull(why -> nodes.forEach(node -> node.portFull(servers.isPresent() ? "port" : "clientPort", why)));
     return new ServerPort(options.getNodeId(), host, number, limits, connections, new EarlyTls(connections::arrived));
   }
 

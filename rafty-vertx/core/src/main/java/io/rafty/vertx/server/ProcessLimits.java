@@ -29,6 +29,10 @@ import javax.management.ObjectName;
  */
 record ProcessLimits(long files, long heap) {
 
+  /** The most connections to one port, and the most bytes of heap that they may take. */
+  record Port(int connections, long bytes) {
+  }
+
   /** The limit where open files cannot be counted, as on Windows. */
   private static final long UNKNOWN = Integer.MAX_VALUE;
 
@@ -70,6 +74,12 @@ record ProcessLimits(long files, long heap) {
    */
   int connections(SecurityOptions options) {
     return (int) Math.min(options.getMaxConnections(), Math.max(1, files * 2 / 3 / ports(options)));
+  }
+
+  /** The default number of connections gives way to their share of the heap. Any other number holds. */
+  Port port(SecurityOptions options) {
+    boolean chosen = options.getMaxConnections() != SecurityOptions.DEFAULT_MAX_CONNECTIONS;
+    return new Port(connections(options), chosen ? Long.MAX_VALUE : HeapShare.CONNECTIONS.of(heap));
   }
 
   private static int ports(SecurityOptions options) {

@@ -15,8 +15,11 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.handler.BodyHandler;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +29,8 @@ class ConnectionsTest {
   private final Vertx vertx = Vertx.vertx();
   private final NetClient sockets = vertx.createNetClient();
   private final Router router = Router.router(vertx);
+  private final List<String> told = new CopyOnWriteArrayList<>();
+  private final List<NetSocket> open = new ArrayList<>();
 
   @AfterEach
   void close() {
@@ -33,7 +38,12 @@ class ConnectionsTest {
   }
 
   private int listen(int limit) {
-    Connections connections = new Connections(limit, 0, 0, Optional.empty());
+    return listen(new ProcessLimits.Port(limit, Long.MAX_VALUE));
+  }
+
+  private int listen(ProcessLimits.Port most) {
+    Connections connections = new Connections(most, 0, 0, Optional.empty());
+    connections.onFull(told::add);
     return await(vertx.createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
       .connectionHandler(connections::opened).requestHandler(request -> {
         if (connections.admit(request)) {
@@ -45,6 +55,7 @@ class ConnectionsTest {
   /** Sends a request on a new connection, which stays open. */
   private int status(int port, String path, String agent) {
     NetSocket socket = await(sockets.connect(port, "127.0.0.1"));
+    open.add(socket);
     Promise<Buffer> answer = Promise.promise();
     socket.handler(answer::tryComplete).closeHandler(closed -> answer.tryFail("closed"));
     await(socket.write("POST " + path + " HTTP/1.1\r\nHost: h\r\nUser-Agent: " + agent
@@ -59,9 +70,36 @@ class ConnectionsTest {
     assertEquals(200, status(port, "/command", "curl"));
     assertEquals(503, status(port, "/status", "curl"));
     assertEquals(200, status(port, "/status", FixedLimits.TOOL_AGENT));
-    for (String path : List.of("/leader", "/members/2", "/status/cluster", "/groups/a/skip", "/snapshot")) {
+    for (String path : List.of("/leader", "/members/2", "/status/cluster", "/groups/a/skip", "/snapshot",
+      "/health/live", "/metrics")) {
       assertEquals(200, status(port, path, "curl"), path);
     }
+    assertEquals(200, status(port, "/backup", FixedLimits.TOOL_AGENT));
+  }
+
+  /** Opens connections until one is refused. */
+  private long admitted(int port, String agent) {
+    return IntStream.range(0, 100).takeWhile(each -> status(port, "/command", agent) == 200).count();
+  }
+
+  @Test
+  void connectionsKeepWithinTheirShareOfTheHeapWhateverTheirHeaders() {
+    router.route().handler(context -> context.request().end().onComplete(read -> context.end()));
+    ProcessLimits.Port most = new ProcessLimits.Port(10_000, 100 << 10);
+    assertEquals(20, admitted(listen(most), "curl"));
+    assertEquals(5, admitted(listen(most), "c".repeat(7_500)));
+  }
+
+  @Test
+  void aFullPortSaysSoOnceAndThenThatItHasRoom() {
+    router.route().handler(context -> context.request().end().onComplete(read -> context.end()));
+    int port = listen(4);
+    assertEquals(4, admitted(port, "curl"));
+    assertEquals(0, admitted(port, "curl"));
+    open.forEach(NetSocket::close);
+    until("the port has room", () -> told.size() > 1);
+    assertEquals(List.of("port " + port + " refuses clients at 4 connections: let them share connections, or raise"
+      + " option 'security.maxConnections' and the limit of open files", ""), told);
   }
 
   @Test

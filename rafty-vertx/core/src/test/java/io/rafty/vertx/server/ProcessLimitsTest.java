@@ -40,6 +40,13 @@ class ProcessLimitsTest {
   }
 
   @Test
+  void onlyTheDefaultNumberOfConnectionsGivesWayToTheHeap() {
+    ProcessLimits small = new ProcessLimits(20_000, 64 << 20);
+    assertEquals(4 << 20, small.port(new SecurityOptions()).bytes());
+    assertEquals(Long.MAX_VALUE, small.port(new SecurityOptions().setMaxConnections(9_000)).bytes());
+  }
+
+  @Test
   void theDefaultsFitASmallHeap() {
     assertEquals("", new ProcessLimits(20_000, 64 << 20).advice(new RaftOptions()).orElse(""));
   }

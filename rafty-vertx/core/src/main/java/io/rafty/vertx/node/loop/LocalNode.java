@@ -235,6 +235,11 @@ public final class LocalNode implements RaftNode {
     tell(ConditionKind.KEYS_FAILING, "", why);
   }
 
+  /** Reports why the port of that option refuses clients; empty once it has room. May be called from any thread. */
+  public void portFull(String option, String why) {
+    tell(ConditionKind.PORT_FULL, option, why);
+  }
+
   private void tell(ConditionKind kind, String subject, String detail) {
     context.later(() -> {
       announcer.conditions().set(kind, subject, detail);
