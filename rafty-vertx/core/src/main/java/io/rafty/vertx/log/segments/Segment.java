@@ -23,6 +23,7 @@ public final class Segment {
   static final int WINDOW = 1 << 20;
 
   private static final int SMALLEST_WINDOW = 4 << 10;
+  /** To fill a whole file with zeros at once would stall commands. */
   private static final int STEPS = 16;
 
   private final Disk disk;

@@ -112,7 +112,7 @@ public final class Reads implements Feature {
 
   /**
    * Reads from a state that is at most {@code maxAgeMillis} old: the state at {@link #confirmedIndex} contains
-   * everything acknowledged before {@link #confirmedAt}.
+   * everything acknowledged before {@link #confirmedAt}. Heartbeats do not count: a follower cannot know their age.
    *
    * @param waits whether the read waits for a leader if there is none
    */
