@@ -17,6 +17,7 @@ import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.Journal;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,31 @@ class MistakesTest {
     });
     write(node, 3);
     assertWarned("apply of entry 4 blocked the event loop for 1500 ms");
+  }
+
+  @Test
+  void aCallThatHoldsUpTheStartIsNamedOnceAndForgottenWhenItCompletes() {
+    Promise<Long> opened = Promise.promise();
+    LocalNode node = started(new StateMachine() {
+      @Override
+      public Future<Buffer> apply(long index, Buffer command) {
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Future<Long> lastApplied() {
+        return opened.future();
+      }
+    });
+    time.pass(30_000);
+    assertWarned("the Future of open() or lastApplied() of the state machine has not completed");
+
+    List<String> notes = new ArrayList<>();
+    node.onChange(state -> notes.add(state.note()));
+    opened.complete(0L);
+    time.pass(1_000);
+    assertTrue(node.state().isLeader());
+    assertTrue(notes.stream().noneMatch(note -> note.contains("has not completed")), notes::toString);
   }
 
   @Test

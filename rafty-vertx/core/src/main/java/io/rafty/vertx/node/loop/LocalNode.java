@@ -125,7 +125,7 @@ public final class LocalNode implements RaftNode {
           + "' was started before: create a new one"));
       }
       lifecycle = Lifecycle.STARTING;
-      new Start(context, provider, peerCache).run(begin -> {
+      new Start(context, provider, peerCache, announcer.conditions()).run(begin -> {
         if (!options.isWitness()) {
           life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
         }

@@ -2,6 +2,8 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.input.internal.InvisibleText;
@@ -33,18 +35,19 @@ final class Start {
   record Beginning(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied) {
   }
 
-  private static final int PATIENCE_IN_ELECTIONS = 10;
   private static final String OR_REJOIN = ". Or, only if 'rafty status' shows that the other servers have a leader,"
     + " move both folders aside, and start this server with them as its peers: it joins again";
 
   private final NodeContext context;
   private final PeersProvider provider;
   private final PeerCache peerCache;
+  private final Conditions conditions;
 
-  Start(NodeContext context, PeersProvider provider, PeerCache peerCache) {
+  Start(NodeContext context, PeersProvider provider, PeerCache peerCache, Conditions conditions) {
     this.context = context;
     this.provider = provider;
     this.peerCache = peerCache;
+    this.conditions = conditions;
   }
 
   void run(Consumer<Beginning> success, Consumer<Throwable> failure) {
@@ -59,10 +62,13 @@ final class Start {
 
   private void tellIfOverdue(Future<?> steps) {
     Env.Timer timer = context.after(context.callTimeout(), () -> {
-      context.overdue(context.now());
+      conditions.set(ConditionKind.CALL_OVERDUE, context.overdue(context.now()));
       tellIfOverdue(steps);
     });
-    steps.onComplete(over -> timer.cancel());
+    steps.onComplete(over -> {
+      timer.cancel();
+      conditions.clear(ConditionKind.CALL_OVERDUE, "");
+    });
   }
 
   private <T> Future<T> step(String method, Supplier<Future<T>> work) {
@@ -119,8 +125,7 @@ final class Start {
       return Future.succeededFuture();
     }
     Promise<List<String>> addresses = context.env().promise();
-    Env.Timer patience = context.env().schedule(PATIENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout(),
-      () -> addresses.tryComplete(List.of()));
+    Env.Timer patience = context.env().schedule(context.callTimeout(), () -> addresses.tryComplete(List.of()));
     context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
       unknown -> addresses.tryComplete(List.of()));
     return step(() -> addresses.future().onComplete(known -> patience.cancel()))
