@@ -95,7 +95,6 @@ public final class WireKind<T> {
       throw in.malformed("version is " + version + ", but this server " + WireVersion.known()
         + ": upgrade the older of the two");
     }
-    in.version(version);
     int code = in.octet("kind");
     if (code < 1 || code > ALL.size()) {
       throw in.malformed("kind is " + code + " and must be 1 to " + ALL.size());

@@ -23,19 +23,9 @@ final class WireReader {
 
   private final Buffer in;
   private int at;
-  private int version = WireVersion.OLDEST;
 
   WireReader(Buffer in) {
     this.in = in;
-  }
-
-  void version(int of) {
-    version = of;
-  }
-
-  /** The version of the message, which decides whether it has the fields of later versions. */
-  int version() {
-    return version;
   }
 
   private void need(String field, long bytes) {
@@ -77,6 +67,13 @@ final class WireReader {
     return value;
   }
 
+  /** The number of elements that follow, with at least {@code minBytes} each. */
+  private int count(String field, int minBytes) {
+    int count = count(field);
+    need(field, (long) count * minBytes);
+    return count;
+  }
+
   long number(String field) {
     need(field, 8);
     long value = in.getLong(at);
@@ -88,8 +85,7 @@ final class WireReader {
   }
 
   String text(String field) {
-    int length = count(field);
-    need(field, length);
+    int length = count(field, 1);
     byte[] bytes = in.getBytes(at, at + length);
     String value = new String(bytes, StandardCharsets.UTF_8);
     // otherwise an id would change when it is encoded again
@@ -106,16 +102,14 @@ final class WireReader {
 
   /** A slice of the message, not a copy: it keeps the whole message in memory. */
   Buffer bytes(String field) {
-    int length = count(field);
-    need(field, length);
+    int length = count(field, 1);
     at += length;
     return length == 0 ? Buffer.buffer() : in.slice(at - length, at);
   }
 
   /** As {@link #bytes}, for a value that may be kept for long. */
   Buffer copy(String field) {
-    int length = count(field);
-    need(field, length);
+    int length = count(field, 1);
     at += length;
     return Buffer.buffer(length).appendBuffer(in, at - length, length);
   }
@@ -129,8 +123,7 @@ final class WireReader {
 
   /** Reads a list whose elements have at least {@code minBytes} each, so that a wrong count allocates no memory. */
   <T> List<T> list(String field, int minBytes, Function<WireReader, T> element) {
-    int count = count(field);
-    need(field, (long) count * minBytes);
+    int count = count(field, minBytes);
     List<T> values = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       values.add(element.apply(this));
@@ -140,8 +133,7 @@ final class WireReader {
 
   /** A list of entries, which keeps the whole message in memory. */
   Entries entries(String field) {
-    int count = count(field);
-    need(field, (long) count * EntryRun.HEAD);
+    int count = count(field, EntryRun.HEAD);
     if (count == 0) {
       return Entries.NONE;
     }

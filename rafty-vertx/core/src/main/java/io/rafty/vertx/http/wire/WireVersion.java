@@ -38,7 +38,7 @@ public final class WireVersion {
       throw new MalformedMessageException("a server that knows only message versions up to '" + offered + "' cannot"
         + " talk to this one, which " + known() + ": upgrade it first, if necessary to a release in between");
     }
-    return Math.min(newest, WireVersion.NEWEST);
+    return Math.min(newest, NEWEST);
   }
 
   /**
@@ -48,7 +48,7 @@ public final class WireVersion {
    */
   public static int agreed(String answered) {
     int version = answered == null ? 1 : number(answered);
-    if (version < OLDEST || version > WireVersion.NEWEST) {
+    if (version < OLDEST || version > NEWEST) {
       throw new MalformedMessageException("the server wants message version '" + answered + "', but this one "
         + known() + ": upgrade the older of the two first, if necessary to a release in between");
     }
@@ -57,7 +57,7 @@ public final class WireVersion {
 
   /** The known versions, for error messages. */
   static String known() {
-    return "knows " + (OLDEST == WireVersion.NEWEST ? "" : OLDEST + " to ") + WireVersion.NEWEST;
+    return "knows " + OLDEST + " to " + NEWEST;
   }
 
   private static int number(String text) {

@@ -29,7 +29,6 @@ final class WireWriter {
     this.version = version;
   }
 
-  /** The version of the message, which decides whether it has the fields of later versions. */
   int version() {
     return version;
   }
