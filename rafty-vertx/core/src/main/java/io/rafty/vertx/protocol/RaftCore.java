@@ -504,7 +504,7 @@ public final class RaftCore {
   }
 
   /** Figure 2, all servers: a higher term in any message is adopted, and ends the current role. */
-  void observeTerm(long term) {
+  private void observeTerm(long term) {
     if (term > replica.term()) {
       replica.adoptTerm(term);
       follow(Member.NO_ID);

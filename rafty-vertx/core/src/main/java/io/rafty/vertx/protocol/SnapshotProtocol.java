@@ -154,8 +154,7 @@ public final class SnapshotProtocol {
   public void answered(long now, Ready.Install install, InstallSnapshotResponse response) {
     replica.now(now);
     if (screening.believes(install.to(), response.term())) {
-      core.leadership().flatMap(leader -> leader.installing(install))
-        .ifPresent(follower -> follower.heard(replica.now()));
+      installing(install).ifPresent(follower -> follower.heard(replica.now()));
     }
     replica.checkInvariants();
   }
@@ -163,15 +162,18 @@ public final class SnapshotProtocol {
   /** A follower has everything that the snapshot covers. */
   public void delivered(long now, Ready.Install install, SnapshotMeta meta) {
     replica.now(now);
-    core.leadership().flatMap(leader -> leader.installing(install))
-      .ifPresent(follower -> follower.matched(meta.lastIncludedIndex()));
+    installing(install).ifPresent(follower -> follower.matched(meta.lastIncludedIndex()));
     replica.checkInvariants();
   }
 
   /** The snapshot could not be delivered; it may be sent again. */
   public void undelivered(long now, Ready.Install install) {
     replica.now(now);
-    core.leadership().flatMap(leader -> leader.installing(install)).ifPresent(Progress::endInstall);
+    installing(install).ifPresent(Progress::endInstall);
+  }
+
+  private Optional<Progress> installing(Ready.Install install) {
+    return core.leadership().flatMap(leader -> leader.installing(install));
   }
 
   /** The message with a chunk for a follower. */

@@ -150,7 +150,7 @@ public final class Leadership {
   }
 
   /** True while nothing may be appended, except to change the leader. A witness or non-voter only hands over. */
-  public boolean yielding() {
+  private boolean yielding() {
     return transferring() || replica.options().isWitness() || !votes;
   }
 

@@ -96,8 +96,7 @@ public final class Membership {
       return false;
     }
     Configuration before = placed.get(placed.size() - 2).configuration();
-    return before.isVoter(server.name())
-      && before.member(server.name()).filter(member -> member.serverId().equals(server)).isPresent();
+    return before.isVoter(server.name()) && before.member(server).isPresent();
   }
 
   /** True if no known configuration has this incarnation of a server as a voter. */
@@ -125,7 +124,7 @@ public final class Membership {
     if (server.name().equals(selfId)) {
       return;
     }
-    Optional<Member> met = current().member(server.name()).filter(member -> member.serverId().equals(server));
+    Optional<Member> met = current().member(server);
     if (met.filter(member -> !member.address().equals(address)).isPresent()) {
       metAt.put(server.name(), address);
     } else if (met.isPresent()) {

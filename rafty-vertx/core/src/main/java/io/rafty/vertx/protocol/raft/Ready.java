@@ -64,11 +64,6 @@ public record Ready(Optional<Write> write, List<Send> sends, List<Reply> replies
 
   /** A request for the vote of a member. */
   public record SendVote(String address, RequestVote message) implements Send {
-
-    /** The id of the member. */
-    public String to() {
-      return message.to().name();
-    }
   }
 
   /** Not a message, but a hint that one may follow soon: a connection to that address should be opened now. */

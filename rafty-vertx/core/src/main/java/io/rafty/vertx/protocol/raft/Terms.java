@@ -61,7 +61,7 @@ final class Terms {
   void compactedTo(long index) {
     baseTerm = at(index);
     baseIndex = index;
-    while (!runs.isEmpty() && (runs.size() > 1 ? runs.get(1).firstIndex() : Long.MAX_VALUE) <= index + 1) {
+    while (runs.size() > 1 && runs.get(1).firstIndex() <= index + 1) {
       runs.remove(0);
     }
     if (!runs.isEmpty() && runs.get(0).firstIndex() <= index) {

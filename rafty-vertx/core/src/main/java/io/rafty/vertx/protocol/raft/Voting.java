@@ -15,10 +15,7 @@ public final class Voting {
 
   /** True if this server would vote for the candidate in the term of {@code request}. */
   boolean wouldVote(RequestVote request) {
-    if (!replica.mayVote() || !upToDate(request)) {
-      return false;
-    }
-    if (!replica.hearsay().allows(request)) {
+    if (!replica.mayVote() || !upToDate(request) || !replica.hearsay().allows(request)) {
       return false;
     }
     return request.term() > replica.term() || request.term() == replica.term() && free(request.candidateId());

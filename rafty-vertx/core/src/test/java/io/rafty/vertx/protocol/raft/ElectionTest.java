@@ -36,7 +36,8 @@ class ElectionTest {
     AppendEntries takeOver = new AppendEntries(CoreBench.CLUSTER, CoreBench.ME, 2, b, 2, 2, List.of(), 1, true, 1);
     a.core().receive(a.now(), 100, takeOver);
     a.sync();
-    Ready.SendVote asked = a.votesAsked().stream().filter(vote -> vote.to().equals("e")).findFirst().orElseThrow();
+    Ready.SendVote asked = a.votesAsked().stream().filter(vote -> vote.message().to().name().equals("e"))
+      .findFirst().orElseThrow();
     assertEquals(CoreBench.server("e"), asked.message().to());
     a.core().answered(a.now(), asked, new RequestVoteResponse(3, true));
     assertFalse(a.core().isLeader(), "two votes of five");

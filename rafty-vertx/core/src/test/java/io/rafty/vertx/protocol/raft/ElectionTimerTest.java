@@ -82,7 +82,8 @@ class ElectionTimerTest {
       CoreBench.server(other), 1, 1, true));
     follower.turn();
     assertTrue(follower.voteAnswer(77).voteGranted());
-    asked.stream().filter(each -> each.to().equals(other)).forEach(each -> follower.answer(each, 1, true));
+    asked.stream().filter(each -> each.message().to().name().equals(other))
+      .forEach(each -> follower.answer(each, 1, true));
     return follower.votesAsked().size();
   }
 
@@ -110,7 +111,7 @@ class ElectionTimerTest {
   private long askTime() {
     follower.passToDeadline();
     List<Ready.SendVote> asked = follower.votesAsked();
-    assertEquals(List.of("b", "c"), asked.stream().map(Ready.SendVote::to).toList());
+    assertEquals(List.of("b", "c"), asked.stream().map(vote -> vote.message().to().name()).toList());
     asked.forEach(each -> assertTrue(each.message().preVote()));
     return follower.now();
   }
@@ -207,6 +208,6 @@ class ElectionTimerTest {
   void learnersAreNotAskedForVotes() {
     CoreBench candidate = CoreBench.with(options -> options, List.of(CoreBench.member("a", MemberRole.VOTER, 0),
       CoreBench.member("b", MemberRole.VOTER, 0), CoreBench.member("l", MemberRole.LEARNER, 0)), 1, 1);
-    assertEquals(List.of("b"), candidate.campaign().stream().map(Ready.SendVote::to).toList());
+    assertEquals(List.of("b"), candidate.campaign().stream().map(vote -> vote.message().to().name()).toList());
   }
 }
