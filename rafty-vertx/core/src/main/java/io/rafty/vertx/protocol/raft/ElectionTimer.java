@@ -17,7 +17,6 @@ public final class ElectionTimer {
     .comparing((Member member) -> member.role() == MemberRole.WITNESS)
     .thenComparing(Member::priority, Comparator.reverseOrder());
 
-  private static final int LONELY_TIMEOUTS = 4;
 
   /** After how many election timeouts a follower prepares its connections to the other voters again. */
   private static final int READY_TIMEOUTS = 4;
@@ -200,7 +199,7 @@ public final class ElectionTimer {
 
   /** True if there has been no leader for so long that something must be wrong. */
   public boolean lonely() {
-    return replica.now() - heardFromLeader > LONELY_TIMEOUTS * replica.options().getMaxElectionTimeout() * times;
+    return replica.now() - heardFromLeader > Threshold.LONELY.millis(replica.options()) * times;
   }
 
   /**

@@ -17,6 +17,10 @@ public enum Threshold {
   SETTLED(2),
   /** An address that keeps giving the same answer, or none, is asked this seldom. */
   PROBE_PAUSE(8),
+  /** A server without a leader for this long asks the others for it: several elections would have found one. */
+  LONELY(4),
+  /** An implausible message is reported for this long, so that a sender that keeps trying is reported only once. */
+  IMPLAUSIBLE(10),
   /** A leader without work for this long is idle. The pauses of a busy application are shorter. */
   IDLE(3);
 
