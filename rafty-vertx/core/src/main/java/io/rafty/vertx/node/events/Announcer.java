@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  */
 public final class Announcer {
 
-  private final List<Handler<NodeState>> handlers = new CopyOnWriteArrayList<>();
-  private final List<Handler<RaftEvent>> watchers = new CopyOnWriteArrayList<>();
+  private final List<Handler<NodeState>> stateHandlers = new CopyOnWriteArrayList<>();
+  private final List<Handler<RaftEvent>> eventHandlers = new CopyOnWriteArrayList<>();
   private final List<Handler<List<NodeCondition>>> conditionHandlers = new CopyOnWriteArrayList<>();
   private final Conditions conditions = new Conditions(this::conditionChanged);
   private final LogLines lines;
@@ -54,16 +54,16 @@ public final class Announcer {
       : List.of(new NodeCondition(ConditionKind.STOPPED.stableName(), "", state.note()));
   }
 
-  public void addConditionHandler(Handler<List<NodeCondition>> handler) {
+  public void onConditions(Handler<List<NodeCondition>> handler) {
     conditionHandlers.add(harmless(handler));
   }
 
-  public void add(Handler<NodeState> handler) {
-    handlers.add(harmless(handler));
+  public void onChange(Handler<NodeState> handler) {
+    stateHandlers.add(harmless(handler));
   }
 
-  public void addWatcher(Handler<RaftEvent> handler) {
-    watchers.add(harmless(handler));
+  public void onEvent(Handler<RaftEvent> handler) {
+    eventHandlers.add(harmless(handler));
   }
 
   /** The mistake of a handler must not stop the node, and with it perhaps all servers. */
@@ -82,7 +82,7 @@ public final class Announcer {
       NodeState was = announced;
       announced = state;
       lines.changed(state);
-      handlers.forEach(handler -> handler.handle(state));
+      stateHandlers.forEach(handler -> handler.handle(state));
       changed(was, state);
     }
     publishConditions();
@@ -103,7 +103,7 @@ public final class Announcer {
     }
     kind.event(latest.id(), subject, detail, figure).filter(event -> !over).ifPresent(event -> {
       lines.condition(event, kind.log(), !detail.isEmpty());
-      watchers.forEach(watcher -> watcher.handle(event));
+      eventHandlers.forEach(handler -> handler.handle(event));
     });
   }
 
@@ -126,7 +126,7 @@ public final class Announcer {
   /** Tells of something that has happened, and does not last. */
   void report(RaftEvent event) {
     lines.happened(event);
-    watchers.forEach(watcher -> watcher.handle(event));
+    eventHandlers.forEach(handler -> handler.handle(event));
   }
 
   /** The node has ended, maybe in the middle of a turn: whatever the rest of that turn publishes is ignored. */

@@ -378,13 +378,13 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public RaftNode onChange(Handler<NodeState> handler) {
-    announcer.add(handler);
+    announcer.onChange(handler);
     return this;
   }
 
   @Override
   public RaftNode onEvent(Handler<RaftEvent> handler) {
-    announcer.addWatcher(handler);
+    announcer.onEvent(handler);
     return this;
   }
 
@@ -395,7 +395,7 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public RaftNode onConditions(Handler<List<NodeCondition>> handler) {
-    announcer.addConditionHandler(handler);
+    announcer.onConditions(handler);
     return this;
   }
 

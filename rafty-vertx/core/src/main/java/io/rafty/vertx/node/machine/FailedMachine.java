@@ -62,7 +62,7 @@ final class FailedMachine {
    */
   void recall(Runnable then) {
     SkippedEntries skipped = state.skipped();
-    List<Long> unnoted = skipped.storedWithoutNote().stream().filter(index -> !state.restored(index)).toList();
+    List<Long> unnoted = skipped.storedWithoutNote().stream().filter(index -> !state.snapshotCovers(index)).toList();
     recalling = true;
     records.within(unnoted.stream().min(Long::compare).orElse(0L) + 1,
       unnoted.stream().mapToLong(skipped::decidedBy).max().orElse(0), recorded -> {
@@ -146,7 +146,8 @@ final class FailedMachine {
       return;
     }
     state.appliedThoughSkipped().ifPresent(this::contains);
-    state.decided().stream().filter(index -> !ending && state.hasFailedAt(index) && !state.restored(index)).findFirst()
+    state.decided().stream().filter(index -> !ending && state.hasFailedAt(index) && !state.snapshotCovers(index))
+      .findFirst()
       .ifPresent(index -> end(new NodeFailedException("entry " + index + ", at which the state machine had failed, is"
         + " now skipped: restart the server to continue from its snapshot and log")));
   }
@@ -194,12 +195,12 @@ final class FailedMachine {
   private void contains(long index) {
     String applied = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
       + " from that of the others";
-    if (!state.restored(index) && !context.machine().outlivesRestarts()) {
+    if (!state.snapshotCovers(index) && !context.machine().outlivesRestarts()) {
       throw new NodeFailedException(applied + ": restart the server to apply its log without that entry. If its state"
         + " machine stores its state itself, replace its disk instead");
     }
     ending = true;
-    String why = applied + (state.restored(index) ? ". The entry is in its snapshot, too"
+    String why = applied + (state.snapshotCovers(index) ? ". The entry is in its snapshot, too"
       : ". Its state machine has stored it, so a restart does not help") + ": only if 'rafty status' shows that the"
       + " cluster works, move the data folder and any database aside and restart the server with the others as its"
       + " peers. If several servers report this, do so one after the other, each time the last one votes again";

@@ -185,7 +185,7 @@ public final class AppliedState {
   }
 
   /** True if the snapshot from which the state was last restored covers that entry. */
-  public boolean restored(long index) {
+  public boolean snapshotCovers(long index) {
     return index <= restoredTo;
   }
 

@@ -42,7 +42,7 @@ public final class Progress {
 
   private final Deque<Sent> inFlight = new ArrayDeque<>();
   private final ServerId server;
-  private final int window;
+  private final int maxAppends;
   /** What may be in flight if the window is still to have room for one full message. */
   private final long sharedEntries;
   private final long sharedBytes;
@@ -76,9 +76,9 @@ public final class Progress {
 
   Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing, long now) {
     this.server = server;
-    this.window = options.getMaxAppendsInFlight();
-    this.sharedEntries = (window - 1L) * options.getMaxEntriesPerAppend();
-    this.sharedBytes = (window - 1L) * options.getMaxBytesPerAppend();
+    this.maxAppends = options.getMaxAppendsInFlight();
+    this.sharedEntries = (maxAppends - 1L) * options.getMaxEntriesPerAppend();
+    this.sharedBytes = (maxAppends - 1L) * options.getMaxBytesPerAppend();
     this.bytes = new Window(options);
     this.nextIndex = nextIndex;
     this.state = probing ? State.PROBING : State.REPLICATING;
@@ -119,7 +119,7 @@ public final class Progress {
 
   /** True if one more message with entries may be sent. */
   boolean mayStream(long now) {
-    return !probing() && !fetching && (inFlight.size() < window || sharesRoom(now)) && bytes.hasRoom();
+    return !probing() && !fetching && (inFlight.size() < maxAppends || sharesRoom(now)) && bytes.hasRoom();
   }
 
   /**
@@ -231,7 +231,7 @@ public final class Progress {
    * window of rounds unanswered. In that case only heartbeats go on asking.
    */
   boolean mayConfirm(long round) {
-    return roundSent < round && roundSent - confirmed.number() < window;
+    return roundSent < round && roundSent - confirmed.number() < maxAppends;
   }
 
   /** The follower has answered a message of that round, and still followed this leader. */

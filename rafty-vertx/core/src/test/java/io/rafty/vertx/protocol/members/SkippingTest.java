@@ -179,7 +179,7 @@ class SkippingTest {
     assertEquals(Optional.empty(), server.core().appliedState().appliedThoughSkipped());
     server.append(1, "b", 5, 1, 5);
     assertEquals(Optional.of(3L), server.core().appliedState().appliedThoughSkipped());
-    assertFalse(server.core().appliedState().restored(3));
+    assertFalse(server.core().appliedState().snapshotCovers(3));
     server.core().appliedState().appliedTo(5);
     assertFalse(server.core().snapshots().possible(), "a snapshot up to 5 would claim that entry 3 was skipped");
   }
@@ -202,7 +202,7 @@ class SkippingTest {
     assertEquals(Optional.empty(), without.appliedState().appliedThoughSkipped());
     RaftCore with = restarted(new SnapshotMeta(4, 1, MEMBERS, 1));
     assertEquals(Optional.of(3L), with.appliedState().appliedThoughSkipped());
-    assertTrue(with.appliedState().restored(3));
+    assertTrue(with.appliedState().snapshotCovers(3));
     assertEquals(Optional.empty(),
       restarted(new SnapshotMeta(2, 1, MEMBERS, 1)).appliedState().appliedThoughSkipped());
   }
@@ -226,8 +226,8 @@ class SkippingTest {
   @Test
   void aServerKnowsWhichEntriesItHasFromTheLeadersSnapshot() {
     server.core().snapshots().installed(7, new SnapshotMeta(9, 1, MEMBERS, 1));
-    assertTrue(server.core().appliedState().restored(9));
-    assertFalse(server.core().appliedState().restored(10));
+    assertTrue(server.core().appliedState().snapshotCovers(9));
+    assertFalse(server.core().appliedState().snapshotCovers(10));
   }
 
   @Test
