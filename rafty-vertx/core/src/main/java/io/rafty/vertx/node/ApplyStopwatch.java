@@ -116,7 +116,7 @@ public final class ApplyStopwatch {
       nanos = 0;
       entries = 0;
       calls = 0;
-      estimate();
+      usual = sum(withoutSlowest(SAMPLES));
     }
     if (taken >= FEWEST) {
       millisPerEntry = (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.entries() + entries);
@@ -152,10 +152,6 @@ public final class ApplyStopwatch {
   }
 
   /** Leaves out the slowest samples: one long command, or a pause of the process, says nothing about the next. */
-  private void estimate() {
-    usual = sum(withoutSlowest(SAMPLES));
-  }
-
   private Sample[] withoutSlowest(int newest) {
     Sample[] sorted = new Sample[(int) Math.min(taken, newest)];
     Arrays.setAll(sorted, age -> samples[(int) ((taken - 1 - age) % HISTORY)]);

@@ -7,9 +7,11 @@ import io.rafty.vertx.guard.OpenCalls;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +133,11 @@ public final class NodeContext {
     ask(method, question, success, cause -> {
       throw new NodeFailedException(failure + ": " + cause.getMessage(), cause);
     });
+  }
+
+  /** Reads at most so many entries, and no more bytes than a message may have. A failure stops the node. */
+  public void readLog(long from, int most, Consumer<List<LogEntry>> then) {
+    demand("Log.read()", () -> log.read(from, most, options.getMaxBytesPerAppend()), then, "the log cannot be read");
   }
 
   /** Notes that the node waits for the answer of a method, which is named if that is overdue. */

@@ -35,9 +35,7 @@ final class Traffic {
   /** Counts a request. True if it is to be timed. */
   boolean count() {
     boolean sampled = ++requests % SAMPLE == 0 || due;
-    if (sampled) {
-      due = false;
-    }
+    due = false;
     return sampled;
   }
 
@@ -55,12 +53,11 @@ final class Traffic {
   void advance(long now) {
     long number = (now - began) / STEP_MILLIS;
     if (number > open.number()) {
-      long total = requests;
-      if (total > open.requests() || timed > open.timed()) {
-        steps.add(new Step(open.number(), total - open.requests(), timed - open.timed(), nanos - open.nanos()));
+      if (requests > open.requests() || timed > open.timed()) {
+        steps.add(new Step(open.number(), requests - open.requests(), timed - open.timed(), nanos - open.nanos()));
       }
       steps.removeIf(step -> step.number() < number - STEPS);
-      open = new Step(number, total, timed, nanos);
+      open = new Step(number, requests, timed, nanos);
     }
   }
 

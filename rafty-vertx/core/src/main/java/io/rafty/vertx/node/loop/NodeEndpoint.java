@@ -44,8 +44,7 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
       return request.kind() == CommandRequest.Kind.INSPECT ? inspected(loop, request)
         : loop.commands().forwarded(request);
     });
-    return answer.map(CommandResponse::result)
-      .recover(failure -> Future.succeededFuture(CommandResponse.failure(failure)));
+    return answer.map(CommandResponse::result).otherwise(CommandResponse::failure);
   }
 
   /** A server that was just added has no configuration yet, but must report how much of its snapshot it has. */

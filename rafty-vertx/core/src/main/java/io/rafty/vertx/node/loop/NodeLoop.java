@@ -2,7 +2,6 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.NodeVitals;
-import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
@@ -179,12 +178,10 @@ final class NodeLoop {
   }
 
   private void fetch(Ready.Fetch fetch) {
-    RaftOptions options = context.options();
-    context.demand("Log.read()", () -> context.log().read(fetch.fromIndex(), options.getMaxEntriesPerAppend(),
-      options.getMaxBytesPerAppend()), entries -> {
-        core.fetched(env.now(), fetch, entries);
-        context.wake();
-      }, "the log cannot be read");
+    context.readLog(fetch.fromIndex(), context.options().getMaxEntriesPerAppend(), entries -> {
+      core.fetched(env.now(), fetch, entries);
+      context.wake();
+    });
   }
 
   Future<AppendEntriesResponse> appendEntries(AppendEntries request) {

@@ -1,6 +1,5 @@
 package io.rafty.vertx.node.machine;
 
-import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
@@ -101,11 +100,9 @@ final class FailureRecords {
       then.run();
       return;
     }
-    RaftOptions options = context.options();
-    int count = (int) Math.min(to - from + 1, options.getMaxEntriesPerAppend());
-    context.demand("Log.read()", () -> context.log().read(from, count, options.getMaxBytesPerAppend()), entries -> {
+    context.readLog(from, (int) Math.min(to - from + 1, context.options().getMaxEntriesPerAppend()), entries -> {
       entries.forEach(each);
       context.later(entries.isEmpty() ? then : () -> read(from + entries.size(), to, each, then));
-    }, "the log cannot be read");
+    });
   }
 }
