@@ -125,6 +125,14 @@ final class ChangeRules {
     return replica.now() - calledAt >= replica.options().getHeartbeatInterval();
   }
 
+  /**
+   * Nothing is proposed now, so the next proposal needs answers of its own. The proof stays: a learner lags while its
+   * slow disk stores it, and would otherwise be asked for one proof after another.
+   */
+  void suspendRollCall() {
+    calledAt = Progress.NEVER;
+  }
+
   /** The next proposal needs answers and a proof of its own. */
   void endRollCall() {
     calledAt = Progress.NEVER;

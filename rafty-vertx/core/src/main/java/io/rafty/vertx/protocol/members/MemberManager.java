@@ -308,7 +308,7 @@ public final class MemberManager {
         id -> leader.matchIndex(id) >= replica.membership().index()).next())
       .filter(next -> !next.equals(now.members()));
     if (better.isEmpty()) {
-      rules.endRollCall();
+      rules.suspendRollCall();
     }
     return better;
   }
