@@ -54,4 +54,21 @@ class SlowDisksTest {
     }
     assertEquals(before, term());
   }
+
+  /** Each disk is now and then a quarter of a second ahead of the leader's, but none is ever quick. */
+  @Test
+  void ifAllDisksAreSlowAndUnevenTheLeaderStays() {
+    SplittableRandom random = new SplittableRandom(5);
+    boolean[] slow = {false};
+    cluster.diskLatency(() -> slow[0] ? random.nextLong(400_000, 950_000) : 300);
+    start();
+    slow[0] = true;
+    long before = term();
+    for (int i = 0; i < 100; i++) {
+      Future<Buffer> one = cluster.request("1", "x" + i);
+      cluster.runUntil("an answer", 10_000, one::isComplete);
+      cluster.run(1_000);
+    }
+    assertEquals(before, term());
+  }
 }
