@@ -9,6 +9,7 @@ import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
@@ -114,6 +115,19 @@ class UrgentCommandsTest {
     pass(1);
     long bytes = vitals.result().uncommittedBytes();
     assertTrue(bytes > LIMIT && bytes <= LIMIT + ROOM, () -> bytes + " bytes are uncommitted");
+  }
+
+  /** A follower asks once in each turn with reads, so over a slow link many of its questions are open at once. */
+  @Test
+  void theReadsOfOtherServersDoNotTakeTheRoomOfUrgentCommands() {
+    cluster.isolate(leader.id());
+    for (int i = 0; i < 2_000; i++) {
+      leader.node().endpoint().command(new CommandRequest(leader.state().configuration().clusterId(),
+        CommandRequest.Kind.READ_INDEX, Buffer.buffer(), 1));
+    }
+    Future<Buffer> renewal = leader.node().request(Buffer.buffer("renewal"));
+    pass(1);
+    assertFalse(renewal.isComplete(), () -> "rejected: " + renewal.cause());
   }
 
   /** They wait for the next leader. */
