@@ -111,7 +111,14 @@ public final class LeaderPreference {
   }
 
   private boolean isDue(Offer offer) {
-    return replica.now() >= notBefore.getOrDefault(offer, Progress.NEVER);
+    return replica.now() >= notBefore.getOrDefault(offer, Progress.NEVER)
+      && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(Threshold.SETTLED.millis(options)));
+  }
+
+  /** A voter's disk is quick only if it is ahead at the first tick at which the leader's is late. */
+  private boolean isInTime(Offer offer) {
+    return notBefore.containsKey(offer)
+      || !replica.diskSilentFor(waitFor(offer.reason()) + options.getHeartbeatInterval());
   }
 
   /** The margins for a slow disk and a slow state machine keep leadership from moving in circles if all are slow. */
@@ -121,7 +128,7 @@ public final class LeaderPreference {
     return switch (reason) {
       case WITNESS, UNAVAILABLE -> true;
       case DIVERGED -> own.hasDiverged(replica.selfId()) && own.agrees(id);
-      case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && leader.hasLedFor(Threshold.SETTLED.millis(options))
+      case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && isInTime(new Offer(voter, reason))
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case SLOW_APPLY -> own.farBehind() && health.isHealthy(id) && health.applyDelay(id) < own.delay() / MUCH_SOONER
         && !own.hasDiverged(id);
