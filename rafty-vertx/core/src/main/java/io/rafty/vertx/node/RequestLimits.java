@@ -51,6 +51,7 @@ public final class RequestLimits {
   private final IntSupplier lingering;
   private final AtomicLong inboxBytes = new AtomicLong();
   private int open;
+  private int readIndexes;
   private long bytes;
 
   /**
@@ -116,9 +117,16 @@ public final class RequestLimits {
 
   /** Rejects a request that is no command, if it would exceed the reserve, too. It may be larger than a command. */
   public void admit(Priority priority, Buffer body) {
-    if (!fitsReserve(priority, body.length())) {
+    // read indexes may come by the thousand, and must leave the urgent commands their part
+    if (!fitsReserve(priority, body.length())
+      || (priority == Priority.READ_INDEX && readIndexes >= FixedLimits.RESERVED_REQUESTS)) {
       admit(body);
     }
+  }
+
+  /** So many requests of other servers for the read index have begun or, if negative, ended. */
+  public void countReadIndexes(int begun) {
+    readIndexes += begun;
   }
 
   /**

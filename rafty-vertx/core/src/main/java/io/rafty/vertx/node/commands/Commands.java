@@ -138,8 +138,13 @@ public final class Commands implements Feature, RequestTable.Performer {
       limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
       operate(context.now(), request.kind(), body, request.hops(), outcome);
     }
+    int readIndex = request.kind() == Kind.READ_INDEX ? 1 : 0;
     limits.enter(body);
-    return outcome.future().onComplete(over -> limits.leave(body));
+    limits.countReadIndexes(readIndex);
+    return outcome.future().onComplete(over -> {
+      limits.leave(body);
+      limits.countReadIndexes(-readIndex);
+    });
   }
 
   @Override
