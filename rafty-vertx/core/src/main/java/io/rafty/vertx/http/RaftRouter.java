@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.guard.SharedCall;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
@@ -15,7 +16,6 @@ import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -25,7 +25,6 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -88,7 +87,7 @@ public final class RaftRouter {
   private final Security security;
   private final SecretGate gate;
   private final Vertx vertx;
-  private final AtomicReference<Future<Buffer>> survey = new AtomicReference<>(Future.succeededFuture());
+  private final SharedCall<Buffer> survey;
 
   private RaftRouter(Vertx vertx, RaftNode node, RaftOptions options, Security security) {
     this.vertx = vertx;
@@ -97,6 +96,7 @@ public final class RaftRouter {
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
     this.gate = SecretGate.servers(security);
+    this.survey = new SharedCall<>(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer()));
   }
 
   /**
@@ -166,17 +166,7 @@ public final class RaftRouter {
       ConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
       context.json(status);
     });
-    Routes.reading(router, "/status/cluster").handler(context -> answer(context, JSON, clusterStatus()));
-  }
-
-  /** Concurrent callers share one round of questions, so that they cannot flood the members. */
-  private Future<Buffer> clusterStatus() {
-    Promise<Buffer> fresh = Promise.promise();
-    Future<Buffer> shared = survey.updateAndGet(last -> last.isComplete() ? fresh.future() : last);
-    if (shared == fresh.future()) {
-      Guard.call(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer())).onComplete(fresh);
-    }
-    return shared;
+    Routes.reading(router, "/status/cluster").handler(context -> answer(context, JSON, survey.get()));
   }
 
   /** Parses the query here, because Vert.x does so only on first use, and may throw then. */

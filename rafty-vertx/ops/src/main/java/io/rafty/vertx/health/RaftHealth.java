@@ -5,8 +5,8 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.guard.SharedCall;
 import io.rafty.vertx.status.ClusterStatus;
-import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
@@ -15,7 +15,6 @@ import io.vertx.ext.healthchecks.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
@@ -55,15 +54,8 @@ public final class RaftHealth {
    */
   public static Handler<Promise<Status>> cluster(RaftNode node) {
     // Health routes are often open to all. Concurrent callers share one round of messages.
-    AtomicReference<Future<ClusterStatus>> round = new AtomicReference<>(Future.succeededFuture());
-    return promise -> {
-      Promise<ClusterStatus> fresh = Promise.promise();
-      Future<ClusterStatus> shared = round.updateAndGet(last -> last.isComplete() ? fresh.future() : last);
-      if (shared == fresh.future()) {
-        ClusterStatus.of(node).onComplete(fresh);
-      }
-      shared.map(RaftHealth::verdict).onSuccess(promise::tryComplete).onFailure(promise::tryFail);
-    };
+    SharedCall<ClusterStatus> round = new SharedCall<>(() -> ClusterStatus.of(node));
+    return promise -> round.get().map(RaftHealth::verdict).onSuccess(promise::tryComplete).onFailure(promise::tryFail);
   }
 
   private static Status verdict(ClusterStatus status) {

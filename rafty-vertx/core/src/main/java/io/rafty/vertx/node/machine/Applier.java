@@ -1,6 +1,5 @@
 package io.rafty.vertx.node.machine;
 
-import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.guard.Guard;
@@ -222,11 +221,9 @@ public final class Applier implements Feature {
     if (entries.isPresent()) {
       loaded(entries.get());
     } else {
-      RaftOptions options = context.options();
       // commands wait for a slow read as they do for a slow command
       stopwatch.begin();
-      context.demand("Log.read()", () -> context.log().read(appliedTo + 1, options.getMaxEntriesPerAppend(),
-        options.getMaxBytesPerAppend()), this::loaded, "the log cannot be read");
+      context.readLog(appliedTo + 1, context.options().getMaxEntriesPerAppend(), this::loaded);
     }
   }
 
