@@ -3,9 +3,11 @@ package io.rafty.vertx.sim.mutation;
 import static io.rafty.vertx.sim.ExtremeRun.SAME_OUTCOME;
 import static io.rafty.vertx.sim.ExtremeRun.STEADY_LEADER;
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
+import static io.rafty.vertx.sim.mutation.Mutation.edits;
 
 import io.rafty.vertx.sim.ExtremeRun;
 import io.rafty.vertx.sim.SimRun;
+import io.rafty.vertx.sim.mutation.MutatedSources.Edit;
 import java.util.List;
 
 /** Planted bugs of the production transport. Random runs find them; none has a script. */
@@ -22,6 +24,12 @@ final class TransportMutations {
     return List.of(
       edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/link/PeerLimits",
         " * Math.max(1, options.getIdleSlowdown())", "", STEADY_LEADER).by(ExtremeRun::run),
+      edits("An exchange was silent while it owed nothing", SOURCE, List.of(
+        new Edit("http/link/Channel", "exchange.isUnused() ? limits.unusedTimeout()", "false ? 0"),
+        new Edit("http/link/Channel", "return limits.unusedTimeout() - ", "return limits.answerTimeout() - ")),
+        STEADY_LEADER).by(ExtremeRun::run),
+      edit("An exchange is late while it owes nothing", SOURCE, "http/link/Channel", " && !exchange.isUnused()", "",
+        STEADY_LEADER).by(ExtremeRun::run),
       edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
         "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
       edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
