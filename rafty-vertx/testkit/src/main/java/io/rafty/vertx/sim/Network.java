@@ -2,6 +2,7 @@ package io.rafty.vertx.sim;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -47,6 +48,9 @@ public final class Network {
   private final Set<String> cut = new HashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
   private final Map<String, Pipe> narrow = new HashMap<>();
+  /** What is on its way over links that were narrow when it was sent, by its number. */
+  private final Map<Long, Runnable> queued = new LinkedHashMap<>();
+  private long lastQueued;
   private Weather weather = Weather.CALM;
 
   public Network(World world, RandomGenerator random) {
@@ -88,11 +92,12 @@ public final class Network {
     narrow.remove(from + ">" + to);
   }
 
-  /** Restores all links, at their usual speed. */
+  /** Restores all links, at their usual speed: what is queued for narrow ones arrives next, in order. */
   public void heal() {
     cut.clear();
     slow.clear();
     narrow.clear();
+    queued.keySet().forEach(number -> releaseAfter(weather.minDelayMicros(), number));
   }
 
   boolean isCut() {
@@ -130,25 +135,42 @@ public final class Network {
    * @param overtakes true if the queue of a narrow link is that of another connection
    */
   public void sendPacket(String from, String to, int bytes, boolean overtakes, Runnable arrival, Runnable loss) {
-    Pipe pipe = narrow.isEmpty() ? null : narrow.get(from + ">" + to);
     boolean lost = random.nextDouble() < weather.loss();
-    long delay = delay(from, to);
-    world.after(pipe == null ? delay : pipe.pass(bytes, overtakes, delay),
+    travel(from, to, bytes, overtakes,
       () -> (lost || (!cut.isEmpty() && cut.contains(from + ">" + to)) ? loss : arrival).run());
   }
 
   private void deliver(String from, String to, int copies, int bytes, boolean overtakes, Runnable arrival) {
-    Pipe pipe = narrow.isEmpty() ? null : narrow.get(from + ">" + to);
     for (int copy = 0; copy < copies; copy++) {
       if (random.nextDouble() >= weather.loss()) {
-        long delay = delay(from, to);
-        world.after(pipe == null ? delay : pipe.pass(bytes, overtakes, delay), () -> {
+        travel(from, to, bytes, overtakes, () -> {
           if (cut.isEmpty() || !cut.contains(from + ">" + to)) {
             arrival.run();
           }
         });
       }
     }
+  }
+
+  private void travel(String from, String to, int bytes, boolean overtakes, Runnable end) {
+    Pipe pipe = narrow.isEmpty() ? null : narrow.get(from + ">" + to);
+    long delay = delay(from, to);
+    if (pipe == null) {
+      world.after(delay, end);
+    } else {
+      queued.put(++lastQueued, end);
+      releaseAfter(pipe.pass(bytes, overtakes, delay), lastQueued);
+    }
+  }
+
+  /** The world cannot move an event, so a heal adds another, and the earlier of the two counts. */
+  private void releaseAfter(long micros, long number) {
+    world.after(micros, () -> {
+      Runnable end = queued.remove(number);
+      if (end != null) {
+        end.run();
+      }
+    });
   }
 
   private long delay(String from, String to) {
