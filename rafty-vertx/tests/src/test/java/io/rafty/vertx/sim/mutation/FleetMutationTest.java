@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.cluster.InterruptedRollCall;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -24,5 +25,10 @@ class FleetMutationTest {
   @Test
   void theTableIsUpToDate() {
     HUNT.checkTable();
+  }
+
+  @Test
+  void theStoryCausesNoViolation() {
+    InterruptedRollCall.play(0);
   }
 }

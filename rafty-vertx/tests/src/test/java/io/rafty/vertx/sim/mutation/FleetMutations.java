@@ -1,12 +1,13 @@
 package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.cluster.FleetSeeds;
+import io.rafty.vertx.cluster.InterruptedRollCall;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.Violation;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs in the cluster manager, each with the ordeal that must show it, and the guarantees that it may break first. */
+/** Bugs in the cluster manager, each with the ordeal or story that shows it, and the guarantees that it may break. */
 final class FleetMutations {
 
   private FleetMutations() {
@@ -77,8 +78,9 @@ final class FleetMutations {
         "CONSUMER_FOUND|OWN_ORDER"),
       bug("a lookup overlooks a brief majority", "directory/Lookups", "!own.confirmedAfter(question.time)", "true",
         "STORM", "IN_TIME"),
-      bug("a node takes its own answer for another cluster's", "group/LostMajority",
-        "!seat.cluster().equals(own.cluster()))", "true)", "STORM", "HEALS"),
+      edit("a node takes its own answer for another cluster's", "group/LostMajority",
+        "!seat.cluster().equals(own.cluster()))", "true)", "HEALS")
+        .by((seed, plant) -> play(plant, InterruptedRollCall.class, seed)),
       bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "ROLLING",
         "HEALS"),
       bug("any node that leaves ends the data", "shared/DataGroup", "nodes -> wasLast()", "nodes -> true", "ROLLING",
@@ -88,15 +90,19 @@ final class FleetMutations {
   }
 
   private static Mutation bug(String name, String file, String text, String instead, String ordeal, String guarantees) {
+    return edit(name, file, text, instead, guarantees).by((seed, plant) -> play(plant, FleetSeeds.class, ordeal, seed));
+  }
+
+  private static Mutation edit(String name, String file, String text, String instead, String guarantees) {
     return Mutation.edit(name, "The cluster manager", "cluster/internal/" + file, text, instead,
-      guarantees.split("\\|")).by((seed, plant) -> play(ordeal, seed, plant));
+      guarantees.split("\\|"));
   }
 
   /** The simulation is in the package of the cluster manager, and so is loaded together with the mutated code. */
-  private static void play(String ordeal, long seed, Plant plant) {
+  private static void play(Plant plant, Class<?> player, Object... arguments) {
     try {
-      plant.nodes().getClass().getClassLoader().loadClass(FleetSeeds.class.getName())
-        .getMethod("play", String.class, long.class).invoke(null, ordeal, seed);
+      Stream.of(plant.nodes().getClass().getClassLoader().loadClass(player.getName()).getMethods())
+        .filter(method -> method.getName().equals("play")).findFirst().orElseThrow().invoke(null, arguments);
     } catch (ReflectiveOperationException e) {
       if (e.getCause() instanceof Violation caught) {
         throw caught;
