@@ -10,6 +10,8 @@ import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -31,6 +33,11 @@ final class ClientCore {
   private Optional<Transport.Attempt> refreshing = Optional.empty();
   private Env.Timer refreshTimer = () -> { };
   private long refreshed = Long.MIN_VALUE / 2;
+  /** When a server has last named a leader. One that knows none may have missed a change of members. */
+  private long confirmed = Long.MIN_VALUE / 2;
+  /** The servers to ask next, until one of them names a leader. */
+  private final Deque<Server> unasked = new ArrayDeque<>();
+  private Optional<Env.Timer> following = Optional.empty();
   private boolean closed;
 
   /**
@@ -61,6 +68,9 @@ final class ClientCore {
       return;
     }
     long now = now();
+    if (following.isEmpty() && servers.discovers()) {
+      followIn(options.getRefreshInterval());
+    }
     boolean known = cluster.isFresh(message.isCommand(), now);
     if (!known || due(servers.learned() ? options.getRefreshInterval() : options.getMaxBackoff(), now)) {
       ask();
@@ -107,25 +117,48 @@ final class ClientCore {
     }
   }
 
+  /** Keeps the members up to date without calls too: by the next call, all known servers may have been replaced. */
+  private void followIn(long delay) {
+    following = Optional.of(schedule(delay, () -> {
+      long left = confirmed + options.getRefreshInterval() - now();
+      followIn(left > 0 ? left : Math.max(options.getRefreshInterval(), options.getInitialBackoff()));
+      if (left <= 0 && unasked.isEmpty()) {
+        unasked.addAll(servers.allForStatus(now()));
+        askNext();
+      }
+    }));
+  }
+
   private boolean due(long interval, long now) {
     return servers.discovers() && now - refreshed >= interval;
   }
 
   private void ask() {
-    if (refreshing.isPresent()) {
-      return;
+    if (refreshing.isEmpty()) {
+      servers.forStatus(now()).ifPresent(server -> ask(server, true));
     }
-    servers.forStatus(now()).ifPresent(server -> {
-      refreshed = now();
-      refreshing = Optional.of(transport.send(server, ClientRequest.status(), () -> { }, reply -> {
-        refreshTimer.cancel();
-        refreshing = Optional.empty();
-        if (reply instanceof Answered answered) {
-          learn(server, answered.body());
-        }
-      }));
-      refreshTimer = schedule(attemptTimeout(), this::stopAsking);
+  }
+
+  private void ask(Server server, boolean forCalls) {
+    refreshed = now();
+    refreshing = Optional.of(transport.send(server, ClientRequest.status(), () -> { }, reply -> {
+      refreshTimer.cancel();
+      refreshing = Optional.empty();
+      if (reply instanceof Answered answered) {
+        learn(server, answered.body(), forCalls);
+      }
+      askNext();
+    }));
+    refreshTimer = schedule(attemptTimeout(), () -> {
+      stopAsking();
+      askNext();
     });
+  }
+
+  private void askNext() {
+    if (refreshing.isEmpty() && !unasked.isEmpty()) {
+      ask(unasked.remove(), false);
+    }
   }
 
   private void stopAsking() {
@@ -136,11 +169,19 @@ final class ClientCore {
 
   /** Reads a server's answer to {@code /status}. Returns why the server cannot be used, or nothing if it can. */
   Optional<Failed> learn(Server asked, Buffer answer) {
+    return learn(asked, answer, true);
+  }
+
+  private Optional<Failed> learn(Server asked, Buffer answer, boolean forCalls) {
     JsonObject status = HttpResponses.parse(answer);
-    Optional<Failed> refusal = cluster.readStatus(status, now());
+    Optional<Failed> refusal = cluster.readStatus(status, now(), forCalls);
     asked.foreign(refusal.isPresent());
     if (refusal.isEmpty()) {
       servers.learn(asked, status);
+      if (ServerList.namesLeader(status)) {
+        confirmed = now();
+        unasked.clear();
+      }
       open.toList().forEach(Call::clusterKnown);
     }
     return refusal;
@@ -150,6 +191,8 @@ final class ClientCore {
   Future<Void> close() {
     if (!closed) {
       closed = true;
+      following.ifPresent(Env.Timer::cancel);
+      unasked.clear();
       stopAsking();
       open.toList().forEach(Call::close);
     }

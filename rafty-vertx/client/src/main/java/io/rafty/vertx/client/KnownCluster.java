@@ -60,8 +60,13 @@ final class KnownCluster {
     }
   }
 
-  /** Reads an answer to {@code /status}. Returns why the server cannot be used, or nothing if it can. */
-  Optional<Failed> readStatus(JsonObject json, long now) {
+  /**
+   * Reads an answer to {@code /status}. Returns why the server cannot be used, or nothing if it can.
+   *
+   * @param forCalls false if only the members were wanted. The first command after a pause then still asks for the
+   *                 index: the newer that is, the longer the command can be repeated
+   */
+  Optional<Failed> readStatus(JsonObject json, long now, boolean forCalls) {
     String id = Objects.toString(json.getValue("clusterId"), "");
     if (!isClusterId(id)) {
       return Optional.of(HttpResponses.refused(json.containsKey("clusterId") ? "belongs to no cluster yet"
@@ -82,8 +87,10 @@ final class KnownCluster {
     if (index == 0 && json.containsKey("commitIndex")) {
       return Optional.of(HttpResponses.refused("was just started, and does not know yet what is committed", 0));
     }
-    heardAt = now;
-    heard(index, now);
+    if (forCalls) {
+      heardAt = now;
+      heard(index, now);
+    }
     return Optional.empty();
   }
 

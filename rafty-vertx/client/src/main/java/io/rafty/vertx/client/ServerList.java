@@ -76,6 +76,12 @@ final class ServerList {
     return choose(true, server -> server.free(now));
   }
 
+  /** All servers, beginning with the one whose turn it is to be asked for {@code /status}. */
+  List<Server> allForStatus(long now) {
+    return Stream.of(forStatus(now).stream(), members.stream(), seeds.stream()).flatMap(servers -> servers).distinct()
+      .toList();
+  }
+
   private Optional<Server> choose(boolean anyServer, Predicate<Server> allowed) {
     if (!anyServer && leader.filter(allowed).isPresent()) {
       return leader;
@@ -116,28 +122,45 @@ final class ServerList {
   }
 
   /**
-   * Takes the members and the leader from a server's answer to {@code /status}, unless the server lists itself with
-   * another port or path than this client has used. Then clients cannot use the listed addresses: they are for servers
-   * only, or a proxy or port translation is in front of the servers.
+   * Takes the members and the leader from a server's answer to {@code /status}. A server that was removed, or knows no
+   * leader, may be ahead of this client or far behind it, so its list only adds to the known members.
    */
   void learn(Server asked, JsonObject status) {
     List<JsonObject> listed = status.getValue("members") instanceof JsonArray array
       ? array.stream().limit(MAX_MEMBERS).filter(JsonObject.class::isInstance).map(JsonObject.class::cast).toList()
       : List.of();
-    boolean usable = listed.stream().filter(member -> Objects.equals(member.getValue("id"), status.getValue("id")))
-      .flatMap(member -> address(member.getValue("address")).stream())
-      .anyMatch(own -> own.port() == asked.address().port() && own.path().equals(asked.address().path()));
-    if (!discovery || !usable) {
+    Optional<JsonObject> self = listed.stream()
+      .filter(member -> Objects.equals(member.getValue("id"), status.getValue("id"))).findFirst();
+    if (!discovery || !servesClients(asked, self.orElse(status))) {
       return;
     }
+    boolean current = self.isPresent() && namesLeader(status);
     List<Server> found = new ArrayList<>();
     listed.forEach(member -> address(member.getValue("address")).map(this::known).ifPresent(server -> {
       server.witness(WITNESSES.contains(Objects.toString(member.getValue("role"))));
       found.add(server);
     }));
-    members = found.stream().distinct().toList();
+    if (!current) {
+      members.stream().filter(before -> before != asked).forEach(found::add);
+    }
+    members = found.stream().distinct().limit(MAX_MEMBERS).toList();
     leader = named(status.getValue("leaderAddress")).or(() -> leader.filter(members::contains))
       .filter(server -> !server.foreign());
+  }
+
+  /**
+   * False if the server has another port or path than this client has used. Then clients cannot use the addresses of
+   * members: they are for servers only, or a proxy or port translation is in front of the servers. A removed server of
+   * an older release does not tell its address.
+   */
+  private boolean servesClients(Server asked, JsonObject self) {
+    return address(self.getValue("address"))
+      .map(own -> own.port() == asked.address().port() && own.path().equals(asked.address().path()))
+      .orElseGet(() -> members.contains(asked));
+  }
+
+  static boolean namesLeader(JsonObject status) {
+    return status.getValue("leader") instanceof String;
   }
 
   /** A known server with this address: the client never follows a redirect to an unknown one. */

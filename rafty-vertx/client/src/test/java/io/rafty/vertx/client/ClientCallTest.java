@@ -325,7 +325,7 @@ class ClientCallTest {
     for (int i = 0; i < 30; i++) {
       client.begin(ClientRequest.command(Buffer.buffer("x")), 60_000, ends::add);
     }
-    world.run();
+    world.runUntil(world.now() + 60_000);
     assertEquals(30, ends.stream().filter(Future::succeeded).count());
     assertEquals(List.of("a:1"), world.arrived.stream().map(Arrived::server).distinct().toList());
     assertEquals(30, world.arrived.size());

@@ -50,6 +50,8 @@ final class PlayedWorld implements Env, Transport {
   /** Servers of other clusters, with the ids of those clusters. */
   final Map<String, String> foreign = new HashMap<>();
   Optional<JsonObject> status = Optional.of(new JsonObject());
+  /** Servers whose status is not that of the others. */
+  final Map<String, JsonObject> ownStatus = new HashMap<>();
   LongSupplier applied = () -> 0;
   UnaryOperator<ClientRequest> underWay = message -> message;
   /** How long each answer takes. */
@@ -74,7 +76,7 @@ final class PlayedWorld implements Env, Transport {
     return new ClientCore(options.validate(), this, random, this);
   }
 
-  /** Runs until no task is left. */
+  /** Runs until no task is left. A client that discovers its servers has one until it is closed. */
   void run() {
     runUntil(Long.MAX_VALUE);
   }
@@ -88,18 +90,24 @@ final class PlayedWorld implements Env, Transport {
     now = time == Long.MAX_VALUE ? now : time;
   }
 
-  /** Makes a call, runs until no task is left, and returns the outcome. */
+  /** Makes a call, runs until it has ended and open questions are answered, and returns the outcome. */
   Future<Buffer> call(ClientCore client, ClientRequest message, long timeout) {
     List<Future<Buffer>> ends = new ArrayList<>();
     long begun = now;
     client.begin(message, timeout, end -> {
+      if (!ends.isEmpty()) {
+        throw new AssertionError("a call has ended twice");
+      }
       ends.add(end);
       took = now - begun;
     });
-    run();
-    if (ends.size() != 1) {
-      throw new AssertionError("a call has ended " + ends.size() + " times");
+    while (ends.isEmpty()) {
+      if (tasks.isEmpty() || now > begun + timeout) {
+        throw new AssertionError("a call has not ended");
+      }
+      runUntil(tasks.peek().at());
     }
+    runUntil(now + answerMillis);
     return ends.get(0);
   }
 
@@ -197,8 +205,8 @@ final class PlayedWorld implements Env, Transport {
     Optional<AttemptResult> reply = play.isEmpty()
       ? Optional.of(HttpResponses.refused("could not be reached: refused", 0))
       : isStatus ? status.map(json -> HttpResponses.of(message, new HttpResponses.Head(200, JSON, "", ""),
-        json.copy().put("id", name).put("clusterId", foreign.getOrDefault(name, "c"))
-          .put("lastApplied", applied.getAsLong()).toBuffer()))
+        ownStatus.getOrDefault(name, json).copy().put("id", name)
+          .put("clusterId", foreign.getOrDefault(name, "c")).put("lastApplied", applied.getAsLong()).toBuffer()))
       : play.get().apply(message);
     Timer timer = reply.map(end -> schedule(answerMillis, () -> then.accept(end))).orElse(() -> { });
     if (play.isPresent()) {

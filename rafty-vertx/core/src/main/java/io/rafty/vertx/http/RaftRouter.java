@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
@@ -82,6 +83,7 @@ public final class RaftRouter {
     "/skip", "/snapshot");
 
   private final RaftNode node;
+  private final String address;
   private final WireLimits limits;
   private final Dispatcher dispatcher;
   private final Security security;
@@ -92,6 +94,7 @@ public final class RaftRouter {
   private RaftRouter(Vertx vertx, RaftNode node, RaftOptions options, Security security) {
     this.vertx = vertx;
     this.node = Objects.requireNonNull(node, "node");
+    this.address = options.getAddress();
     this.limits = WireLimits.of(new RaftOptions(options).validate());
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
@@ -162,7 +165,12 @@ public final class RaftRouter {
     new OperatorRoutes(node, limits, (context, answer) -> answer(context, JSON, answer)).mount(router, security);
     Routes.reading(router, "/status").handler(context -> {
       context.response().putHeader(RouteExchange.OFFER_HEADER, RouteExchange.CONTENT_TYPE);
-      JsonObject status = node.state().toJson();
+      NodeState state = node.state();
+      JsonObject status = state.toJson();
+      if (state.configuration().members().stream().noneMatch(member -> member.id().equals(state.id()))) {
+        // by this, a client knows whether it can use the addresses of the members
+        status.put("address", address);
+      }
       ConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
       context.json(status);
     });

@@ -152,6 +152,7 @@ class RaftRouterTest {
         "commitIndex", "lastApplied", "lastIndex", "durableIndex", "clusterId", "running", "note").stream()
       .map(name -> status.getValue(name).toString()).reduce((left, right) -> left + " " + right).orElseThrow());
     assertTrue(status.containsKey("votedFor"));
+    assertNull(status.getValue("address"), "a member has its address in the list");
     assertNull(status.getValue("votedFor"));
     assertEquals(new JsonObject().put("id", "b").put("address", "b:2").put("role", "LEARNER"),
       status.getJsonArray("members").getJsonObject(1));
