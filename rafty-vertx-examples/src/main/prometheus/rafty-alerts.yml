@@ -175,6 +175,26 @@ groups:
           description: >-
             Find SnapshotsFailing in its log, and fix the cause. The server tries again by itself.
 
+      # The server knows how long its certificate lives, so a short-lived one does not alert all the time.
+      - alert: RaftyCertificateExpiring
+        expr: max by (job, node) (rafty_conditions{kind="certificate-expiring"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A certificate of server {{ $labels.node }} of {{ $labels.job }} expires soon.
+          description: >-
+            `rafty status` says which, and when. See "Rotate keys and secrets" in the manual.
+
+      - alert: RaftyCertificateExpired
+        expr: max by (job, node) (rafty_conditions{kind="certificate-expired"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A certificate of server {{ $labels.node }} of {{ $labels.job }} has expired.
+          description: >-
+            Renew it, and restart no server before: only open connections are sure to work. `rafty status` names it.
+
       - alert: RaftyVersionsDiffer
         expr: count by (job) (count by (job, version) (rafty_build_info)) > 1
         for: 2h

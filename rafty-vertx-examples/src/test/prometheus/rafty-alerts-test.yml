@@ -325,6 +325,36 @@ tests:
               description: >-
                 Find SnapshotsFailing in its log, and fix the cause. The server tries again by itself.
 
+  - name: a certificate alerts once for all groups of its server, before and after its expiry, until it is renewed
+    interval: 1m
+    input_series:
+      - series: 'rafty_conditions{job="rafty", group="one", node="a", kind="certificate-expiring"}'
+        values: 1x9 0x20
+      - series: 'rafty_conditions{job="rafty", group="two", node="a", kind="certificate-expiring"}'
+        values: 1x9 0x20
+      - series: 'rafty_conditions{job="rafty", group="one", node="a", kind="certificate-expired"}'
+        values: 0x9 1x9 0x10
+    alert_rule_test:
+      - {alertname: RaftyCertificateExpiring, eval_time: 4m, exp_alerts: []}
+      - alertname: RaftyCertificateExpiring
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, node: a}
+            exp_annotations:
+              summary: "A certificate of server a of rafty expires soon."
+              description: >-
+                `rafty status` says which, and when. See "Rotate keys and secrets" in the manual.
+      - alertname: RaftyCertificateExpired
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: rafty, node: a}
+            exp_annotations:
+              summary: "A certificate of server a of rafty has expired."
+              description: >-
+                Renew it, and restart no server before: only open connections are sure to work. `rafty status` names it.
+      - {alertname: RaftyCertificateExpiring, eval_time: 20m, exp_alerts: []}
+      - {alertname: RaftyCertificateExpired, eval_time: 20m, exp_alerts: []}
+
   - name: an unfinished upgrade is reported
     interval: 1m
     input_series:

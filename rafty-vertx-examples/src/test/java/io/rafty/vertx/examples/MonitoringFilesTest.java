@@ -16,6 +16,7 @@ import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.RaftMeasurements.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -24,6 +25,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,6 +66,9 @@ class MonitoringFilesTest {
         vertx.deployVerticle(server).await();
         nodes.add(server.node());
       }
+      // these series exist only once a server has such a certificate
+      ((LocalNode) nodes.get(0)).certificate(Instant.EPOCH, false, "it expires soon");
+      ((LocalNode) nodes.get(1)).certificate(Instant.EPOCH, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());
       histograms = scrape(vertx, nodes, new RaftMetersOptions().setHistograms(true));
     } finally {

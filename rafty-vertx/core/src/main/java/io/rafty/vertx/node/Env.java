@@ -30,6 +30,11 @@ public interface Env {
     return now() * 1_000_000;
   }
 
+  /** The milliseconds since 1970, for dates that others have set. This clock may jump. */
+  default long wallClock() {
+    return now();
+  }
+
   /** The bytes of the heap that default limits must fit. A simulation has no limit, so it is the same everywhere. */
   default long heap() {
     return Long.MAX_VALUE;

@@ -54,6 +54,11 @@ final class VertxEnv implements Env {
   }
 
   @Override
+  public long wallClock() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
   public long heap() {
     return HeapShare.heap();
   }

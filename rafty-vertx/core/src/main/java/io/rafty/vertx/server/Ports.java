@@ -35,6 +35,8 @@ public final class Ports {
   private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
   private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
   private Vertx vertx;
+  private final CertificateWatch certificates =
+    new CertificateWatch(() -> Env.of(vertx).wallClock(), outlook -> nodes.forEach(node -> tell(node, outlook)));
   private Routers routers;
   private Optional<Security> security = Optional.empty();
   private long watch = -1;
@@ -76,7 +78,7 @@ public final class Ports {
         .compose(listening -> clientPort.map(own ->
           own.listen(vertx, routers.clients(), loaded.server(limits.isRequireClientCertificates())))
           .orElse(Future.succeededFuture()));
-    }).map(listening -> {
+    }).compose(listening -> watchCertificates()).map(watching -> {
       if (limits.getReloadInterval() > 0) {
         watch = vertx.setPeriodic(limits.getReloadInterval(), tick -> {
           if (reloading.get().isComplete()) {
@@ -123,9 +125,19 @@ public final class Ports {
         .orElse(Future.succeededFuture()));
   }
 
+  private Future<?> watchCertificates() {
+    return security().server(false).<Future<?>>map(tls -> certificates.use(vertx, tls))
+      .orElse(Future.succeededFuture());
+  }
+
+  private static void tell(LocalNode node, CertificateWatch.Outlook outlook) {
+    node.certificate(outlook.expiry(), outlook.expired(), outlook.warning());
+  }
+
   /** Until its end, the node reports problems with the keys and secrets of its server as events. */
   public void register(LocalNode node) {
     nodes.add(node);
+    certificates.repeat(outlook -> tell(node, outlook));
     node.ended().onComplete(end -> nodes.remove(node));
   }
 
@@ -138,10 +150,11 @@ public final class Ports {
   }
 
   private Future<Boolean> reloadNow() {
-    return security.map(read -> read.reload().onComplete(end -> {
-      String why = end.failed() ? String.valueOf(end.cause().getMessage()) : "";
-      nodes.forEach(node -> node.keysFailing(why));
-    })).orElseGet(() -> Future.failedFuture(new IllegalStateException("server '"
+    return security.map(read -> read.reload()
+      .compose(changed -> changed ? watchCertificates().map(true) : Future.succeededFuture(false)).onComplete(end -> {
+        String why = end.failed() ? String.valueOf(end.cause().getMessage()) : "";
+        nodes.forEach(node -> node.keysFailing(why));
+      })).orElseGet(() -> Future.failedFuture(new IllegalStateException("server '"
       + options.getNodeId() + "' is not deployed")));
   }
 
@@ -171,6 +184,7 @@ public final class Ports {
 
   public Future<Void> close() {
     vertx.cancelTimer(watch);
+    certificates.close(vertx);
     return Future.join(port.close(), clientPort.map(ServerPort::close).orElse(Future.succeededFuture())).mapEmpty();
   }
 }

@@ -97,6 +97,15 @@ final class Survey {
     return running(id).filter(Report::folderLost).isPresent();
   }
 
+  /** True if the server works only for as long as its connections stay open. */
+  boolean certificateExpired(String id) {
+    return reported(id, ConditionKind.CERTIFICATE_EXPIRED).isPresent();
+  }
+
+  private boolean certificateExpiring(String id) {
+    return reported(id, ConditionKind.CERTIFICATE_EXPIRING).isPresent();
+  }
+
   boolean machineFailed(String id) {
     return running(id).filter(report -> report.failedAt() > 0).isPresent();
   }
@@ -211,7 +220,8 @@ final class Survey {
 
   private String summary(String id, Condition condition) {
     return switch (condition) {
-      case WELL -> id + " is well";
+      case WELL -> id + (certificateExpired(id) ? " has a certificate that has expired"
+        : certificateExpiring(id) ? " has a certificate that expires soon" : " is well");
       case STANDBY -> id + " is up to date, and has no vote";
       case JOINING -> id + " is joining, and has no vote yet";
       case LEAVING -> id + " is being removed";
@@ -241,7 +251,9 @@ final class Survey {
       return "Leave %s as it is until you know which cluster is the right one.";
     }
     return switch (condition) {
-      case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> "";
+      case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> certificateExpired(id)
+        ? "Renew the expired certificate that the note of %s names. Until then, restart no server: it may not return."
+        : certificateExpiring(id) ? "Renew the certificate that the note of %s names, before it expires." : "";
       case REMOVED -> "Stop %s. To use it again, move its data folder aside and start it.";
       case BEHIND -> setBack(id) ? "Stop no server until %s has caught up. Find out whether it has an old copy"
         + " of its data folder, or a disk that loses synced data."

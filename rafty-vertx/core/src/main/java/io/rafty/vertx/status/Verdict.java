@@ -37,7 +37,8 @@ final class Verdict {
     this.voters = configuration.everybody().stream().map(Member::id).filter(configuration::isVoter).toList();
     this.servers = survey.servers();
     this.counts = id -> survey.stores(id) && (survey.leader().isEmpty() || survey.heard(id));
-    this.margin = margin(counts);
+    // an expired certificate stops nothing until a connection has to be opened
+    this.margin = Math.max(Math.min(0, margin(counts)), margin(counts.and(id -> !survey.certificateExpired(id))));
   }
 
   ClusterStatus status() {
@@ -206,7 +207,8 @@ final class Verdict {
   private String stepFor(Predicate<String> ids) {
     return servers.stream().filter(server -> ids.test(server.member().id()) && !server.next().isEmpty())
       .max(Comparator.comparing((ServerStatus server) -> voters.contains(server.member().id())
-        && !counts.test(server.member().id())).thenComparing(ServerStatus::condition))
+        && !counts.test(server.member().id())).thenComparing(ServerStatus::condition)
+        .thenComparing(server -> survey.certificateExpired(server.member().id())))
       .map(ServerStatus::next).orElse("");
   }
 

@@ -62,6 +62,6 @@ class ConditionsTest {
       "copy-of-another-server", "founded-second-cluster", "gave-way", "refused-as-member", "joining",
       "implausible-message", "call-overdue", "snapshots-failing", "discovery-failing", "connection-failing",
       "diverged", "other-cluster", "keys-failing", "removed", "isolated", "follower-lost", "follower-behind",
-      "follower-set-back")));
+      "follower-set-back", "certificate-expired", "certificate-expiring")));
   }
 }

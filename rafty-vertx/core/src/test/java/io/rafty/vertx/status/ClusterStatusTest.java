@@ -178,4 +178,29 @@ class ClusterStatusTest {
     report("a").put("lastSeen", JsonObject.of("c", JsonObject.of("freeBytes", 1L << 40, "ago", 2000)));
     assertTrue(says("Works; the next loss stops it").next().startsWith("Start c."));
   }
+
+  private void certificate(String id, String state) {
+    report(id).put("conditions", new JsonArray().add(JsonObject.of("kind", "certificate-" + state, "detail", "ends")));
+  }
+
+  @Test
+  void aCertificateThatExpiresSoonNeedsAttentionButStillCounts() {
+    cluster("abc");
+    certificate("b", "expiring");
+    ClusterStatus status = says("Works; can lose 1 more");
+    assertEquals(Health.AT_RISK, status.health());
+    assertEquals("Renew the certificate that the note of b names, before it expires.", status.next());
+    assertEquals("b has a certificate that expires soon", status.servers().get(1).summary());
+  }
+
+  @Test
+  void anExpiredCertificateDoesNotCountInTheMarginButOpenConnectionsStillWork() {
+    cluster("abcde");
+    certificate("a", "expiring");
+    certificate("b", "expired");
+    certificate("c", "expiring");
+    assertTrue(says("Works; can lose 1 more").next().startsWith("Renew the expired certificate that the note of b"));
+    List.of("a", "c", "d", "e").forEach(id -> certificate(id, "expired"));
+    assertEquals(OptionalInt.of(0), says("Works; the next loss may stop it").margin());
+  }
 }

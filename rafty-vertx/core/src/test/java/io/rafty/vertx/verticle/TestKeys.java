@@ -76,9 +76,10 @@ public final class TestKeys {
     signed.add(signed("server", "-ext", HERE));
     signed.add(signed("renewed", "-ext", HERE));
     signed.add(signed("expired", "-ext", HERE, "-startdate", "-9d", "-validity", "3"));
+    signed.add(signed("ending", "-ext", HERE, "-startdate", "-80d", "-validity", "90"));
     signed.add(signed("elsewhere", "-ext", "san=dns:elsewhere.example"));
     join(signed.toArray(Process[]::new));
-    for (String name : List.of("stranger", "server", "renewed", "expired", "elsewhere")) {
+    for (String name : List.of("stranger", "server", "renewed", "expired", "ending", "elsewhere")) {
       writePem(name);
     }
     writeTrust();

@@ -33,6 +33,7 @@ final class MeterSet {
   private final Set<Meter> registered = ConcurrentHashMap.newKeySet();
   /** Keeps the sources of counters from being garbage-collected: Micrometer refers to them only weakly. */
   private final Set<Supplier<Number>> totals = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
 
   MeterSet(MeterRegistry registry, Tags tags, boolean histograms) {
     this.registry = registry;
@@ -76,10 +77,15 @@ final class MeterSet {
 
   private <M extends Meter> M added(M meter) {
     registered.add(meter);
+    if (closed) {
+      // a poll may be answered after the end
+      close();
+    }
     return meter;
   }
 
   void close() {
+    closed = true;
     registered.forEach(registry::remove);
     registered.clear();
   }

@@ -32,15 +32,18 @@ final class PolledMeters {
     }
   }
 
-  private record Values(double margin, JsonObject disk) {
+  private record Values(double margin, JsonObject report) {
 
     static final Values UNKNOWN = new Values(Double.NaN, new JsonObject());
 
     static Values of(ClusterStatus status) {
-      JsonObject disk = status.servers().stream().filter(server -> server.member().id().equals(status.server()))
-        .flatMap(own -> own.report().stream()).findFirst().map(report -> report.getJsonObject("disk"))
-        .orElse(UNKNOWN.disk);
-      return new Values(status.margin().isPresent() ? status.margin().getAsInt() : Double.NaN, disk);
+      JsonObject report = status.servers().stream().filter(server -> server.member().id().equals(status.server()))
+        .flatMap(own -> own.report().stream()).findFirst().orElse(UNKNOWN.report);
+      return new Values(status.margin().isPresent() ? status.margin().getAsInt() : Double.NaN, report);
+    }
+
+    JsonObject disk() {
+      return report.getJsonObject("disk", UNKNOWN.report);
     }
   }
 
@@ -49,15 +52,18 @@ final class PolledMeters {
   }
 
   private final RaftNode node;
+  private final MeterSet meters;
   private final Clock clock;
   private final long interval;
   private final long quietInterval;
   private final AtomicReference<Poll> latest;
+  private volatile double certificateExpiry = Double.NaN;
   private volatile long electionTimeout;
   private volatile View view = new View(Optional.empty(), Configuration.NONE, 0, false);
 
   PolledMeters(RaftNode node, MeterSet meters, Clock clock, RaftMetersOptions options) {
     this.node = node;
+    this.meters = meters;
     this.clock = clock;
     this.interval = options.getPollInterval();
     this.quietInterval = options.getQuietPollInterval() == 0 && !node.group().isEmpty() ? QUIET_INTERVAL_OF_GROUPS
@@ -95,8 +101,21 @@ final class PolledMeters {
     if (!last.open() && now - last.began() >= interval
       && (now - last.began() >= quietInterval || !seen.equals(last.view()) || Double.isNaN(last.values().margin()))
       && latest.compareAndSet(last, new Poll(now, seen, true, last.values()))) {
-      ClusterStatus.of(node).map(Values::of).otherwise(Values.UNKNOWN)
+      ClusterStatus.of(node).map(Values::of).otherwise(Values.UNKNOWN).onSuccess(this::noteCertificate)
         .onSuccess(values -> latest.set(new Poll(now, seen, false, values)));
+    }
+  }
+
+  /** A server without TLS has no such time series. */
+  private void noteCertificate(Values values) {
+    if (values.report().getValue("certificateExpiry") instanceof Number expiry) {
+      boolean first = Double.isNaN(certificateExpiry);
+      certificateExpiry = expiry.doubleValue();
+      if (first) {
+        meters.gauge("rafty.certificate.expiry", "seconds",
+          "Unix time at which the server's certificate, or one of its authorities, expires; only with TLS",
+          () -> certificateExpiry);
+      }
     }
   }
 

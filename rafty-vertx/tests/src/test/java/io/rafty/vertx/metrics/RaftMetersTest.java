@@ -33,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -378,10 +379,24 @@ class RaftMetersTest {
       .size());
   }
 
+  private void hasCertificate(SimServer server) {
+    ((LocalNode) server.node()).certificate(Instant.ofEpochSecond(2_000_000_000), false, "");
+    cluster.run(15_000);
+  }
+
+  @Test
+  void onlyAServerWithACertificateHasAMeterForItsExpiry() {
+    start("1", "2");
+    hasCertificate(cluster.server("1"));
+    assertEquals(2e9, gauge("rafty.certificate.expiry", cluster.server("1")));
+    assertEquals(1, registry.find("rafty.certificate.expiry").gauges().size());
+  }
+
   @Test
   void theManualHasATableOfThem() throws IOException {
     start("1", "2", "3");
     cluster.await(cluster.request(leader().id(), "one"));
+    hasCertificate(leader());
     Map<String, String> rows = new TreeMap<>();
     registry.getMeters().stream().filter(meter -> !meter.getId().getName().endsWith(".percentile"))
       .forEach(meter -> rows.put(meter.getId().getName(), row(meter)));

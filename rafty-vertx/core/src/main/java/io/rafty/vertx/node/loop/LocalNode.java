@@ -38,6 +38,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -238,6 +239,13 @@ public final class LocalNode implements RaftNode {
   /** Reports why the port of that option refuses clients; empty once it has room. May be called from any thread. */
   public void portFull(String option, String why) {
     tell(ConditionKind.PORT_FULL, option, why);
+  }
+
+  /** Reports when the server's certificate ends, with a warning or an empty text. May be called from any thread. */
+  public void certificate(Instant expiry, boolean expired, String warning) {
+    context.later(() -> inspection.certificateExpires(expiry));
+    tell(ConditionKind.CERTIFICATE_EXPIRED, "", expired ? warning : "");
+    tell(ConditionKind.CERTIFICATE_EXPIRING, "", expired ? "" : warning);
   }
 
   private void tell(ConditionKind kind, String subject, String detail) {

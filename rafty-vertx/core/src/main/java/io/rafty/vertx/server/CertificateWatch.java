@@ -1,0 +1,167 @@
+package io.rafty.vertx.server;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.SSLOptions;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Tells when the certificate in use, or one of its authorities, expires. Open connections outlive a certificate, so
+ * otherwise the first sign would be a server that cannot return after a restart. May be called from any thread.
+ */
+final class CertificateWatch {
+
+  private static final long LONGEST_WARNING = Duration.ofDays(30).toMillis();
+  /** A warning covers at most this part of a certificate's life: tools renew one when a third is left. */
+  private static final int WARNING_PART = 4;
+  /** Timers do not follow the wall clock when it is set, or when the machine is suspended. */
+  private static final long LONGEST_WAIT = Duration.ofMinutes(1).toMillis();
+  private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA");
+
+  /** When the server's own certificate, or that of an authority, is valid, in milliseconds of the wall clock. */
+  record Dates(String name, boolean own, long from, long until) {
+
+    long warnsFrom() {
+      return until - Math.min(LONGEST_WARNING, (until - from) / WARNING_PART);
+    }
+
+    String warning(long now) {
+      return (own ? "this server's certificate '" : "the certificate of this server's authority '") + name
+        + (now > until ? "' has expired at " : "' expires at ") + Instant.ofEpochMilli(until)
+        + (now > until ? ", so new connections may be refused" : "")
+        + (own ? ": renew it, then reload the keys or restart the server"
+          : ": renew it, or change the authority as under 'Rotate keys and secrets' in the manual");
+    }
+  }
+
+  /**
+   * What people should know.
+   *
+   * @param expiry  when the first of the certificates ends
+   * @param warning empty if none is near its end
+   */
+  record Outlook(Instant expiry, boolean expired, String warning) {
+  }
+
+  private final LongSupplier clock;
+  private final Consumer<Outlook> listener;
+  private List<Dates> chain = List.of();
+  private Optional<Outlook> told = Optional.empty();
+  private long timer = -1;
+  private boolean closed;
+
+  /** Creates a watch whose listener hears of each change. */
+  CertificateWatch(LongSupplier wallClock, Consumer<Outlook> listener) {
+    this.clock = wallClock;
+    this.listener = listener;
+  }
+
+  /** The server uses these keys from now on. Never fails: the application's own managers may not show any. */
+  Future<?> use(Vertx vertx, SSLOptions tls) {
+    return vertx.executeBlocking(() -> read(vertx, tls)).otherwise(List.of()).onSuccess(read -> watch(vertx, read));
+  }
+
+  private synchronized void watch(Vertx vertx, List<Dates> read) {
+    chain = read;
+    check(vertx);
+  }
+
+  private synchronized void check(Vertx vertx) {
+    vertx.cancelTimer(timer);
+    if (closed || chain.isEmpty()) {
+      return;
+    }
+    long now = clock.getAsLong();
+    Outlook outlook = outlook(chain, now);
+    if (!told.equals(Optional.of(outlook))) {
+      told = Optional.of(outlook);
+      listener.accept(outlook);
+    }
+    long wait = chain.stream().flatMapToLong(each -> LongStream.of(each.warnsFrom() - now, each.until() + 1 - now))
+      .filter(left -> left > 0).reduce(LONGEST_WAIT, Math::min);
+    timer = vertx.setTimer(wait, over -> check(vertx));
+  }
+
+  /** Repeats the latest outlook for a latecomer, before any later change is told. */
+  synchronized void repeat(Consumer<Outlook> to) {
+    told.ifPresent(to);
+  }
+
+  synchronized void close(Vertx vertx) {
+    closed = true;
+    vertx.cancelTimer(timer);
+  }
+
+  static Outlook outlook(List<Dates> chain, long now) {
+    return new Outlook(Instant.ofEpochMilli(end(chain)), now > end(chain),
+      chain.stream().filter(each -> now >= each.warnsFrom()).min(Comparator.comparingLong(Dates::until))
+        .map(first -> first.warning(now)).orElse(""));
+  }
+
+  private static long end(List<Dates> chain) {
+    return chain.stream().mapToLong(Dates::until).min().orElseThrow();
+  }
+
+  /** The server's certificate and its authorities. Of several keys in a store, the one that lasts longest. Blocks. */
+  static List<Dates> read(Vertx vertx, SSLOptions tls) throws Exception {
+    List<X509Certificate> trusted = Stream.ofNullable(tls.getTrustOptions().getTrustManagerFactory(vertx))
+      .flatMap(factory -> Stream.of(factory.getTrustManagers()))
+      .flatMap(manager -> manager instanceof X509TrustManager known ? Stream.of(known.getAcceptedIssuers())
+        : Stream.empty()).toList();
+    return Stream.ofNullable(tls.getKeyCertOptions().getKeyManagerFactory(vertx))
+      .flatMap(factory -> Stream.of(factory.getKeyManagers()))
+      .flatMap(manager -> manager instanceof X509KeyManager known ? chains(known) : Stream.empty())
+      .map(shown -> upToAuthority(shown, trusted)).max(Comparator.comparingLong(CertificateWatch::end))
+      .orElse(List.of());
+  }
+
+  private static Stream<X509Certificate[]> chains(X509KeyManager keys) {
+    return KEY_TYPES.stream().flatMap(type -> Stream.ofNullable(keys.getServerAliases(type, null)))
+      .flatMap(Stream::of).map(keys::getCertificateChain);
+  }
+
+  /** Other authorities do not count: during a change of them, the old one may well expire. */
+  private static List<Dates> upToAuthority(X509Certificate[] shown, List<X509Certificate> trusted) {
+    List<Dates> path = new ArrayList<>();
+    for (X509Certificate each : shown) {
+      path.add(dates(each, path.isEmpty()));
+      Optional<X509Certificate> authority = trusted.stream().filter(issuer -> hasSigned(issuer, each))
+        .max(Comparator.comparing(X509Certificate::getNotAfter));
+      if (authority.isPresent()) {
+        path.add(dates(authority.get(), authority.get().equals(shown[0])));
+        break;
+      }
+    }
+    return path;
+  }
+
+  private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+    if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
+    try {
+      certificate.verify(issuer.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException anotherKey) {
+      return false;
+    }
+  }
+
+  private static Dates dates(X509Certificate certificate, boolean own) {
+    return new Dates(certificate.getSubjectX500Principal().getName(), own,
+      certificate.getNotBefore().toInstant().toEpochMilli(), certificate.getNotAfter().toInstant().toEpochMilli());
+  }
+}
