@@ -44,7 +44,7 @@ public interface ChunkSource {
 
   /**
    * Makes a checkpoint on a worker, and reads it as {@link #ofFolder} does. Closing the source deletes the checkpoint.
-   * One that a crash has left is deleted by the next call.
+   * One that a crash has left is deleted by the next call, or by {@link #deleteLeftoverCheckpoints}.
    *
    * @param parent a folder for checkpoints, which no other process uses; created if necessary. Put it on the file
    *               system of the database, so that a checkpoint can consist of hard links
@@ -54,6 +54,17 @@ public interface ChunkSource {
     Objects.requireNonNull(checkpointer, "checkpointer");
     return FolderSnapshotException.translated(Checkpoints.take(vertx, parent, checkpointer::create, new FolderFiles()))
       .map(ChunkSource::reading);
+  }
+
+  /**
+   * Deletes the checkpoints that a crash has left, on a worker. Call it in {@link DiskStateMachine#open()}: the next
+   * checkpoint may be months away, and until then an old one keeps files that the database has deleted.
+   *
+   * @param parent as for {@link #ofCheckpoint}; need not exist. Checkpoints in use, and other files, stay
+   * @return never fails: the next checkpoint reports what cannot be deleted
+   */
+  static Future<Void> deleteLeftoverCheckpoints(Vertx vertx, Path parent) {
+    return Checkpoints.deleteLeftovers(vertx, Objects.requireNonNull(parent, "parent"), new FolderFiles());
   }
 
   private static ChunkSource reading(FolderChunks folder) {

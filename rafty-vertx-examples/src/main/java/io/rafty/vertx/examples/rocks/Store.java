@@ -93,10 +93,10 @@ final class Store implements DiskStateMachine {
   // tag::disk[]
   @Override
   public Future<Long> open() {
-    return onWorker(() -> {
+    return ChunkSource.deleteLeftoverCheckpoints(vertx, folder.resolve("checkpoints")).compose(tidy -> onWorker(() -> {
       db = RocksDB.open(Files.createDirectories(folder.resolve("db")).toString());
       return Transaction.progress(db).index();
-    });
+    }));
   }
 
   @Override

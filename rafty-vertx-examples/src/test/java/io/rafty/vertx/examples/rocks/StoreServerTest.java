@@ -85,6 +85,13 @@ class StoreServerTest {
     assertEquals("200 61", call(second, "GET /values/visits", ""));
   }
 
+  @Test
+  void aCheckpointThatACrashHasLeftGoesAtTheNextStart() throws IOException {
+    Path left = Files.createDirectories(folder.resolve("a/checkpoints/checkpoint-900"));
+    start("a");
+    assertFalse(Files.exists(left));
+  }
+
   /** Returns when the server answers reads. Its log is shortened after every few commands. */
   private RaftVerticle start(String id, String... peers) {
     int port = ports.get(id.equals("a") ? 0 : 1);

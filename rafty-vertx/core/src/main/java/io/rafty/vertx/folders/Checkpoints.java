@@ -31,26 +31,38 @@ public final class Checkpoints {
     Path folder = parent.toAbsolutePath().resolve(name);
     IN_USE.add(name);
     return vertx.executeBlocking(() -> {
-      deleteLeftovers(parent, name, files);
+      prepare(parent, name, files);
       checkpointer.create(folder);
       return new FolderChunks(vertx, folder, () -> discard(vertx, folder, files));
     }, false).recover(failure -> discard(vertx, folder, files).transform(ignored -> Future.failedFuture(failure)));
   }
 
-  private static void deleteLeftovers(Path parent, String own, FolderFiles files) {
+  private static void prepare(Path parent, String own, FolderFiles files) {
     try {
       FolderFiles.createPrivate(parent);
-      for (Path child : FolderFiles.children(parent)) {
-        String name = child.getFileName().toString();
-        // RocksDB, for one, builds a checkpoint under its name with a suffix
-        String checkpoint = name.replaceFirst("\\..*", "");
-        if (checkpoint.matches(PREFIX + "\\d+") && (checkpoint.equals(own) || !IN_USE.contains(checkpoint))) {
-          files.delete(child);
-        }
-      }
+      deleteUnused(parent, own, files);
     } catch (IOException e) {
       throw new FolderFailure("no checkpoint can be made in " + parent, e,
         "check the free space and the permissions");
+    }
+  }
+
+  /** Never fails, since leftovers must not keep a server down. The next checkpoint reports the cause. */
+  public static Future<Void> deleteLeftovers(Vertx vertx, Path parent, FolderFiles files) {
+    return vertx.executeBlocking(() -> {
+      deleteUnused(parent, "", files);
+      return parent;
+    }, false).otherwiseEmpty().mapEmpty();
+  }
+
+  private static void deleteUnused(Path parent, String own, FolderFiles files) throws IOException {
+    for (Path child : FolderFiles.children(parent)) {
+      String name = child.getFileName().toString();
+      // RocksDB, for one, builds a checkpoint under its name with a suffix
+      String checkpoint = name.replaceFirst("\\..*", "");
+      if (checkpoint.matches(PREFIX + "\\d+") && (checkpoint.equals(own) || !IN_USE.contains(checkpoint))) {
+        files.delete(child);
+      }
     }
   }
 

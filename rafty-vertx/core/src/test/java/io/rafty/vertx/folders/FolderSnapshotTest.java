@@ -288,6 +288,20 @@ class FolderSnapshotTest {
   }
 
   @Test
+  void leftoversAreDeletedAtAStartWithoutAnotherCheckpoint() throws IOException {
+    Path parent = temporary.resolve("checkpoints");
+    ChunkSource.deleteLeftoverCheckpoints(VERTX, parent).await();
+    assertTrue(Files.notExists(parent));
+    ChunkSource inUse = ChunkSource.ofCheckpoint(VERTX, parent, folder -> fill(folder, NEW)).await();
+    fill(parent, Map.of("checkpoint-900/left", "", "checkpoint-901.tmp/left", "", "checkpoint-notes", "mine"));
+    ChunkSource.deleteLeftoverCheckpoints(VERTX, parent).await();
+    assertFalse(content(parent).keySet().stream().anyMatch(name -> name.endsWith("left")));
+    assertEquals("mine", content(parent).get("checkpoint-notes"));
+    inUse.toFolder(VERTX, db).await();
+    assertEquals(NEW, content(db));
+  }
+
+  @Test
   void aFailedCheckpointLeavesNothing() throws IOException {
     Path parent = temporary.resolve("checkpoints");
     IOException full = new IOException("full");
