@@ -6,7 +6,9 @@ package io.rafty.vertx.message;
  * @param term          the follower's term, for the leader to update itself
  * @param success       true if the follower's log contained the entry before the new ones
  * @param matchIndex    on success: the index up to which the follower's log is on disk and matches the leader's
- * @param conflictTerm  on failure: the term of the follower's entry at {@code prevLogIndex}, 0 if it has none
+ * @param conflictTerm  on failure: the term of the follower's entry at {@code prevLogIndex}, 0 if it has none. On
+ *                      success: a bit for each voter to which the follower can open no connection, the lowest for the
+ *                      first of {@code Configuration.everybody()} that votes; 0 if there is none, or it does not tell
  * @param conflictIndex on failure: the follower's first index in that term, or one past its last entry. With it, the
  *                      leader goes back a whole term at a time (end of section 5.3 of the Raft paper). On success: see
  *                      {@link #applyDelay()}

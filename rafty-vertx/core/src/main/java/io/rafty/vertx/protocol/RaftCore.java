@@ -238,6 +238,11 @@ public final class RaftCore {
     }
   }
 
+  /** These are all addresses to which no connection can be opened. */
+  public void cannotCall(List<String> addresses) {
+    following.cannotCall(addresses);
+  }
+
   /** A server introduces itself. */
   public void receive(long now, long call, JoinRequest request) {
     replica.now(now);

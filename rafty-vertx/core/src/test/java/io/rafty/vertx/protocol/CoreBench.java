@@ -28,6 +28,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.TermRun;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,7 @@ public final class CoreBench {
   private final List<String> prepared = new ArrayList<>();
   private final List<Ready.Install> installs = new ArrayList<>();
   private final Map<Long, Ready.Reply> replies = new TreeMap<>();
+  private final Map<String, Long> uncallable = new HashMap<>();
   private Optional<Ready.Write> writing = Optional.empty();
   private HardState hardState;
   private long now = 1_000_000;
@@ -372,7 +374,13 @@ public final class CoreBench {
 
   /** A follower confirms the entries up to an index. */
   public CoreBench stored(Ready.SendAppend message, long matchIndex) {
-    return answer(message, new AppendEntriesResponse(core.term(), true, matchIndex, 0, 0));
+    return answer(message, new AppendEntriesResponse(core.term(), true, matchIndex,
+      uncallable.getOrDefault(message.to(), 0L), 0));
+  }
+
+  /** From now on, a follower says that it cannot call the voters with these bits. */
+  public void cannotCall(String follower, long voters) {
+    uncallable.put(follower, voters);
   }
 
   /** All disks work, and these followers store everything that they receive. Messages to others are lost. */

@@ -46,6 +46,7 @@ public final class Network {
   private final World world;
   private final RandomGenerator random;
   private final Set<String> cut = new HashSet<>();
+  private final Set<String> dropped = new HashSet<>();
   private final Map<String, Long> slow = new HashMap<>();
   private final Map<String, Pipe> narrow = new HashMap<>();
   /** What is on its way over links that were narrow when it was sent, by its number. */
@@ -73,6 +74,16 @@ public final class Network {
     cut.remove(from + ">" + to);
   }
 
+  /** Drops the packets of the connections that one server opens to the other, but not of those that it accepts. */
+  public void dropCalls(String from, String to) {
+    dropped.add(from + ">" + to);
+  }
+
+  /** True if a firewall drops these calls. Only a transport with connections asks. */
+  public boolean dropsCalls(String from, String to) {
+    return !dropped.isEmpty() && dropped.contains(from + ">" + to);
+  }
+
   /** Adds a delay to one direction of a link; 0 removes it. */
   public void slow(String from, String to, long micros) {
     slow.put(from + ">" + to, micros);
@@ -95,6 +106,7 @@ public final class Network {
   /** Restores all links, at their usual speed: what is queued for narrow ones arrives next, in order. */
   public void heal() {
     cut.clear();
+    dropped.clear();
     slow.clear();
     narrow.clear();
     queued.keySet().forEach(number -> releaseAfter(weather.minDelayMicros(), number));

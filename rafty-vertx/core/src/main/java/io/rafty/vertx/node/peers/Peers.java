@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.peers;
 
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
@@ -24,6 +25,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,6 +54,7 @@ public final class Peers implements Feature {
   private final ClusterWatch watch;
   private final Discovery discovery;
   private final BooleanSupplier often;
+  private List<NodeCondition> knownConditions = List.of();
   private int forwarded;
   private long forwardedInTerm;
 
@@ -123,6 +126,10 @@ public final class Peers implements Feature {
 
   @Override
   public void turn(Ready ready) {
+    if (!knownConditions.equals(conditions.all())) {
+      knownConditions = conditions.all();
+      core.cannotCall(conditions.subjects(ConditionKind.CONNECTION_FAILING));
+    }
     for (int i = 0; i < ready.sends().size(); i++) {
       send(ready.sends().get(i));
     }

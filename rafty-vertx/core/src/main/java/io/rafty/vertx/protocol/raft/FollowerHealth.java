@@ -87,6 +87,13 @@ public final class FollowerHealth {
     return applyDelay(id) > options.getMaxElectionTimeout();
   }
 
+  /** True if a live member says that it cannot call a voter. Under another configuration, it means another voter. */
+  boolean cannotCall(String id, String voter) {
+    Progress follower = followers.progress(id).orElse(null);
+    return follower != null && follower.uncallable() != 0 && follower.matchIndex() >= replica.membership().index()
+      && isAlive(id) && (follower.uncallable() & replica.membership().bit(voter)) != 0;
+  }
+
   /** True if a member has answered within an election timeout. */
   public boolean isAlive(String id) {
     return silence(id) <= options.getMaxElectionTimeout();

@@ -1,18 +1,26 @@
 package io.rafty.vertx.protocol.raft;
 
+import io.rafty.vertx.Member;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
+import java.util.List;
 
 /** How a follower handles its leader's entries (Raft paper, section 5.3, and the receiver's rules of figure 2). */
 public final class Following {
 
   private final Replica replica;
+  private List<String> unreachable = List.of();
 
   public Following(Replica replica) {
     this.replica = replica;
+  }
+
+  /** No connection can be opened to these addresses. Each acknowledgement tells the leader. */
+  public void cannotCall(List<String> addresses) {
+    unreachable = addresses;
   }
 
   /** Handles entries from the leader of the current term. */
@@ -40,8 +48,18 @@ public final class Following {
   /** A heartbeat does not wait for the disk: its answer acknowledges only what is durable already. */
   private void acknowledge(long call, AppendEntries request, long matching) {
     long match = request.entries().isEmpty() ? Math.min(matching, replica.log().durableIndex()) : matching;
-    replica.replyWhenDurable(match,
-      new Ready.AppendReply(call, AppendEntriesResponse.stored(replica.term(), match, replica.applied().delay())));
+    replica.replyWhenDurable(match, new Ready.AppendReply(call,
+      new AppendEntriesResponse(replica.term(), true, match, uncallableVoters(), replica.applied().delay())));
+  }
+
+  private long uncallableVoters() {
+    long bits = 0;
+    if (!unreachable.isEmpty()) {
+      for (Member other : replica.membership().others()) {
+        bits |= unreachable.contains(replica.membership().addressOf(other)) ? replica.membership().bit(other.id()) : 0;
+      }
+    }
+    return bits;
   }
 
   private void store(EntryRun run) {

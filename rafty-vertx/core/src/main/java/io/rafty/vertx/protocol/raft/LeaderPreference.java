@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.raft;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.quorum.Quorum;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,6 +27,8 @@ public final class LeaderPreference {
     WITNESS,
     /** The leader's state machine has failed, or is being restored. */
     UNAVAILABLE,
+    /** No quorum can call the leader, so callers cannot use it, although its own connections carry its heartbeats. */
+    UNCALLABLE,
     /** The leader's state differs from the majority's: it would pass that on to callers, new servers and backups. */
     DIVERGED,
     /** The voter has stored, in half the time, what the leader's disk still has not stored. */
@@ -37,7 +40,7 @@ public final class LeaderPreference {
   }
 
   private static final List<Reason> WHILE_SERVING =
-    List.of(Reason.DIVERGED, Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY);
+    List.of(Reason.UNCALLABLE, Reason.DIVERGED, Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY);
 
   private record Offer(Member to, Reason reason) {
   }
@@ -61,10 +64,11 @@ public final class LeaderPreference {
     return voters().filter(voter -> health.isAlive(voter.id())).max(rank()).map(Member::id);
   }
 
-  /** Fit before slow and diverged; then the one that needs no more entries; then by priority. */
+  /** Fit before diverged, uncallable and slow; then the one that needs no more entries; then by priority. */
   private Comparator<Member> rank() {
     return Comparator.<Member, Boolean>comparing(voter -> health.isHealthy(voter.id()))
       .thenComparing(voter -> !replica.applied().hasDiverged(voter.id()))
+      .thenComparing(voter -> canBeCalled(voter.id()))
       .thenComparing(voter -> health.appliesSlowly(voter.id()) ? -health.applyDelay(voter.id()) : 0)
       .thenComparing(voter -> leader.matchIndex(voter.id()) >= replica.commitIndex())
       .thenComparing(Member::priority).thenComparing(voter -> leader.matchIndex(voter.id()));
@@ -102,7 +106,7 @@ public final class LeaderPreference {
     List<Offer> offers = new ArrayList<>();
     for (Member voter : leader.followers().voters()) {
       for (Reason reason : reasons) {
-        if (outranks(voter, reason) && canLead(voter) && health.isAlive(voter.id())) {
+        if (outranks(voter, reason) && canLead(voter) && health.isAlive(voter.id()) && wouldStay(voter, reason)) {
           offers.add(new Offer(voter, reason));
         }
       }
@@ -127,6 +131,8 @@ public final class LeaderPreference {
     String id = voter.id();
     return switch (reason) {
       case WITNESS, UNAVAILABLE -> true;
+      case UNCALLABLE -> !canBeCalled(replica.selfId()) && isConnected(id) && health.isHealthy(id)
+        && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case DIVERGED -> own.hasDiverged(replica.selfId()) && own.agrees(id);
       case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && isInTime(new Offer(voter, reason))
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
@@ -137,6 +143,25 @@ public final class LeaderPreference {
     };
   }
 
+  /** A voter that cannot be called would hand back to a leader that is only slower, or of lower priority. */
+  private boolean wouldStay(Member voter, Reason reason) {
+    return switch (reason) {
+      case WITNESS, UNAVAILABLE, UNCALLABLE, DIVERGED -> true;
+      case SLOW_DISK, SLOW_APPLY, PRIORITY -> canBeCalled(voter.id());
+    };
+  }
+
+  /** False if so many voters say that they cannot call this one that the others are no quorum. */
+  private boolean canBeCalled(String id) {
+    return Quorum.of(replica.membership().electorate(), other -> !health.cannotCall(other, id));
+  }
+
+  /** True if the voter and a live quorum can call each other: it would win its election, and then be of use. */
+  private boolean isConnected(String id) {
+    return Quorum.of(replica.membership().electorate(),
+      other -> health.isAlive(other) && !health.cannotCall(other, id) && !health.cannotCall(id, other));
+  }
+
   private int ownPriority() {
     return replica.configuration().member(replica.selfId()).map(Member::priority).orElse(0);
   }
@@ -145,6 +170,7 @@ public final class LeaderPreference {
   private long waitFor(Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, DIVERGED -> 0;
+      case UNCALLABLE -> Threshold.UNCALLABLE.millis(options);
       case SLOW_DISK -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
       case PRIORITY -> options.getMaxElectionTimeout();
@@ -159,7 +185,7 @@ public final class LeaderPreference {
         + options.getMinElectionTimeout();
       // behind a full link, the voter catches up only while no commands are added
       case SLOW_DISK, SLOW_APPLY -> 0;
-      case UNAVAILABLE, DIVERGED, PRIORITY -> Threshold.OFFER_PAUSE.millis(options);
+      case UNAVAILABLE, UNCALLABLE, DIVERGED, PRIORITY -> Threshold.OFFER_PAUSE.millis(options);
     };
   }
 

@@ -285,6 +285,7 @@ public final class Leadership {
     follower.timeoutFactor(request.timeoutFactor());
     if (response.success()) {
       follower.applyDelay(response.applyDelay());
+      follower.uncallable(response.conflictTerm());
       follower.received(request.prevLogIndex());
       if (response.matchIndex() <= request.prevLogIndex() + request.entries().size()
         && !awaitsSnapshot(follower, response.matchIndex())) {

@@ -69,6 +69,13 @@ public final class Membership {
     return placed.isEmpty() ? Configuration.NONE : latest().electorate();
   }
 
+  /** The bit of a voter in a set that servers with the same configuration exchange; 0 if there is none for it. */
+  long bit(String id) {
+    Configuration now = current();
+    int place = now.everybody().stream().map(Member::id).filter(now::isVoter).toList().indexOf(id);
+    return place < 0 || place >= Long.SIZE - 1 ? 0 : 1L << place;
+  }
+
   /** The latest configuration up to entry {@code index}, if it is still known. */
   Configuration at(long index) {
     for (int i = placed.size() - 1; i >= 0; i--) {

@@ -73,6 +73,7 @@ public final class Progress {
   private int timeoutFactor = 1;
   private boolean failing;
   private long applyDelay;
+  private long uncallable;
 
   Progress(ServerId server, RaftOptions options, long nextIndex, boolean probing, long now) {
     this.server = server;
@@ -272,6 +273,15 @@ public final class Progress {
 
   void applyDelay(long answered) {
     applyDelay = answered;
+  }
+
+  /** The voters that the follower cannot call, by its last answer: see {@link Membership#bit}. */
+  long uncallable() {
+    return uncallable;
+  }
+
+  void uncallable(long answered) {
+    uncallable = answered;
   }
 
   long lastHeard() {

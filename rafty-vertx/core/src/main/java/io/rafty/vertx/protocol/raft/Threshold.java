@@ -15,6 +15,8 @@ public enum Threshold {
   OFFER_PAUSE(20),
   /** A server leads for this long before it hands over because of its disk: the next disk may be as slow. */
   SETTLED(2),
+  /** A leader hands over if it cannot be called for this long. Followers try to connect again in half the time. */
+  UNCALLABLE(4),
   /** An address that keeps giving the same answer, or none, is asked this seldom. */
   PROBE_PAUSE(8),
   /** A server without a leader for this long asks the others for it: several elections would have found one. */

@@ -97,4 +97,13 @@ class FollowingTest {
     follower.sync();
     assertEquals(5, follower.appendAnswer(late).matchIndex());
   }
+
+  @Test
+  void itsAcknowledgementsNameTheVotersThatItCannotCall() {
+    CoreBench follower = CoreBench.of(THREE, 5, 1, 1);
+    follower.core().cannotCall(List.of("at-c", "at-stranger"));
+    assertEquals(0b100, follower.appendAnswer(follower.append(5, "b", 2, 1, 0)).conflictTerm());
+    follower.core().cannotCall(List.of());
+    assertEquals(AppendEntriesResponse.stored(5, 2, 0), follower.appendAnswer(follower.append(5, "b", 2, 1, 0)));
+  }
 }

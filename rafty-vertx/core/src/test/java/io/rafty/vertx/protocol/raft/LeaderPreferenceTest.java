@@ -23,6 +23,10 @@ import org.junit.jupiter.api.Test;
 class LeaderPreferenceTest {
 
   private static final long TIMEOUT = RaftOptions.DEFAULT_MAX_ELECTION_TIMEOUT;
+  /** The bits by which a follower names the voters that it cannot call. */
+  private static final long A = 1;
+  private static final long B = 2;
+  private static final long C = 4;
 
   private CoreBench leader;
 
@@ -231,5 +235,43 @@ class LeaderPreferenceTest {
     leader.elected();
     assertEquals("restoring the leader's snapshot", leader.note());
     assertEquals("b after 100", successor(TIMEOUT, "b"));
+  }
+
+  @Test
+  void aLeaderThatNoQuorumCanCallHandsOverEvenToALowerPriority() {
+    leads(voter("b", 0), voter("c", 0));
+    List.of("b", "c").forEach(follower -> leader.cannotCall(follower, A));
+    assertEquals("b after 4100", successor(10 * TIMEOUT, "b", "c"));
+  }
+
+  @Test
+  void aShortFailureOfTheCallsToTheLeaderMovesNothing() {
+    leads(voter("b", 1), voter("c", 1));
+    List.of("b", "c").forEach(follower -> leader.cannotCall(follower, A));
+    assertEquals("nobody", successor(3 * TIMEOUT, "b", "c"));
+    leader.cannotCall("c", 0);
+    assertEquals("nobody", successor(30 * TIMEOUT, "b", "c"));
+  }
+
+  @Test
+  void theLeaderStaysIfNobodyCanBeCalled() {
+    leads(voter("b", 1), voter("c", 1));
+    leader.cannotCall("b", A | C);
+    leader.cannotCall("c", A | B);
+    assertEquals("nobody", successor(30 * TIMEOUT, "b", "c"));
+  }
+
+  @Test
+  void theLeaderStaysIfTheFollowerThatCannotCallItCouldNotBeElected() {
+    leads(voter("b", 1), voter("c", 1));
+    leader.cannotCall("b", A);
+    assertEquals("nobody", successor(30 * TIMEOUT, "b"));
+  }
+
+  @Test
+  void aVoterThatNoQuorumCanCallIsPassedOverDespiteItsPriority() {
+    leads(voter("b", 9), voter("c", 0), voter("d", 1), voter("e", 0));
+    List.of("c", "d", "e").forEach(follower -> leader.cannotCall(follower, A | B));
+    assertEquals("d after 4100", successor(10 * TIMEOUT, "b", "c", "d", "e"));
   }
 }

@@ -15,23 +15,30 @@ final class Path {
   private final Network network;
   private final Host from;
   private final Host to;
+  /** Whether the sender has opened the connection. */
+  private final boolean calling;
   private final int boot;
   private long inFlight;
 
   Path(Network network, Host from, Host to) {
+    this(network, from, to, true);
+  }
+
+  private Path(Network network, Host from, Host to, boolean calling) {
     this.network = network;
+    this.calling = calling;
     this.from = from;
     this.to = to;
     this.boot = from.boots();
   }
 
   Path back() {
-    return new Path(network, to, from);
+    return new Path(network, to, from, !calling);
   }
 
   /** The same way, for a kernel that may have been restarted since. */
   Path renewed() {
-    return new Path(network, from, to);
+    return new Path(network, from, to, calling);
   }
 
   Host to() {
@@ -57,7 +64,7 @@ final class Path {
       });
     };
     network.sendPacket(from.id(), to.id(), bytes, overtakes, () -> {
-      if (to.isPowered()) {
+      if (to.isPowered() && !(calling && network.dropsCalls(from.id(), to.id()))) {
         landed(bytes);
         arrival.run();
       } else {
