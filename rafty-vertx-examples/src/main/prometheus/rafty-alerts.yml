@@ -175,6 +175,17 @@ groups:
           description: >-
             Find SnapshotsFailing in its log, and fix the cause. The server tries again by itself.
 
+      - alert: RaftyDiskDamaged
+        expr: >-
+          max by (job, group, node) (increase(rafty_damage_found_total[1h]) > 0
+          or rafty_conditions{kind="damaged"} > 0)
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Server {{ $labels.node }} of {{ $labels.job }}/{{ $labels.group }} has found damage on its disk.
+          description: >-
+            Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
+
       # The server knows how long its certificate lives, so a short-lived one does not alert all the time.
       - alert: RaftyCertificateExpiring
         expr: max by (job, node) (rafty_conditions{kind="certificate-expiring"}) > 0

@@ -325,6 +325,23 @@ tests:
               description: >-
                 Find SnapshotsFailing in its log, and fix the cause. The server tries again by itself.
 
+  - name: damage alerts for an hour, even if it was repaired between two scrapes
+    interval: 1m
+    input_series:
+      - series: 'rafty_damage_found_total{job="rafty", group="one", node="a"}'
+        values: 0x4 1x70
+    alert_rule_test:
+      - {alertname: RaftyDiskDamaged, eval_time: 4m, exp_alerts: []}
+      - alertname: RaftyDiskDamaged
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, group: one, node: a}
+            exp_annotations:
+              summary: "Server a of rafty/one has found damage on its disk."
+              description: >-
+                Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
+      - {alertname: RaftyDiskDamaged, eval_time: 70m, exp_alerts: []}
+
   - name: a certificate alerts once for all groups of its server, before and after its expiry, until it is renewed
     interval: 1m
     input_series:

@@ -39,6 +39,7 @@ public final class RaftOptions {
   /** Of {@link #getMaxPendingBytes()}. */ public static final long DEFAULT_MAX_PENDING_BYTES = 64L << 20;
   /** Of {@link #getTailBytes()}. */ public static final long DEFAULT_TAIL_BYTES = 16L << 20;
   /** Of {@link #getSegmentBytes()}. */ public static final int DEFAULT_SEGMENT_BYTES = 16 << 20;
+  /** Of {@link #getDiskCheckInterval()}. */ public static final long DEFAULT_DISK_CHECK_INTERVAL = 86_400_000;
   /** Of {@link #getPriority()}. */ public static final int DEFAULT_PRIORITY = 0;
   /** Of {@link #getMaxVoters()}. */ public static final int DEFAULT_MAX_VOTERS = 0;
   /** Of {@link #isWitness()}. */ public static final boolean DEFAULT_WITNESS = false;
@@ -67,6 +68,7 @@ public final class RaftOptions {
   private long maxPendingBytes = DEFAULT_MAX_PENDING_BYTES;
   private long tailBytes = DEFAULT_TAIL_BYTES;
   private int segmentBytes = DEFAULT_SEGMENT_BYTES;
+  private long diskCheckInterval = DEFAULT_DISK_CHECK_INTERVAL;
   private int priority = DEFAULT_PRIORITY;
   private int maxVoters = DEFAULT_MAX_VOTERS;
   private boolean witness = DEFAULT_WITNESS;
@@ -149,6 +151,7 @@ public final class RaftOptions {
     maxVoters = table.integer("maxVoters", from.maxVoters, 0, 99);
     witness = table.flag("witness", from.witness);
     segmentBytes = table.intBytes("segmentBytes", from.segmentBytes, 4096, 1 << 30);
+    diskCheckInterval = table.millis("diskCheckInterval", from.diskCheckInterval, 0, 1L << 40);
     compareReplicas = table.flag("compareReplicas", from.compareReplicas);
     leaseReads = table.flag("leaseReads", from.leaseReads);
     maxClockDrift = table.share("maxClockDrift", from.maxClockDrift, 0.5);
@@ -439,6 +442,19 @@ public final class RaftOptions {
   /** Sets {@link #getSegmentBytes()}. */
   public RaftOptions setSegmentBytes(int segmentBytes) {
     this.segmentBytes = segmentBytes;
+    return this;
+  }
+
+  /**
+   * Milliseconds between two checks of the log and the snapshot in the background; 0 for never. A check reads at most 1
+   * MiB per second.
+   */
+  public long getDiskCheckInterval() {
+    return diskCheckInterval;
+  }
+  /** Sets {@link #getDiskCheckInterval()}. */
+  public RaftOptions setDiskCheckInterval(long diskCheckInterval) {
+    this.diskCheckInterval = diskCheckInterval;
     return this;
   }
 

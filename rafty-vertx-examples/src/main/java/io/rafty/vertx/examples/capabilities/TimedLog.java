@@ -37,6 +37,11 @@ final class TimedLog implements Log {
   }
 
   @Override
+  public Future<Long> check(long fromIndex, long maxBytes) {
+    return log.check(fromIndex, maxBytes);
+  }
+
+  @Override
   public Future<Void> compact(long index, long term) {
     return log.compact(index, term);
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.log.segments.Damage;
@@ -162,6 +163,18 @@ public final class FileLog implements Log {
   @Override
   public Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes) {
     return submit(() -> storage().read(fromIndex, new ReadLimit(maxEntries, maxBytes)));
+  }
+
+  @Override
+  public Future<Long> check(long fromIndex, long maxBytes) {
+    return submit(() -> {
+      Optional<CorruptLogException> damage = storage().checkHardState(fromIndex);
+      if (damage.isPresent()) {
+        finalIfFailed(storage()::rewriteHardState);
+        throw damage.get();
+      }
+      return storage().check(fromIndex, maxBytes);
+    });
   }
 
   @Override

@@ -190,6 +190,12 @@ final class JournaledLog implements Log {
     }));
   }
 
+  /** The backlog is left out: it is in memory too, and soon in the group's files. */
+  @Override
+  public Future<Long> check(long fromIndex, long maxBytes) {
+    return inTurn(() -> failure.isPresent() ? Future.failedFuture(failure.get()) : files.check(fromIndex, maxBytes));
+  }
+
   @Override
   public Future<Void> compact(long index, long term) {
     return change(() -> leaveJournal().compose(left -> {

@@ -176,6 +176,11 @@ public final class SnapshotProtocol {
     return core.leadership().flatMap(leader -> leader.installing(install));
   }
 
+  /** Sets whether damage keeps this leader from sending the entries or the snapshot that a follower needs. */
+  public void unreadable(boolean unreadable) {
+    replica.unreadableAsLeader(unreadable);
+  }
+
   /** The message with a chunk for a follower. */
   public InstallSnapshot piece(Ready.Install install, SnapshotMeta meta, long offset, Buffer data, boolean done) {
     return new InstallSnapshot(replica.clusterId(), install.to(), install.term(), replica.self(), meta, offset, data,

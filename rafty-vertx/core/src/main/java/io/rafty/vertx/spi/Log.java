@@ -50,9 +50,24 @@ public interface Log {
    * @param maxBytes   stop before the sum of {@link LogEntry#size()} exceeds this, but return at least one entry
    * @return contiguous entries beginning at {@code fromIndex}, as they were at the time of the read. Empty if there is
    *     no longer an entry at {@code fromIndex}, because a later {@link #append} replaced it or {@link #compact}
-   *     removed it
+   *     removed it. Fails with {@link CorruptLogException} or an {@link java.io.IOException} if they are damaged. That
+   *     is not final: the node then replaces them by a snapshot, and calls {@link #compact}
    */
   Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes);
+
+  /**
+   * Verifies a piece of the log, for the check in the background. By default this reads the entries. A log should also
+   * verify what else {@link #open()} needs, and write again what it still has in memory.
+   *
+   * @param fromIndex the first entry of the piece, at most the last index of the log. A check of the whole log begins
+   *                  with the entry after the compacted ones, or with the last of those if there is no other
+   * @param maxBytes  as for {@link #read}
+   * @return the entry with which to continue; 0 if there is none at {@code fromIndex}. Fails with {@link
+   *     CorruptLogException} if something is damaged, even if it was written again. That failure is not final
+   */
+  default Future<Long> check(long fromIndex, long maxBytes) {
+    return read(fromIndex, Integer.MAX_VALUE, maxBytes).map(found -> found.isEmpty() ? 0 : fromIndex + found.size());
+  }
 
   /**
    * Removes the entries that a snapshot covers (Raft paper, section 7). If the log contains the given entry, it keeps

@@ -84,6 +84,15 @@ final class Survey {
       && !lags(id);
   }
 
+  /** True if the server votes, but might not return after a restart. */
+  boolean fragile(String id) {
+    return damaged(id) || certificateExpired(id);
+  }
+
+  boolean damaged(String id) {
+    return reported(id, ConditionKind.DAMAGED).isPresent();
+  }
+
   /** True if the vote of the server would commit nothing until it has caught up. */
   boolean lags(String id) {
     return leader.filter(report -> report.seesLagging(id)).isPresent();
@@ -219,6 +228,9 @@ final class Survey {
   }
 
   private String summary(String id, Condition condition) {
+    if (showsDamage(id, condition)) {
+      return id + " has damaged files, and is replacing them";
+    }
     return switch (condition) {
       case WELL -> id + (certificateExpired(id) ? " has a certificate that has expired"
         : certificateExpiring(id) ? " has a certificate that expires soon" : " is well");
@@ -249,6 +261,10 @@ final class Survey {
   private String next(String id, Condition condition) {
     if ((down(id) || empty(id)) && !canChangeMembers() && errors.keySet().stream().anyMatch(this::foreign)) {
       return "Leave %s as it is until you know which cluster is the right one.";
+    }
+    if (showsDamage(id, condition)) {
+      return "Keep %s running until it has replaced its damaged files, and check its disk. If this lasts, its note says"
+        + " why it takes no snapshot.";
     }
     return switch (condition) {
       case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> certificateExpired(id)
@@ -294,6 +310,11 @@ final class Survey {
           + " recovery or restore, stop the servers of this one. Otherwise, stop the server at that address, and bring"
           + " back the other servers of this cluster.";
     };
+  }
+
+  /** Released enums get no new constant, so damage is shown in the texts of the milder conditions. */
+  private boolean showsDamage(String id, Condition condition) {
+    return damaged(id) && List.of(Condition.WELL, Condition.STANDBY, Condition.SNAPSHOTS_FAILING).contains(condition);
   }
 
   private boolean canChangeMembers() {

@@ -37,8 +37,8 @@ final class Verdict {
     this.voters = configuration.everybody().stream().map(Member::id).filter(configuration::isVoter).toList();
     this.servers = survey.servers();
     this.counts = id -> survey.stores(id) && (survey.leader().isEmpty() || survey.heard(id));
-    // an expired certificate stops nothing until a connection has to be opened
-    this.margin = Math.max(Math.min(0, margin(counts)), margin(counts.and(id -> !survey.certificateExpired(id))));
+    // a fragile server works until its restart, so it cannot make the margin negative
+    this.margin = Math.max(Math.min(0, margin(counts)), margin(counts.and(id -> !survey.fragile(id))));
   }
 
   ClusterStatus status() {
@@ -64,7 +64,8 @@ final class Verdict {
   }
 
   private ClusterStatus led(Report leader) {
-    int hoped = margin(counts.or(id -> survey.silent(id) && survey.heard(id) && !survey.lags(id)));
+    int hoped = margin(counts.or(id -> survey.silent(id) && survey.heard(id) && !survey.lags(id))
+      .and(id -> margin < 0 || !survey.damaged(id)));
     if (margin < 0) {
       return hoped >= 0 ? unconfirmed() : halted();
     }

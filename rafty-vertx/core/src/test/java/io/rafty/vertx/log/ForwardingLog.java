@@ -38,6 +38,11 @@ public class ForwardingLog implements Log {
   }
 
   @Override
+  public Future<Long> check(long fromIndex, long maxBytes) {
+    return log.check(fromIndex, maxBytes);
+  }
+
+  @Override
   public Future<Void> close() {
     return log.close();
   }

@@ -29,6 +29,7 @@ final class NodeMeters {
   private final Counter electionsStarted;
   private final Counter electionsWon;
   private final Counter leaderChanges;
+  private final Counter damageFound;
   private final Counter snapshotsTaken;
   private final Counter snapshotsReceived;
   private final Timer write;
@@ -36,6 +37,7 @@ final class NodeMeters {
   private final DistributionSummary writeBytes;
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
   private final Set<String> conditionKinds = ConcurrentHashMap.newKeySet();
+  private volatile List<NodeCondition> damage = List.of();
   private volatile NodeVitals vitals;
   private volatile long snapshotIndex;
 
@@ -53,6 +55,7 @@ final class NodeMeters {
     vitals();
     this.electionsStarted = meters.counter("rafty.elections.started", "Elections in which the node was a candidate");
     this.electionsWon = meters.counter("rafty.elections.won", "Elections that the node won");
+    this.damageFound = meters.counter("rafty.damage.found", "How often the log or the snapshot was found damaged");
     this.leaderChanges = meters.counter("rafty.leader.changes", "How often the node got a new leader, itself included");
     this.write = meters.timer("rafty.log.write", "Duration of a write to the log, including its fsync");
     this.writeEntries = meters.summary("rafty.log.write.entries", "", "Entries in one write to the log");
@@ -132,6 +135,10 @@ final class NodeMeters {
     conditions.stream().map(NodeCondition::kind).filter(conditionKinds::add).forEach(kind ->
       meters.gauge("rafty.conditions", "", "Conditions of this kind that hold for the node",
         () -> node.conditions().stream().filter(each -> each.kind().equals(kind)).count(), "kind", kind));
+    // a repair is usually over before the next scrape
+    List<NodeCondition> before = damage;
+    damage = conditions.stream().filter(ConditionKind.DAMAGED::is).toList();
+    damageFound.increment((double) damage.stream().filter(each -> !before.contains(each)).count());
   }
 
   void leaderChanged() {

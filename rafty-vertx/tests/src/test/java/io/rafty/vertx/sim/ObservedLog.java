@@ -168,6 +168,11 @@ final class ObservedLog implements Log {
   }
 
   @Override
+  public Future<Long> check(long fromIndex, long maxBytes) {
+    return log.check(fromIndex, maxBytes);
+  }
+
+  @Override
   public Future<Void> close() {
     return log.close();
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log.segments;
 
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -142,6 +143,29 @@ public final class HardStateFile {
       return StateRecord.decode(bytes, "The file " + name + " in " + disk.describe())
         .filter(record -> record.number() % 2 == slot);
     }
+  }
+
+  /** Finds a copy that lacks one of the two records which were written last. */
+  Optional<CorruptLogException> check() throws IOException {
+    List<String> present = disk.list();
+    long records = newest.number() == StateRecord.FIRST.number() ? 1 : 2;
+    for (String name : NAMES) {
+      if (!present.contains(name)) {
+        return Optional.of(Damage.at(disk, name, 0, "it is missing"));
+      }
+      Content content = Content.read(disk, name);
+      if (!content.has(newest) || content.records().size() < records) {
+        return Optional.of(Damage.at(disk, name, 0, "durable data has changed here"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Writes both copies anew. This object must not be used afterwards: a file that it has open may be deleted. */
+  HardStateFile rewritten() throws IOException {
+    file.close();
+    copy.close();
+    return settle(disk, newest);
   }
 
   StateRecord newest() {

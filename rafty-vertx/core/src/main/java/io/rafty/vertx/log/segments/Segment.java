@@ -1,5 +1,6 @@
 package io.rafty.vertx.log.segments;
 
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.spi.LogEntry;
 import java.io.IOException;
@@ -37,6 +38,7 @@ public final class Segment {
   private long last;
   private long lastWrite;
   private long lastWriteFrom = SegmentHeader.SIZE;
+  private boolean damaged;
 
   Segment(Disk disk, long first, Disk.DiskFile file, SegmentHeader.Rest rest) throws IOException {
     this.disk = disk;
@@ -131,8 +133,28 @@ public final class Segment {
     return true;
   }
 
+  /** A damaged file takes no more entries, so that compaction can remove it. */
   long room() {
-    return limit - end;
+    return damaged ? 0 : limit - end;
+  }
+
+  /** A read has failed. */
+  void foundDamaged() {
+    damaged = true;
+  }
+
+  boolean isDamaged() {
+    return damaged;
+  }
+
+  /** Verifies what only the next start would need: the name of the file, and its header. */
+  void checkHeader() throws IOException {
+    if (!disk.list().contains(name())) {
+      throw Damage.at(disk, name(), 0, "it is missing");
+    }
+    if (SegmentHeader.read(disk, file(), first).isEmpty()) {
+      throw Damage.at(disk, name(), 0, "the header is damaged");
+    }
   }
 
   /** The file, which stays open until {@link #close}. */
@@ -202,7 +224,7 @@ public final class Segment {
 
   /** Removes the entries from an index on, and makes this durable. The index must not be that of the first entry. */
   void cut(long index) throws IOException {
-    long offset = offsetOf(index);
+    long offset = offsetOf(index, new SegmentReader(file(), first, end, SparseIndex.BYTES));
     Zeros.write(file(), offset, end);
     file().force();
     end = offset;
@@ -210,13 +232,23 @@ public final class Segment {
     offsets.cut((int) (index - first));
   }
 
-  private long offsetOf(long index) throws IOException {
-    SegmentReader reader = new SegmentReader(file(), first, end, SparseIndex.BYTES);
+  /** Passes over damaged entries before that one: they may be applied already, and then harm nobody. */
+  private long offsetOf(long index, SegmentReader reader) throws IOException {
     long offset = offsets.offsetBefore((int) (index - first));
-    while (moveTo(reader, offset, index).index() < index) {
-      offset += reader.size();
+    long afterIntact = offset;
+    while (offset < end) {
+      if (!reader.moveTo(offset) || reader.index() < first) {
+        offset += Frame.ALIGNMENT;
+      } else if (reader.index() < index) {
+        offset += reader.size();
+        afterIntact = offset;
+      } else if (reader.index() == index) {
+        return offset;
+      } else {
+        break;
+      }
     }
-    return offset;
+    throw changed(afterIntact, index);
   }
 
   /** Appends entries to {@code into}, from the index {@code from} on, as far as {@code limit} allows. */
@@ -225,24 +257,23 @@ public final class Segment {
     long wanted = Math.min(average * SparseIndex.ENTRIES, SparseIndex.BYTES) + limit.expect(average);
     int window = (int) Math.max(SMALLEST_WINDOW, Math.min(WINDOW, wanted));
     SegmentReader reader = new SegmentReader(file(), first, end, window);
-    long offset = offsets.offsetBefore((int) (from - first));
-    while (offset < end) {
-      moveTo(reader, offset, from);
-      if (reader.index() >= from) {
-        LogEntry entry = reader.entry();
-        if (!limit.take(entry)) {
-          return;
-        }
-        into.add(entry);
+    for (long offset = offsetOf(from, reader); offset < end; offset += reader.size()) {
+      LogEntry entry = moveTo(reader, offset, from).entry();
+      if (!limit.take(entry)) {
+        return;
       }
-      offset += reader.size();
+      into.add(entry);
     }
   }
 
   private SegmentReader moveTo(SegmentReader reader, long offset, long wanted) throws IOException {
     if (!reader.moveTo(offset) || reader.index() < first || reader.index() > last) {
-      throw Damage.at(disk, name(), offset, "durable data has changed here; found while reading entry " + wanted);
+      throw changed(offset, wanted);
     }
     return reader;
+  }
+
+  private CorruptLogException changed(long offset, long wanted) {
+    return Damage.at(disk, name(), offset, "durable data has changed here; found while reading entry " + wanted);
   }
 }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log.segments;
 
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.log.Disk;
@@ -30,13 +31,16 @@ public final class Storage {
   private final Disk disk;
   private final int segmentBytes;
   private final int firstSegmentBytes;
-  private final HardStateFile stateFile;
   private final TreeMap<Long, Segment> segments = new TreeMap<>();
+  /** The term from each index on. Compaction must not depend on an entry that may be damaged. */
+  private final TreeMap<Long, Long> terms = new TreeMap<>();
   private final Deque<String> spares = new ArrayDeque<>();
   /** The segment that was read last. Only its file and that of the last segment are open. */
   private Optional<Segment> lastRead = Optional.empty();
   private final RecoveredLog recovered;
+  private HardStateFile stateFile;
   private long lastIndex;
+  private long lastTerm;
   private long lastWrite;
   private ByteBuffer buffer = ByteBuffer.allocate(4 << 10);
 
@@ -48,6 +52,7 @@ public final class Storage {
     this.lastIndex = found.lastIndex();
     this.lastWrite = Math.max(found.lastWrite(), stateFile.newest().cutWrite());
     found.segments().forEach(segment -> segments.put(segment.first(), segment));
+    found.termRuns().forEach(run -> terms.put(run.firstIndex(), run.term()));
     if (!segments.isEmpty()) {
       segments.lastEntry().getValue().mayGrowTo(firstSegmentBytes);
     }
@@ -113,15 +118,22 @@ public final class Storage {
       return List.of();
     }
     StateRecord state = stateFile.newest();
-    if (next.index() <= lastIndex && read(next.index(), new ReadLimit(1, 0)).get(0).term() == next.term()) {
+    if (next.index() <= lastIndex && terms.floorEntry(next.index()).getValue() == next.term()) {
+      terms.headMap(terms.floorKey(next.index())).clear();
       stateFile.write(state.compacted(next, lastIndex));
       return withoutSpares(drop(next.index()));
     }
     stateFile.write(state.reset(next, lastWrite));
     // At once, and without reuse: the next segment may have the name of one of these, or entries after the base.
     remove(disk, drop(lastIndex).stream().map(Segment::name).toList());
+    forgetTerms(0);
     lastIndex = next.index();
     return List.of();
+  }
+
+  private void forgetTerms(long fromIndex) {
+    terms.tailMap(fromIndex).clear();
+    lastTerm = 0;
   }
 
   /** Closes the segments that have no entry after an index, and removes them from the log. */
@@ -140,15 +152,22 @@ public final class Storage {
     int most = Math.min(MOST_SPARES, Math.max(1, SPARE_BYTES / segmentBytes));
     List<String> names = new ArrayList<>();
     for (Segment segment : dropped) {
-      (segment.limit() == segmentBytes && spares.size() < most ? spares : names).add(segment.name());
+      (segment.limit() == segmentBytes && !segment.isDamaged() && spares.size() < most ? spares : names)
+        .add(segment.name());
     }
     return names;
   }
 
-  /** Deletes files, in the order of the list. */
+  /** Deletes files, in the order of the list. One that is gone already does no harm. */
   public static void remove(Disk disk, List<String> names) throws IOException {
     for (String name : names) {
-      disk.delete(name);
+      try {
+        disk.delete(name);
+      } catch (IOException e) {
+        if (disk.list().contains(name)) {
+          throw e;
+        }
+      }
     }
     if (!names.isEmpty()) {
       disk.syncFolder();
@@ -181,6 +200,7 @@ public final class Storage {
     if (!segments.isEmpty() && segments.lastEntry().getValue().last() >= index) {
       segments.lastEntry().getValue().cut(index);
     }
+    forgetTerms(index);
     lastIndex = index - 1;
   }
 
@@ -214,6 +234,10 @@ public final class Storage {
     EntryRun run;
     do {
       run = entries.runAt((int) (next - entries.firstIndex()));
+      if (run.term() != lastTerm) {
+        lastTerm = run.term();
+        terms.put(next, lastTerm);
+      }
       next = encode(run, next, entries, segment, frames);
     } while (next > run.lastIndex() && next <= entries.lastIndex());
     segment.write(offset, frames.flip());
@@ -264,11 +288,47 @@ public final class Storage {
     long next = fromIndex;
     while (next <= lastIndex && !limit.full()) {
       Segment segment = segments.floorEntry(next).getValue();
-      keepOpen(segment);
-      segment.read(next, limit, entries);
+      read(segment, next, false, limit, entries);
       next = segment.last() + 1;
     }
     return entries;
+  }
+
+  private void read(Segment segment, long from, boolean withHeader, ReadLimit limit, List<LogEntry> into)
+    throws IOException {
+    keepOpen(segment);
+    try {
+      if (withHeader) {
+        segment.checkHeader();
+      }
+      segment.read(from, limit, into);
+    } catch (CorruptLogException | IOException e) {
+      segment.foundDamaged();
+      throw e;
+    }
+  }
+
+  /** Verifies a piece of one segment, and returns the entry after it: see {@link io.rafty.vertx.spi.Log#check}. */
+  public long check(long fromIndex, long maxBytes) throws IOException {
+    if (fromIndex <= base().index() || fromIndex > lastIndex) {
+      return 0;
+    }
+    Segment segment = segments.floorEntry(fromIndex).getValue();
+    List<LogEntry> entries = new ArrayList<>();
+    read(segment, fromIndex, fromIndex == Math.max(segment.first(), base().index() + 1),
+      new ReadLimit(Integer.MAX_VALUE, maxBytes), entries);
+    return fromIndex + entries.size();
+  }
+
+  /** The damage of the hard state, which belongs to the first piece of a check. */
+  public Optional<CorruptLogException> checkHardState(long fromIndex) throws IOException {
+    return fromIndex <= base().index() + 1 ? stateFile.check() : Optional.empty();
+  }
+
+  /** Writes the hard state again, from memory. */
+  public HardState rewriteHardState() throws IOException {
+    stateFile = stateFile.rewritten();
+    return stateFile.newest().hardState();
   }
 
   /** Keeps the file of a segment open for the next read, which will probably continue there, instead of another one. */

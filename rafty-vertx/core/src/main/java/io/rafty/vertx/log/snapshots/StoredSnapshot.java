@@ -101,6 +101,10 @@ final class StoredSnapshot {
         if (closed) {
           throw new IllegalStateException("the reader of snapshot " + layout.name() + " is closed");
         }
+        if (offset == 0) {
+          // no reader needs the header or the end, but the next start does
+          SnapshotFile.read(disk, layout.name(), file).named(disk, layout.name()).readLength(disk, layout.name(), file);
+        }
         return readBlocks(offset, Math.min(size, offset + maxBytes));
       });
     }

@@ -2,6 +2,7 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
@@ -26,6 +27,7 @@ import io.rafty.vertx.node.machine.Applier;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.repair.Repair;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -55,6 +57,7 @@ final class NodeLoop {
   private final Commands commands;
   private final Reads reads;
   private final Snapshots snapshots;
+  private final Repair repair;
   private final Applier applier;
   private final Farewell farewell;
   /** In the order of a turn: messages leave before the disk is asked, and events tell of all that has happened. */
@@ -81,9 +84,11 @@ final class NodeLoop {
     this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders());
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
+    this.repair = new Repair(context, core, snapshots, announcer);
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection);
     this.farewell = new Farewell(context, core, commands);
-    this.features = new Feature[] {peers, this::store, snapshots, replies, applier, commands, reads, events, farewell};
+    this.features = new Feature[] {peers, this::store, snapshots, repair, replies, applier, commands, reads, events,
+      farewell};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
       .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())
       .put("failedUpTo", core.appliedState().failedUpTo()).put("otherClusters", peers.otherClusters()));
@@ -178,10 +183,12 @@ final class NodeLoop {
   }
 
   private void fetch(Ready.Fetch fetch) {
-    context.readLog(fetch.fromIndex(), context.options().getMaxEntriesPerAppend(), entries -> {
-      core.fetched(env.now(), fetch, entries);
-      context.wake();
-    });
+    RaftOptions options = context.options();
+    context.ask("Log.read()", () -> context.log().read(fetch.fromIndex(), options.getMaxEntriesPerAppend(),
+      options.getMaxBytesPerAppend()), entries -> {
+        core.fetched(env.now(), fetch, entries);
+        context.wake();
+      }, cause -> repair.fetchFailed(fetch, cause));
   }
 
   Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
@@ -220,7 +227,7 @@ final class NodeLoop {
   /** A snapshot that contains every command acknowledged before this call. */
   Future<SnapshotStore.Reader> snapshot() {
     Promise<SnapshotStore.Reader> promise = env.promise();
-    reads.barrier(() -> snapshots.request().onComplete(promise)).onFailure(promise::tryFail);
+    reads.barrier(() -> snapshots.request().map(repair::watched).onComplete(promise)).onFailure(promise::tryFail);
     return promise.future();
   }
 

@@ -91,7 +91,8 @@ final class Compaction {
     }
   }
 
-  private void compactTo(long index) {
+  /** Removes the entries up to an index, which a durable snapshot must cover. */
+  void compactTo(long index) {
     if (index > core.snapshots().baseIndex()) {
       long term = core.snapshots().termAt(index);
       core.snapshots().compact(index);

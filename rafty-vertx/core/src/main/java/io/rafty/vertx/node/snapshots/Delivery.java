@@ -46,6 +46,7 @@ final class Delivery {
   private final NodeContext context;
   private final RaftOptions options;
   private final SnapshotProtocol protocol;
+  private final Snapshots owner;
   private final Peers peers;
   private final Ready.Install install;
   private final SnapshotStore.Reader reader;
@@ -75,11 +76,12 @@ final class Delivery {
    * @param installed called if the follower has installed the snapshot
    * @param ended     called at the end in any case
    */
-  Delivery(NodeContext context, SnapshotProtocol protocol, Peers peers, Ready.Install install,
+  Delivery(NodeContext context, SnapshotProtocol protocol, Snapshots owner, Peers peers, Ready.Install install,
            SnapshotStore.Reader reader, Runnable installed, Consumer<Delivery> ended) {
     this.context = context;
     this.options = context.options();
     this.protocol = protocol;
+    this.owner = owner;
     this.peers = peers;
     this.install = install;
     this.reader = reader;
@@ -130,8 +132,8 @@ final class Delivery {
     } else {
       long offset = next;
       reading = true;
-      context.demand("SnapshotStore.Reader.read()", () -> reader.read(offset, chunkBytes()),
-        data -> read(offset, data), UNREADABLE);
+      context.ask("SnapshotStore.Reader.read()", () -> reader.read(offset, chunkBytes()), data -> read(offset, data),
+        this::readFailed);
     }
   }
 
@@ -156,6 +158,16 @@ final class Delivery {
       send(data);
     }
     fill();
+  }
+
+  private void readFailed(Throwable cause) {
+    owner.unreadable(reader.meta(), cause);
+    reading = false;
+    if (over) {
+      reader.close();
+    } else {
+      giveUp();
+    }
   }
 
   private void send(Buffer data) {

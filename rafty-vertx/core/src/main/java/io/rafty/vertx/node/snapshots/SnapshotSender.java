@@ -99,7 +99,7 @@ final class SnapshotSender {
   }
 
   private void deliver(List<Delivery> list, Ready.Install install, SnapshotStore.Reader reader, Runnable installed) {
-    Delivery delivery = new Delivery(context, core.snapshots(), peers, install, reader, installed, ended -> {
+    Delivery delivery = new Delivery(context, core.snapshots(), owner, peers, install, reader, installed, ended -> {
       list.remove(ended);
       context.wake();
     });

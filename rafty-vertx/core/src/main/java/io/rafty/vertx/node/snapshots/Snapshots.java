@@ -19,6 +19,7 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -38,6 +39,9 @@ public final class Snapshots implements Feature {
   private long appliedBytes;
   /** The last entry in the newest snapshot that is whole: see {@link SnapshotTaker}. */
   private long wholeAt;
+  /** The last entry in the newest snapshot if that is damaged; otherwise 0. */
+  private long damagedAt;
+  private BiConsumer<SnapshotMeta, Throwable> unreadable = (meta, cause) -> { };
 
   public Snapshots(NodeContext context, RaftCore core, PendingReplies replies, Peers peers, Events events,
                    Optional<SnapshotMeta> newest) {
@@ -78,6 +82,7 @@ public final class Snapshots implements Feature {
 
   /** A snapshot of this server's own state is durable. */
   void taken(SnapshotMeta meta) {
+    damagedAt = 0;
     if (meta.lastIncludedIndex() != compaction.newest()) {
       compaction.after(meta);
     }
@@ -93,6 +98,7 @@ public final class Snapshots implements Feature {
 
   /** A leader's snapshot is durable. */
   void received(SnapshotMeta meta) {
+    damagedAt = 0;
     compaction.received(meta);
     wholeAt = meta.lastIncludedIndex();
     events.snapshotStored(meta.lastIncludedIndex(), true);
@@ -114,9 +120,35 @@ public final class Snapshots implements Feature {
     events.snapshotsFail(what + ", so the log keeps growing: " + why);
   }
 
-  /** Whether the snapshot up to an entry contains all states. */
+  /** Whether the snapshot up to an entry contains all states, and is not known to be damaged. */
   boolean isWhole(long index) {
-    return index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole());
+    return (index != damagedAt || index == 0)
+      && (index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole()));
+  }
+
+  /** Sets who decides what happens when a snapshot cannot be read for a follower. */
+  public void onUnreadable(BiConsumer<SnapshotMeta, Throwable> owner) {
+    unreadable = owner;
+  }
+
+  void unreadable(SnapshotMeta meta, Throwable cause) {
+    unreadable.accept(meta, cause);
+  }
+
+  /** A snapshot is damaged. If it is the newest, whoever needs one gets a new one. */
+  public void damaged(SnapshotMeta meta) {
+    damagedAt = meta.lastIncludedIndex() == compaction.newest() ? meta.lastIncludedIndex() : damagedAt;
+  }
+
+  /** Whether the newest snapshot is known to be damaged. */
+  public boolean isDamaged() {
+    return damagedAt > 0;
+  }
+
+  /** Removes all entries that a snapshot covers, even those that a follower needs. */
+  public void compactTo(SnapshotMeta meta) {
+    compaction.compactTo(Math.min(meta.lastIncludedIndex(), core.lastApplied()));
+    context.wake();
   }
 
   /**

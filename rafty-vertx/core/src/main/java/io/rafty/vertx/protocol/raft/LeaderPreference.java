@@ -31,6 +31,8 @@ public final class LeaderPreference {
     UNCALLABLE,
     /** The leader's state differs from the majority's: it would pass that on to callers, new servers and backups. */
     DIVERGED,
+    /** The leader cannot read what a follower needs, and has not replaced it in time. */
+    UNREADABLE,
     /** The voter has stored, in half the time, what the leader's disk still has not stored. */
     SLOW_DISK,
     /** The leader is far behind in applying, and the voter would answer much sooner. */
@@ -39,8 +41,8 @@ public final class LeaderPreference {
     PRIORITY
   }
 
-  private static final List<Reason> WHILE_SERVING =
-    List.of(Reason.UNCALLABLE, Reason.DIVERGED, Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY);
+  private static final List<Reason> WHILE_SERVING = List.of(Reason.UNCALLABLE, Reason.DIVERGED, Reason.UNREADABLE,
+    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY);
 
   private record Offer(Member to, Reason reason) {
   }
@@ -134,6 +136,7 @@ public final class LeaderPreference {
       case UNCALLABLE -> !canBeCalled(replica.selfId()) && isConnected(id) && health.isHealthy(id)
         && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case DIVERGED -> own.hasDiverged(replica.selfId()) && own.agrees(id);
+      case UNREADABLE -> replica.isUnreadableAsLeader() && health.isHealthy(id) && !own.hasDiverged(id);
       case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && isInTime(new Offer(voter, reason))
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case SLOW_APPLY -> own.farBehind() && health.isHealthy(id) && health.applyDelay(id) < own.delay() / MUCH_SOONER
@@ -147,7 +150,7 @@ public final class LeaderPreference {
   private boolean wouldStay(Member voter, Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, UNCALLABLE, DIVERGED -> true;
-      case SLOW_DISK, SLOW_APPLY, PRIORITY -> canBeCalled(voter.id());
+      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PRIORITY -> canBeCalled(voter.id());
     };
   }
 
@@ -174,6 +177,7 @@ public final class LeaderPreference {
       case SLOW_DISK -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
       case PRIORITY -> options.getMaxElectionTimeout();
+      case UNREADABLE -> Threshold.MENDED.millis(options);
     };
   }
 
@@ -185,7 +189,7 @@ public final class LeaderPreference {
         + options.getMinElectionTimeout();
       // behind a full link, the voter catches up only while no commands are added
       case SLOW_DISK, SLOW_APPLY -> 0;
-      case UNAVAILABLE, UNCALLABLE, DIVERGED, PRIORITY -> Threshold.OFFER_PAUSE.millis(options);
+      case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY -> Threshold.OFFER_PAUSE.millis(options);
     };
   }
 

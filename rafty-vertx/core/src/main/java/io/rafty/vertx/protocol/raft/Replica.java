@@ -39,6 +39,7 @@ public final class Replica {
   private final List<Ready.Install> installs = new ArrayList<>();
   private long now;
   private long commitIndex;
+  private long unreadableInTerm;
   private boolean storingChunk;
   private boolean identityChecked;
   private String retirement = "";
@@ -91,6 +92,15 @@ public final class Replica {
   /** The priority is 0 while the state is unavailable: attempts to hand leadership here would delay requests. */
   public int priority() {
     return applied.unavailable() ? 0 : options.getPriority();
+  }
+
+  /** Sets whether this leader has failed to read what a follower needs. That ends with its term. */
+  public void unreadableAsLeader(boolean unreadable) {
+    unreadableInTerm = unreadable ? term() : 0;
+  }
+
+  boolean isUnreadableAsLeader() {
+    return unreadableInTerm == term();
   }
 
   public Configuration configuration() {

@@ -17,6 +17,8 @@ public enum Threshold {
   SETTLED(2),
   /** A leader hands over if it cannot be called for this long. Followers try to connect again in half the time. */
   UNCALLABLE(4),
+  /** A leader has this long to replace damaged data that a follower needs. The next leader may have damage too. */
+  MENDED(5),
   /** An address that keeps giving the same answer, or none, is asked this seldom. */
   PROBE_PAUSE(8),
   /** A server without a leader for this long asks the others for it: several elections would have found one. */

@@ -1,0 +1,196 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Announcer;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+
+/**
+ * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
+ * takes a new snapshot, and removes the damaged entries from its log. It votes all the while. If that takes long or is
+ * not possible, a leader hands over to a server that can send what a follower needs.
+ */
+public final class Repair implements Feature {
+
+  private static final String LOG = "log";
+  private static final String SNAPSHOT = "snapshot";
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Snapshots snapshots;
+  private final Announcer announcer;
+  private final DiskCheck check;
+  /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
+  private long damagedUpTo;
+  /** When the next snapshot is requested; never while the disk is intact, or while one is being taken. */
+  private long nextAttempt = Long.MAX_VALUE;
+  private boolean repairing;
+
+  public Repair(NodeContext context, RaftCore core, Snapshots snapshots, Announcer announcer) {
+    this.context = context;
+    this.core = core;
+    this.snapshots = snapshots;
+    this.announcer = announcer;
+    this.check = new DiskCheck(context, core, this);
+    snapshots.onUnreadable((meta, cause) -> {
+      snapshotFailed(meta, cause);
+      core.snapshots().unreadable(snapshots.isDamaged());
+    });
+  }
+
+  /** The entries for a follower cannot be read. */
+  public void fetchFailed(Ready.Fetch fetch, Throwable cause) {
+    logFailed(cause);
+    core.snapshots().unreadable(true);
+    context.after(context.options().getMinElectionTimeout(), () -> {
+      core.fetched(context.now(), fetch, List.of());
+      context.wake();
+    });
+  }
+
+  /** The check has failed at a piece of the log. The log may have written the damaged part again by itself. */
+  void checkFailed(long fromIndex, Throwable cause) {
+    report(LOG, cause);
+    context.ask("Log.check()", () -> context.log().check(fromIndex, DiskCheck.PIECE_BYTES), next -> {
+      if (damagedUpTo == 0) {
+        healed(LOG);
+      }
+    }, this::logFailed);
+  }
+
+  /** The damaged file may reach up to the last entry. It takes no further ones. */
+  private void logFailed(Throwable cause) {
+    report(LOG, cause);
+    damagedUpTo = core.lastIndex();
+    begin();
+  }
+
+  void snapshotFailed(SnapshotMeta meta, Throwable cause) {
+    requireDamage(SNAPSHOT, cause);
+    snapshots.damaged(meta);
+    if (snapshots.isDamaged()) {
+      report(SNAPSHOT, cause);
+      begin();
+    }
+  }
+
+  /** The same reader, for a backup: damage that it meets is repaired, so that the next backup succeeds. */
+  public SnapshotStore.Reader watched(SnapshotStore.Reader reader) {
+    return new SnapshotStore.Reader() {
+      @Override
+      public SnapshotMeta meta() {
+        return reader.meta();
+      }
+
+      @Override
+      public long size() {
+        return reader.size();
+      }
+
+      @Override
+      public Future<Buffer> read(long offset, int maxBytes) {
+        return reader.read(offset, maxBytes).onFailure(cause -> {
+          if (cause instanceof CorruptLogException) {
+            Guard.run(() -> context.later(() -> snapshotFailed(reader.meta(), cause)));
+          }
+        });
+      }
+
+      @Override
+      public Future<Void> close() {
+        return reader.close();
+      }
+    };
+  }
+
+  /** A failure that does not come from the disk is a bug, and no snapshot would help. */
+  private static void requireDamage(String part, Throwable cause) {
+    if (!(cause instanceof CorruptLogException) && !SnapshotStore.mayWorkLater(cause)) {
+      throw new NodeFailedException("the " + part + " cannot be read: " + cause.getMessage(), cause);
+    }
+  }
+
+  private void report(String part, Throwable cause) {
+    requireDamage(part, cause);
+    if (announcer.conditions().detail(ConditionKind.DAMAGED, part).isEmpty()) {
+      String what = cause instanceof CorruptLogException damage && !damage.file().isEmpty()
+        ? "file " + damage.file() + ", offset " + damage.offset() + ": " + damage.what()
+        : cause.getClass().getSimpleName();
+      announcer.conditions().set(ConditionKind.DAMAGED, part, "the " + part + " of this server is damaged (" + what
+        + "): keep the server running, so that it can replace the file, and check its disk");
+      // the repair may be over before the next turn, and meters must see it
+      announcer.publishConditions();
+    }
+  }
+
+  private void healed(String part) {
+    announcer.conditions().clear(ConditionKind.DAMAGED, part);
+    context.wake();
+  }
+
+  private void begin() {
+    if (!repairing) {
+      repairing = true;
+      // under load, the last entries are applied a moment later, and one snapshot can cover them all
+      nextAttempt = context.now() + context.options().getHeartbeatInterval();
+    }
+    context.wake();
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    if (!repairing) {
+      return;
+    }
+    // a leader may have replaced the last entries, or the whole log
+    damagedUpTo = Math.min(damagedUpTo, core.lastIndex());
+    if (damagedUpTo > 0 && damagedUpTo <= core.snapshots().baseIndex()) {
+      damagedUpTo = 0;
+      healed(LOG);
+    }
+    if (!snapshots.isDamaged() && !announcer.conditions().detail(ConditionKind.DAMAGED, SNAPSHOT).isEmpty()) {
+      healed(SNAPSHOT);
+    }
+    if (damagedUpTo == 0 && !snapshots.isDamaged()) {
+      repairing = false;
+      nextAttempt = Long.MAX_VALUE;
+      core.snapshots().unreadable(false);
+    }
+  }
+
+  @Override
+  public long deadline() {
+    return Math.min(nextAttempt, check.deadline());
+  }
+
+  @Override
+  public void tick(long now) {
+    check.tick(now);
+    if (now >= nextAttempt) {
+      nextAttempt = Long.MAX_VALUE;
+      context.back(snapshots.request(), reader -> {
+        reader.close();
+        if (damagedUpTo > 0) {
+          snapshots.compactTo(reader.meta());
+        }
+        retryAfter(context.options().getMaxElectionTimeout());
+      }, failed -> retryAfter(context.callTimeout()));
+    }
+  }
+
+  private void retryAfter(long millis) {
+    nextAttempt = repairing ? context.now() + millis : Long.MAX_VALUE;
+    context.wake();
+  }
+}
