@@ -51,8 +51,8 @@
  * reported record is intact in both files, or in the remaining one if the other is damaged or lost. It also names an
  * index up to which entries were durable when it was written: a log that ends before that index has lost entries.
  *
- * <p><b>Damage in an open log.</b> A segment in which a read has failed takes no more entries and is not reused, so that
- * compaction removes it. A check writes a damaged or missing copy of the hard state again.
+ * <p><b>Damage in an open log.</b> A segment in which a read has failed takes no more entries and is not reused, so
+ * that compaction removes it. A check writes a damaged or missing copy of the hard state again.
  *
  * <p><b>Snapshots</b> have a folder of their own. Each {@code <index>-<term>.snapshot} is one snapshot: a header, the
  * data in blocks with a CRC32C each, so that any part can be read and verified alone, and the length at the end. It is

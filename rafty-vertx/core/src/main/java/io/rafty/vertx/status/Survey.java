@@ -229,7 +229,7 @@ final class Survey {
 
   private String summary(String id, Condition condition) {
     if (showsDamage(id, condition)) {
-      return id + " has damaged files, and is replacing them";
+      return id + " has damaged files";
     }
     return switch (condition) {
       case WELL -> id + (certificateExpired(id) ? " has a certificate that has expired"
@@ -263,8 +263,9 @@ final class Survey {
       return "Leave %s as it is until you know which cluster is the right one.";
     }
     if (showsDamage(id, condition)) {
-      return "Keep %s running until it has replaced its damaged files, and check its disk. If this lasts, its note says"
-        + " why it takes no snapshot.";
+      boolean dispensable = leader.isPresent() && Quorum.of(configuration, other -> stores(other) && !fragile(other));
+      return "Keep %s running while it replaces its damaged files, and check its disk. If this lasts, "
+        + (dispensable ? "see its note, or give it a new disk." : "see its note, and keep its data.");
     }
     return switch (condition) {
       case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> certificateExpired(id)
