@@ -12,6 +12,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.RaftyVersion;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.metrics.RaftMeters;
@@ -25,7 +26,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,9 +66,10 @@ class MonitoringFilesTest {
         vertx.deployVerticle(server).await();
         nodes.add(server.node());
       }
-      // these series exist only once a server has such a certificate
-      ((LocalNode) nodes.get(0)).certificate(Instant.EPOCH, false, "it expires soon");
-      ((LocalNode) nodes.get(1)).certificate(Instant.EPOCH, true, "it has expired");
+      // these series exist only once a server has had such a condition
+      ((LocalNode) nodes.get(2)).tell(ConditionKind.DAMAGED, "log", "it is damaged");
+      ((LocalNode) nodes.get(0)).certificate(0, false, "it expires soon");
+      ((LocalNode) nodes.get(1)).certificate(0, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());
       histograms = scrape(vertx, nodes, new RaftMetersOptions().setHistograms(true));
     } finally {

@@ -1,5 +1,6 @@
 package io.rafty.vertx.server;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SSLOptions;
@@ -20,7 +21,8 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * Tells when the certificate in use, or one of its authorities, expires. Open connections outlive a certificate, so
- * otherwise the first sign would be a server that cannot return after a restart. May be called from any thread.
+ * otherwise the first sign would be a server that cannot return after a restart. May be called from any thread;
+ * the listener is called on one context.
  */
 final class CertificateWatch {
 
@@ -56,31 +58,31 @@ final class CertificateWatch {
   record Outlook(Instant expiry, boolean expired, String warning) {
   }
 
+  private final Context context;
   private final LongSupplier clock;
   private final Consumer<Outlook> listener;
   private List<Dates> chain = List.of();
   private Optional<Outlook> told = Optional.empty();
-  private long timer = -1;
-  private boolean closed;
+  private volatile long timer = -1;
+  private volatile boolean closed;
 
   /** Creates a watch whose listener hears of each change. */
-  CertificateWatch(LongSupplier wallClock, Consumer<Outlook> listener) {
+  CertificateWatch(Context context, LongSupplier wallClock, Consumer<Outlook> listener) {
+    this.context = context;
     this.clock = wallClock;
     this.listener = listener;
   }
 
   /** The server uses these keys from now on. Never fails: the application's own managers may not show any. */
-  Future<?> use(Vertx vertx, SSLOptions tls) {
-    return vertx.executeBlocking(() -> read(vertx, tls)).otherwise(List.of()).onSuccess(read -> watch(vertx, read));
+  Future<?> use(SSLOptions tls) {
+    return context.executeBlocking(() -> read(context.owner(), tls), false).otherwise(List.of()).andThen(read -> {
+      chain = read.result();
+      check();
+    });
   }
 
-  private synchronized void watch(Vertx vertx, List<Dates> read) {
-    chain = read;
-    check(vertx);
-  }
-
-  private synchronized void check(Vertx vertx) {
-    vertx.cancelTimer(timer);
+  private void check() {
+    context.owner().cancelTimer(timer);
     if (closed || chain.isEmpty()) {
       return;
     }
@@ -92,17 +94,17 @@ final class CertificateWatch {
     }
     long wait = chain.stream().flatMapToLong(each -> LongStream.of(each.warnsFrom() - now, each.until() + 1 - now))
       .filter(left -> left > 0).reduce(LONGEST_WAIT, Math::min);
-    timer = vertx.setTimer(wait, over -> check(vertx));
+    timer = context.owner().setTimer(wait, over -> check());
   }
 
-  /** Repeats the latest outlook for a latecomer, before any later change is told. */
-  synchronized void repeat(Consumer<Outlook> to) {
-    told.ifPresent(to);
+  /** Repeats the latest outlook for a latecomer. */
+  void repeat(Consumer<Outlook> to) {
+    context.runOnContext(hop -> told.ifPresent(to));
   }
 
-  synchronized void close(Vertx vertx) {
+  void close() {
     closed = true;
-    vertx.cancelTimer(timer);
+    context.owner().cancelTimer(timer);
   }
 
   static Outlook outlook(List<Dates> chain, long now) {

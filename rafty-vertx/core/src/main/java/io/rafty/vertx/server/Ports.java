@@ -2,6 +2,7 @@ package io.rafty.vertx.server;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RaftRouter;
@@ -35,8 +36,7 @@ public final class Ports {
   private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
   private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
   private Vertx vertx;
-  private final CertificateWatch certificates =
-    new CertificateWatch(() -> Env.of(vertx).wallClock(), outlook -> nodes.forEach(node -> tell(node, outlook)));
+  private CertificateWatch certificates;
   private Routers routers;
   private Optional<Security> security = Optional.empty();
   private long watch = -1;
@@ -54,13 +54,16 @@ public final class Ports {
     // servers themselves end a silent exchange before that
     long silence = 2 * PeerLimits.longestSilence(options);
     Connections connections = new Connections(process.port(limits), limits.getIdleTimeout(), silence, servers);
-    connections.onFull(why -> nodes.forEach(node -> node.portFull(servers.isPresent() ? "port" : "clientPort", why)));
+    String option = servers.isPresent() ? "port" : "clientPort";
+    connections.onFull(why -> nodes.forEach(node -> node.tell(ConditionKind.PORT_FULL, option, why)));
     return new ServerPort(options.getNodeId(), host, number, limits, connections, new EarlyTls(connections::arrived));
   }
 
   /** Listens on the current context. Returns the options with the actual port. */
   public Future<RaftOptions> open(Vertx onVertx) {
     vertx = onVertx;
+    certificates = new CertificateWatch(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
+      outlook -> nodes.forEach(node -> tell(node, outlook)));
     routers = clientPort.isPresent() ? Routers.apart(vertx) : Routers.together(vertx);
     process.advice(options).ifPresent(this::advise);
     adviseOnOwnAddress();
@@ -126,12 +129,11 @@ public final class Ports {
   }
 
   private Future<?> watchCertificates() {
-    return security().server(false).<Future<?>>map(tls -> certificates.use(vertx, tls))
-      .orElse(Future.succeededFuture());
+    return security().server(false).<Future<?>>map(certificates::use).orElse(Future.succeededFuture());
   }
 
   private static void tell(LocalNode node, CertificateWatch.Outlook outlook) {
-    node.certificate(outlook.expiry(), outlook.expired(), outlook.warning());
+    node.certificate(outlook.expiry().getEpochSecond(), outlook.expired(), outlook.warning());
   }
 
   /** Until its end, the node reports problems with the keys and secrets of its server as events. */
@@ -184,7 +186,7 @@ public final class Ports {
 
   public Future<Void> close() {
     vertx.cancelTimer(watch);
-    certificates.close(vertx);
+    certificates.close();
     return Future.join(port.close(), clientPort.map(ServerPort::close).orElse(Future.succeededFuture())).mapEmpty();
   }
 }

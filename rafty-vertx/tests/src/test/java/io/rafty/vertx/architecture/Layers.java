@@ -55,7 +55,7 @@ final class Layers {
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
-    new Row(".guard.*", "java.util.. io.vertx.core.Future"),
+    new Row(".guard.*", "java.util.. io.vertx.core.(Future|Promise|Completable)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),

@@ -63,7 +63,7 @@ class FaultyApplicationTest {
     // a snapshot is replaced if a copy of a database is needed just after its sync
     boolean replaces = method.equals("replace");
     cluster = SimCluster.of(1).plant(application).limits(options -> options.setSessionTimeout(600_000).setTailBytes(0)
-      .setMaxPendingRequests(8).setHeartbeatInterval(250)
+      .setMaxPendingRequests(8).setHeartbeatInterval(250).setDiskCheckInterval(method.equals("check") ? 4_000 : 0)
       .setSnapshots(new SnapshotOptions().setLogBytes(replaces ? 1 : 500).setChunkBytes(200)));
     if (type == DiskStateMachine.class || replaces) {
       cluster.onDatabases();

@@ -33,7 +33,6 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -380,7 +379,7 @@ class RaftMetersTest {
   }
 
   private void hasCertificate(SimServer server) {
-    ((LocalNode) server.node()).certificate(Instant.ofEpochSecond(2_000_000_000), false, "");
+    ((LocalNode) server.node()).certificate(2_000_000_000, false, "");
     cluster.run(15_000);
   }
 

@@ -80,11 +80,11 @@ class CertificateWatchTest {
     SSLOptions tls = await(Security.load(vertx, TestKeys.in(folder).options("ending"))).server(true).orElseThrow();
     AtomicLong clock = new AtomicLong(CertificateWatch.read(vertx, tls).get(0).until());
     List<Outlook> told = new CopyOnWriteArrayList<>();
-    CertificateWatch watch = new CertificateWatch(clock::get, told::add);
-    await(watch.use(vertx, tls));
+    CertificateWatch watch = new CertificateWatch(vertx.getOrCreateContext(), clock::get, told::add);
+    await(watch.use(tls));
     clock.incrementAndGet();
     until("the expiry is told", () -> told.size() == 2);
     assertEquals(List.of(false, true), told.stream().map(Outlook::expired).toList());
-    watch.close(vertx);
+    watch.close();
   }
 }

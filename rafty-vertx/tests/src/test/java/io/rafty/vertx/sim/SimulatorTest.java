@@ -33,7 +33,7 @@ class SimulatorTest {
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(1133L, 6L, 186L, 84L, 109L, 57L, 0L, 1L, 136L);
+  private static final List<Long> RICHEST = List.of(1133L, 6L, 186L, 193L, 151L, 22L, 47L, 261L, 284L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;

@@ -22,7 +22,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -55,7 +54,7 @@ public final class Inspection {
   private final Traffic traffic;
   private final Announcer announcer;
   private Consumer<JsonObject> additions = report -> { };
-  private Optional<Instant> certificateExpiry = Optional.empty();
+  private Optional<Long> certificateExpiry = Optional.empty();
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -79,8 +78,8 @@ public final class Inspection {
     events.add(new RecordedEvent(told, env.now(), event));
   }
 
-  public void certificateExpires(Instant expiry) {
-    certificateExpiry = Optional.of(expiry);
+  public void certificateExpires(long unixTime) {
+    certificateExpiry = Optional.of(unixTime);
   }
 
   /** The report without the last entries of the log. */
@@ -95,7 +94,7 @@ public final class Inspection {
     events.forEach(each -> past.add(each.event().toJson().put("number", each.number())
       .put("ago", env.now() - each.at())));
     JsonObject report = new JsonObject();
-    certificateExpiry.ifPresent(expiry -> report.put("certificateExpiry", expiry.getEpochSecond()));
+    certificateExpiry.ifPresent(expiry -> report.put("certificateExpiry", expiry));
     if (vitals.state().running()) {
       additions.accept(report);
     }

@@ -38,7 +38,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -236,19 +235,15 @@ public final class LocalNode implements RaftNode {
     tell(ConditionKind.KEYS_FAILING, "", why);
   }
 
-  /** Reports why the port of that option refuses clients; empty once it has room. May be called from any thread. */
-  public void portFull(String option, String why) {
-    tell(ConditionKind.PORT_FULL, option, why);
-  }
-
-  /** Reports when the server's certificate ends, with a warning or an empty text. May be called from any thread. */
-  public void certificate(Instant expiry, boolean expired, String warning) {
+  /** Reports the Unix time at which the server's certificate ends, and a warning or an empty text. From any thread. */
+  public void certificate(long expiry, boolean expired, String warning) {
     context.later(() -> inspection.certificateExpires(expiry));
     tell(ConditionKind.CERTIFICATE_EXPIRED, "", expired ? warning : "");
     tell(ConditionKind.CERTIFICATE_EXPIRING, "", expired ? "" : warning);
   }
 
-  private void tell(ConditionKind kind, String subject, String detail) {
+  /** Sets a condition of the server around this node; an empty detail ends it. May be called from any thread. */
+  public void tell(ConditionKind kind, String subject, String detail) {
     context.later(() -> {
       announcer.conditions().set(kind, subject, detail);
       announcer.publishConditions();

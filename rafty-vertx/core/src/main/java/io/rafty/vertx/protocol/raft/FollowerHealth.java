@@ -1,6 +1,8 @@
 package io.rafty.vertx.protocol.raft;
 
+import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -85,6 +87,18 @@ public final class FollowerHealth {
   /** True if a command would wait longer for a member's state machine than for an election. */
   boolean appliesSlowly(String id) {
     return applyDelay(id) > options.getMaxElectionTimeout();
+  }
+
+  /** True if no voter says that it cannot call another. Asked at every tick, so it allocates nothing. */
+  boolean allCanCall() {
+    List<Member> voters = followers.voters();
+    for (int i = 0; i < voters.size(); i++) {
+      Progress follower = followers.progress(voters.get(i).id()).orElse(null);
+      if (follower != null && follower.uncallable() != 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** True if a live member says that it cannot call a voter. Under another configuration, it means another voter. */

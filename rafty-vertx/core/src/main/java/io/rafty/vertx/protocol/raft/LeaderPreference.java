@@ -156,7 +156,7 @@ public final class LeaderPreference {
 
   /** False if so many voters say that they cannot call this one that the others are no quorum. */
   private boolean canBeCalled(String id) {
-    return Quorum.of(replica.membership().electorate(), other -> !health.cannotCall(other, id));
+    return health.allCanCall() || Quorum.of(replica.membership().electorate(), other -> !health.cannotCall(other, id));
   }
 
   /** True if the voter and a live quorum can call each other: it would win its election, and then be of use. */
