@@ -88,6 +88,7 @@ class HttpSnapshotTest {
   private final Map<Integer, RecordingMachine> machines = new TreeMap<>();
   private final List<InstallSnapshot> pieces = new CopyOnWriteArrayList<>();
   private int chunkBytes = CHUNK_BYTES;
+  private long electionTimeout = RaftOptions.DEFAULT_MIN_ELECTION_TIMEOUT;
   private long bytesPerSecond = SnapshotOptions.DEFAULT_MAX_BYTES_PER_SECOND;
   private volatile Consumer<InstallSnapshot> sending = piece -> { };
   private volatile Consumer<InstallSnapshotResponse> answered = answer -> { };
@@ -111,7 +112,8 @@ class HttpSnapshotTest {
   private void start(int number) {
     RaftOptions options = new RaftOptions().setNodeId("server" + number).setHost(HOST).setPort(ports.get(number))
       .setAddress(addresses.get(number)).setPeers(addresses).setSegmentBytes(1 << 14)
-      .setRequestTimeout(Waiting.HANGS)      .setMaxCommandBytes(VALUE_BYTES * 2).setMaxBytesPerAppend(VALUE_BYTES * 2)
+      .setMinElectionTimeout(electionTimeout).setMaxElectionTimeout(2 * electionTimeout)
+      .setRequestTimeout(Waiting.HANGS).setMaxCommandBytes(VALUE_BYTES * 2).setMaxBytesPerAppend(VALUE_BYTES * 2)
       .setDataFolder(folder.resolve("server" + number).toString())
       .setSnapshots(new SnapshotOptions().setLogBytes(KEYS * VALUE_BYTES).setChunkBytes(chunkBytes)
         .setMaxBytesPerSecond(bytesPerSecond));
@@ -192,6 +194,8 @@ class HttpSnapshotTest {
   @Test
   void aPieceMayBeLargerThanCommandsAndEntries() {
     chunkBytes = 2 * MOST_IN_A_MESSAGE;
+    // an answer that takes half an election timeout, as on a busy machine, makes the leader send small pieces
+    electionTimeout = 10_000;
     lastServerMissesSnapshots();
     start(LAST);
     assertAllHave(6);
