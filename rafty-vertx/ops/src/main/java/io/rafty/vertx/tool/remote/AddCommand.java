@@ -56,8 +56,10 @@ public final class AddCommand implements Callable<Integer> {
     Configuration after = cluster.changeMembers(added, leaving, force);
     format.print(context.out(), after.toJson(), out -> {
       out.println("Added " + String.join(", ", added.keySet()) + "."
-        + (leaving.isEmpty() ? "" : " " + RemoveCommand.removed(leaving)
-        + " If clients know only removed servers, first wait for their refreshInterval, 10 s by default."));
+        + (leaving.isEmpty() ? "" : " " + RemoveCommand.removed(leaving)));
+      if (!leaving.isEmpty()) {
+        out.println("If clients know only removed servers, first wait for their refreshInterval, 10 s by default.");
+      }
       MembersCommand.table(after).print(out);
     });
     return ExitCode.OK.number();
