@@ -88,7 +88,6 @@ class HttpSnapshotTest {
   private final Map<Integer, RecordingMachine> machines = new TreeMap<>();
   private final List<InstallSnapshot> pieces = new CopyOnWriteArrayList<>();
   private int chunkBytes = CHUNK_BYTES;
-  private long electionTimeout = RaftOptions.DEFAULT_MIN_ELECTION_TIMEOUT;
   private long bytesPerSecond = SnapshotOptions.DEFAULT_MAX_BYTES_PER_SECOND;
   private volatile Consumer<InstallSnapshot> sending = piece -> { };
   private volatile Consumer<InstallSnapshotResponse> answered = answer -> { };
@@ -112,7 +111,6 @@ class HttpSnapshotTest {
   private void start(int number) {
     RaftOptions options = new RaftOptions().setNodeId("server" + number).setHost(HOST).setPort(ports.get(number))
       .setAddress(addresses.get(number)).setPeers(addresses).setSegmentBytes(1 << 14)
-      .setMinElectionTimeout(electionTimeout).setMaxElectionTimeout(2 * electionTimeout)
       .setRequestTimeout(Waiting.HANGS).setMaxCommandBytes(VALUE_BYTES * 2).setMaxBytesPerAppend(VALUE_BYTES * 2)
       .setDataFolder(folder.resolve("server" + number).toString())
       .setSnapshots(new SnapshotOptions().setLogBytes(KEYS * VALUE_BYTES).setChunkBytes(chunkBytes)
@@ -170,8 +168,16 @@ class HttpSnapshotTest {
     }
     awaitLeader();
     writeAllKeys(0);
+    lastServerMissesMore();
+  }
+
+  private void lastServerMissesMore() {
     stop(LAST);
     awaitLeader();
+    // the leader keeps its log for a follower that it takes to be alive
+    Waiting.until("the leader has lost it", () -> servers.values().stream().map(RaftVerticle::node)
+      .filter(node -> node.state().isLeader()).flatMap(leader -> await(leader.vitals()).followers().stream())
+      .anyMatch(follower -> follower.id().equals("server" + LAST) && !follower.alive()));
     for (int round = 1; round <= 6; round++) {
       writeAllKeys(round);
     }
@@ -194,12 +200,20 @@ class HttpSnapshotTest {
   @Test
   void aPieceMayBeLargerThanCommandsAndEntries() {
     chunkBytes = 2 * MOST_IN_A_MESSAGE;
-    // an answer that takes half an election timeout, as on a busy machine, makes the leader send small pieces
-    electionTimeout = 10_000;
     lastServerMissesSnapshots();
     start(LAST);
     assertAllHave(6);
-    assertTrue(pieces.stream().anyMatch(piece -> piece.data().length() > MOST_IN_A_MESSAGE + VALUE_BYTES * 4));
+    // after a late answer, as on a busy machine, the leader sends small pieces
+    for (int again = 0; again < 10 && !hasSentALargePiece(); again++) {
+      lastServerMissesMore();
+      start(LAST);
+      assertAllHave(6);
+    }
+    assertTrue(hasSentALargePiece());
+  }
+
+  private boolean hasSentALargePiece() {
+    return pieces.stream().anyMatch(piece -> piece.data().length() > MOST_IN_A_MESSAGE + VALUE_BYTES * 4);
   }
 
   @Test
