@@ -188,8 +188,8 @@ class DamageTest extends Story {
     List.copyOf(cluster.servers()).forEach(this::restarts);
   }
 
-  @Test
-  void theCheckReadsOnePieceInEachPauseAndOnceInItsInterval() {
+  /** Returns the times at which pieces of the log are checked. */
+  private List<Long> startAlone() {
     List<Long> pieces = new ArrayList<>();
     cluster.plant(new Plant() {
       @Override
@@ -204,6 +204,22 @@ class DamageTest extends Story {
         };
       }
     }).limits(options -> options.setDiskCheckInterval(MINUTE).setSegmentBytes(4096)).start("a");
+    return pieces;
+  }
+
+  @Test
+  void theCheckKeepsItsRateWithEntriesThatAreLargerThanAPiece() {
+    List<Long> pieces = startAlone();
+    for (int i = 0; i < 3; i++) {
+      write(cluster, i + "x".repeat(1_000_000));
+    }
+    cluster.runUntil("a check of all entries", 2 * MINUTE, () -> pieces.size() == 4);
+    assertTrue(pieces.get(3) - pieces.get(1) >= 2_000, pieces::toString);
+  }
+
+  @Test
+  void theCheckReadsOnePieceInEachPauseAndOnceInItsInterval() {
+    List<Long> pieces = startAlone();
     writeMore(60);
     cluster.runUntil("a check", MINUTE, () -> !pieces.isEmpty());
     cluster.run(2 * MINUTE - 1_000);

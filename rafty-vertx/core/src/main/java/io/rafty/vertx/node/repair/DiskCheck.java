@@ -75,6 +75,10 @@ final class DiskCheck {
       } else {
         pause();
       }
+      if (next == from + 1) {
+        // a single entry may be far larger than a piece, and the piece before it has read it too
+        deadline += 2L * context.options().getMaxCommandBytes() / PIECE_BYTES * PAUSE_MILLIS;
+      }
     }, cause -> {
       // the repair replaces all entries up to now
       repair.checkFailed(from, cause);
