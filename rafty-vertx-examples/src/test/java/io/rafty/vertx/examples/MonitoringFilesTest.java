@@ -67,7 +67,7 @@ class MonitoringFilesTest {
         nodes.add(server.node());
       }
       // these series exist only once a server has had such a condition
-      ((LocalNode) nodes.get(2)).tell(ConditionKind.DAMAGED, "log", "it is damaged");
+      ((LocalNode) nodes.get(0)).tell(ConditionKind.DAMAGED, "log", "it is damaged");
       ((LocalNode) nodes.get(0)).certificate(0, false, "it expires soon");
       ((LocalNode) nodes.get(1)).certificate(0, true, "it has expired");
       percentiles = scrape(vertx, nodes, new RaftMetersOptions());
