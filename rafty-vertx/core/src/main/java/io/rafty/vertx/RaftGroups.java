@@ -13,6 +13,7 @@ import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -218,8 +219,9 @@ public final class RaftGroups extends VerticleBase {
       Future<?> own = server.disks.executeBlocking(
         () -> WrittenPath.inItsOwnCase("the group's folder", bound.getDataFolder()), false);
       return own.map(folder -> new NodeResources(bound, routers, guardedByTheServer -> { },
-        () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
-        () -> FileSnapshots.create(server.disks, bound.getDataFolder() + "/snapshots"),
+        RepairableFolder.of(onVertx, bound.getDataFolder(),
+          () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
+          path -> FileSnapshots.create(server.disks, path)),
         () -> server.peers.group(name, groupOptions.getPeers()),
         hosting(server), node -> serve(server, routers, node)));
     }

@@ -40,6 +40,7 @@ public final class RaftOptions {
   /** Of {@link #getTailBytes()}. */ public static final long DEFAULT_TAIL_BYTES = 16L << 20;
   /** Of {@link #getSegmentBytes()}. */ public static final int DEFAULT_SEGMENT_BYTES = 16 << 20;
   /** Of {@link #getDiskCheckInterval()}. */ public static final long DEFAULT_DISK_CHECK_INTERVAL = 86_400_000;
+  /** Of {@link #isSelfRepair()}. */ public static final boolean DEFAULT_SELF_REPAIR = true;
   /** Of {@link #getPriority()}. */ public static final int DEFAULT_PRIORITY = 0;
   /** Of {@link #getMaxVoters()}. */ public static final int DEFAULT_MAX_VOTERS = 0;
   /** Of {@link #isWitness()}. */ public static final boolean DEFAULT_WITNESS = false;
@@ -69,6 +70,7 @@ public final class RaftOptions {
   private long tailBytes = DEFAULT_TAIL_BYTES;
   private int segmentBytes = DEFAULT_SEGMENT_BYTES;
   private long diskCheckInterval = DEFAULT_DISK_CHECK_INTERVAL;
+  private boolean selfRepair = DEFAULT_SELF_REPAIR;
   private int priority = DEFAULT_PRIORITY;
   private int maxVoters = DEFAULT_MAX_VOTERS;
   private boolean witness = DEFAULT_WITNESS;
@@ -152,6 +154,7 @@ public final class RaftOptions {
     witness = table.flag("witness", from.witness);
     segmentBytes = table.intBytes("segmentBytes", from.segmentBytes, 4096, 1 << 30);
     diskCheckInterval = table.millis("diskCheckInterval", from.diskCheckInterval, 0, 1L << 40);
+    selfRepair = table.flag("selfRepair", from.selfRepair);
     compareReplicas = table.flag("compareReplicas", from.compareReplicas);
     leaseReads = table.flag("leaseReads", from.leaseReads);
     maxClockDrift = table.share("maxClockDrift", from.maxClockDrift, 0.5);
@@ -455,6 +458,19 @@ public final class RaftOptions {
   /** Sets {@link #getDiskCheckInterval()}. */
   public RaftOptions setDiskCheckInterval(long diskCheckInterval) {
     this.diskCheckInterval = diskCheckInterval;
+    return this;
+  }
+
+  /**
+   * Whether a server that cannot go on with its data sets it aside by itself, and joins again. It does so only if a
+   * leader confirms that the cluster commits without it.
+   */
+  public boolean isSelfRepair() {
+    return selfRepair;
+  }
+  /** Sets {@link #isSelfRepair()}. */
+  public RaftOptions setSelfRepair(boolean selfRepair) {
+    this.selfRepair = selfRepair;
     return this;
   }
 

@@ -197,8 +197,9 @@ public final class RaftVerticle extends VerticleBase {
     // first, so that an invalid address leaves no log to close
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
     Env env = Env.of(vertx);
-    LocalNode made = LocalNode.create(env, bound, ownLog.orElseGet(resources.log()), snapshots(resources), machines,
-      peers, resources.hosting());
+    LocalNode made = LocalNode.create(env, bound, ownLog.orElseGet(resources.folder()::log), snapshots(resources),
+      machines, peers, ownLog.isEmpty() && ownSnapshots.isEmpty() ? resources.hosting().in(resources.folder())
+        : resources.hosting());
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, ports().security());
@@ -213,7 +214,7 @@ public final class RaftVerticle extends VerticleBase {
    * Snapshots are kept next to the log's files. An application's own log may be less durable, so it gets no default.
    */
   private SnapshotStore snapshots(NodeHost.NodeResources resources) {
-    return ownSnapshots.orElseGet(() -> ownLog.isPresent() ? SnapshotStore.none() : resources.snapshots().get());
+    return ownSnapshots.orElseGet(() -> ownLog.isPresent() ? SnapshotStore.none() : resources.folder().snapshots());
   }
 
   /**

@@ -81,6 +81,11 @@ public enum ConditionKind {
     return log;
   }
 
+  boolean isOfServer() {
+    return List.of(PORT_FULL, KEYS_FAILING, CERTIFICATE_EXPIRED, CERTIFICATE_EXPIRING, CONNECTION_FAILING)
+      .contains(this);
+  }
+
   /** True if the condition is of this kind. */
   public boolean is(NodeCondition condition) {
     return stableName.equals(condition.kind());

@@ -62,6 +62,12 @@ public final class Conditions {
     }
   }
 
+  /** Drops all conditions but those of the server around the node. */
+  public void forgetLife() {
+    List.copyOf(details.keySet()).stream().filter(kind -> !kind.isOfServer())
+      .forEach(kind -> forget(kind, any -> true));
+  }
+
   private void store(ConditionKind kind, String subject, String detail) {
     Map<String, String> bySubject = details.computeIfAbsent(kind, first -> new TreeMap<>());
     bySubject.put(subject, detail);

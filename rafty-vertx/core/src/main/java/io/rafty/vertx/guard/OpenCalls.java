@@ -26,6 +26,11 @@ public final class OpenCalls {
     }
   }
 
+  /** Completes when the calls that are open now have ended, in whatever way. */
+  public Future<?> ended() {
+    return Future.join(calls.values().stream().map(Call::answer).toList()).otherwiseEmpty();
+  }
+
   /** The method of the oldest call that began before that time, and is still open. */
   public Optional<String> openSince(long time) {
     if (calls.isEmpty()) {

@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -145,7 +146,15 @@ public class FolderDisk implements Disk {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    Path target = folder.resolve(to).normalize();
+    Path other = Objects.requireNonNull(target.getParent());
+    if (!other.equals(folder)) {
+      FolderLock.makeFolder(other);
+    }
+    Files.move(folder.resolve(from), target, StandardCopyOption.ATOMIC_MOVE);
+    if (!other.equals(folder)) {
+      FolderLock.sync(other);
+    }
     files.stream().filter(file -> file.path.equals(folder.resolve(from)))
       .forEach(file -> file.path = folder.resolve(to));
   }

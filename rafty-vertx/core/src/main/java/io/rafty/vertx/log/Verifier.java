@@ -215,6 +215,7 @@ public final class Verifier {
     findings.addAll(left.findings());
     lastIndex = left.lastIndex();
     lastTerm = left.lastTerm();
+    configurations(Scan.of(disk, state).configurations());
     if (findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
       findings.add(new Finding(Severity.DAMAGE, refusal.file(), refusal.offset(), refusal.what(),
         refusal.file().equals(HardStateFile.NAME) ? "term and vote"

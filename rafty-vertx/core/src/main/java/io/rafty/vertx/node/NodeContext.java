@@ -26,12 +26,14 @@ public final class NodeContext {
 
   private final Env env;
   private final RaftOptions options;
-  private final Log log;
-  private final SnapshotStore store;
   private final SessionMachine machine;
   private final LogLines lines;
   private final Consumer<Throwable> broken;
   private final OpenCalls openCalls = new OpenCalls();
+  private Log log;
+  private SnapshotStore store;
+  /** Counts the lives of the node. What an earlier one has begun is dropped. */
+  private volatile int life;
   private Runnable turn = () -> { };
   private boolean turnPending;
   private boolean closed;
@@ -87,7 +89,8 @@ public final class NodeContext {
 
   /** Sets what {@link #wake} runs. It must call {@link #awake} before it takes the protocol's output. */
   public void onWake(Runnable task) {
-    turn = () -> run(task);
+    int own = life;
+    turn = () -> run(own, task);
   }
 
   /** There is new input: schedules one turn, unless one is pending. */
@@ -108,14 +111,34 @@ public final class NodeContext {
     closed = true;
   }
 
+  /** The node begins a new life: no task of the previous one runs any more. */
+  public void renew() {
+    life++;
+    turn = () -> { };
+    turnPending = false;
+  }
+
+  /** Replaces log and store, which are closed. */
+  public void replace(Log nextLog, SnapshotStore nextStore) {
+    log = nextLog;
+    store = nextStore;
+  }
+
+  /** Completes when the application's code has answered the calls that are being watched. */
+  public Future<?> whenCallsHaveEnded() {
+    return openCalls.ended();
+  }
+
   /** Runs a task after those that wait already. May be called from any thread. */
   public void later(Runnable task) {
-    env.execute(() -> run(task));
+    int own = life;
+    env.execute(() -> run(own, task));
   }
 
   /** Runs a task after a delay. */
   public Env.Timer after(long delayMillis, Runnable task) {
-    return env.schedule(delayMillis, () -> run(task));
+    int own = life;
+    return env.schedule(delayMillis, () -> run(own, task));
   }
 
   /** Calls code of the application that has a timeout of its own, and handles the answer on the node's thread. */
@@ -176,8 +199,8 @@ public final class NodeContext {
     answer.onComplete(new Back<>(handler));
   }
 
-  private void run(Runnable task) {
-    if (closed) {
+  private void run(int begunIn, Runnable task) {
+    if (closed || begunIn != life) {
       return;
     }
     try {
@@ -191,6 +214,7 @@ public final class NodeContext {
   private final class Back<T> implements Completable<T>, Runnable {
 
     private final Completable<T> handler;
+    private final int begunIn = life;
     private @Nullable T result;
     private @Nullable Throwable failure;
 
@@ -212,7 +236,7 @@ public final class NodeContext {
     @Override
     public void run() {
       try {
-        if (!closed) {
+        if (!closed && begunIn == life) {
           handler.complete(result, failure);
         }
       } catch (Throwable e) {

@@ -4,9 +4,8 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.PeersProvider;
-import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
@@ -22,14 +21,12 @@ public interface NodeHost {
    * @param options   the node's options, with the actual port
    * @param routers   the routers for the node's routes
    * @param guard     mounts the check of client secrets, if there are any
-   * @param log       creates the log, unless the application has set one
-   * @param snapshots creates the snapshot store that belongs to that log
+   * @param folder    has the log and the snapshots, unless the application has set its own
    * @param peers     connects to other servers, unless the application has set a provider
    * @param serve     called after the routes are mounted: the node then receives requests
    */
-  record NodeResources(RaftOptions options, Routers routers, Consumer<Router> guard, Supplier<Log> log,
-                       Supplier<SnapshotStore> snapshots, Supplier<PeersProvider> peers, Hosting hosting,
-                       Consumer<LocalNode> serve) {
+  record NodeResources(RaftOptions options, Routers routers, Consumer<Router> guard, DataFolder folder,
+                       Supplier<PeersProvider> peers, Hosting hosting, Consumer<LocalNode> serve) {
   }
 
   /** Prepares the server for one node, on the current context. */

@@ -3,7 +3,6 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.log.FileLog;
-import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -26,9 +25,9 @@ public final class SingleNodeHost implements NodeHost {
   @Override
   public Future<NodeResources> open(Vertx vertx) {
     return ports.open(vertx).map(bound -> new NodeResources(bound, ports.routers(), ports::guard,
-      () -> FileLog.create(vertx, bound.getDataFolder(), bound.getSegmentBytes()),
-      () -> FileSnapshots.create(vertx, bound.getDataFolder() + "/snapshots"), () -> peers(vertx, bound),
-      Hosting.alone(), node -> { }));
+      RepairableFolder.of(vertx, bound.getDataFolder(),
+        () -> FileLog.create(vertx, bound.getDataFolder(), bound.getSegmentBytes())),
+      () -> peers(vertx, bound), Hosting.alone(), node -> { }));
   }
 
   private PeersProvider peers(Vertx vertx, RaftOptions bound) {

@@ -27,6 +27,7 @@ public final class Machines {
   private final boolean syncs;
   /** The last entry that any had applied before the node started. Most commands come after it. */
   private long furthest;
+  private Optional<Future<Long>> opened = Optional.empty();
 
   /** Creates the state machines of a node. {@code onContext} runs a task on its thread. */
   Machines(StateMachines machines, Consumer<Runnable> onContext) {
@@ -103,6 +104,23 @@ public final class Machines {
 
   /** The last entry in the state of any state machine that stores its state itself. */
   Future<Long> lastApplied() {
+    if (opened.isEmpty()) {
+      opened = Optional.of(open());
+    }
+    return opened.get().map(once -> furthest);
+  }
+
+  /** The same after commands were applied or a snapshot was restored, as far as that is known. */
+  long stored() {
+    return byName.values().stream().mapToLong(Slot::stored).max().orElseThrow();
+  }
+
+  void forget() {
+    byName.values().forEach(Slot::forget);
+    furthest = 0;
+  }
+
+  private Future<Long> open() {
     Map<String, Future<Long>> all = new HashMap<>();
     byName.forEach((name, slot) -> all.put(name, slot.open()));
     return Future.all(List.copyOf(all.values())).map(done -> {

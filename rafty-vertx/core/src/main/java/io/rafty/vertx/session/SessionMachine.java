@@ -363,6 +363,24 @@ public final class SessionMachine implements StateMachine {
     return machines.lastApplied();
   }
 
+  /** The last entry that a state which outlives restarts may contain; 0 if there is none. Opens it if necessary. */
+  public Future<Long> stored() {
+    settle();
+    return lastApplied().map(opened -> machines.stored());
+  }
+
+  /** Forgets all that is known of the states: the next snapshot replaces them, however far they have come. */
+  public void forget() {
+    unsettled = Optional.empty();
+    unrecorded = Optional.empty();
+    table = new SessionTable(SessionTable.Limits.STANDARD);
+    restoredTime = 0;
+    restoredWhole = true;
+    restoredNotes = new Notes(0);
+    outcomes.restored(restoredNotes);
+    machines.forget();
+  }
+
   /** Whether a state is known to outlive a restart without being applied again. */
   public boolean outlivesRestarts() {
     return machines.syncs() || machines.furthest() > 0;

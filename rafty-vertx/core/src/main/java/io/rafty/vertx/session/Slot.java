@@ -84,6 +84,18 @@ final class Slot {
     startedWith = index;
   }
 
+  /** The last entry that may be in a state which outlives restarts; 0 if there is none. */
+  long stored() {
+    return startedWith > 0 || database.isPresent() ? Math.max(startedWith, lastChange) : 0;
+  }
+
+  void forget() {
+    startedWith = 0;
+    lastChange = 0;
+    lastResult = 0;
+    checked = false;
+  }
+
   /** A command was applied before the node started. */
   void hadApplied(long index) {
     lastChange = index;
@@ -156,7 +168,7 @@ final class Slot {
   Future<Void> restore(Notes notes, ChunkSource state, boolean atStart) {
     OptionalLong synced = notes.get(Notes.SYNCED + name);
     if (synced.isPresent() && startedWith < synced.getAsLong()) {
-      throw new IllegalStateException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
+      throw new DatabaseBehindException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
         + " had stored entry " + synced.getAsLong() + ", which the newest snapshot relies on: put back the database"
         + " that belongs to this data folder. Or, only if 'rafty status' shows that the other servers have a leader,"
         + " move both aside, and start this server with them as its peers. If there are none, restore a backup");

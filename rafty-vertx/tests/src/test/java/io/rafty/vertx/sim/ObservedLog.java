@@ -84,6 +84,7 @@ final class ObservedLog implements Log {
 
   @Override
   public Future<RecoveredLog> open() {
+    server.opening();
     return log.open().compose(recovered -> entries(recovered).map(entries -> {
       cluster.judges().recovered(server, recovered, entries);
       return recovered;

@@ -45,6 +45,7 @@ public final class SimCluster {
   private double late;
   private boolean databases;
   private boolean journals;
+  private boolean repairs;
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean losesGreetings;
@@ -131,6 +132,16 @@ public final class SimCluster {
   SimCluster withJournals() {
     journals = true;
     return this;
+  }
+
+  /** Lets the processes started from now on set their data aside. */
+  public SimCluster repairing() {
+    repairs = true;
+    return this;
+  }
+
+  boolean repairs() {
+    return repairs;
   }
 
   boolean hasJournals() {

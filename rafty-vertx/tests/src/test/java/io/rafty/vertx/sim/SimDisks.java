@@ -94,6 +94,15 @@ public final class SimDisks {
     damageFound = false;
   }
 
+  /** The server has moved its files out of the way. */
+  void setAside() {
+    damagedLog = Optional.empty();
+    damagedSnapshot = Optional.empty();
+    stray = Optional.empty();
+    snapshotsLost = false;
+    damageFound = false;
+  }
+
   /** Loses the log, but not its snapshots. */
   void loseLog() {
     database.lose();

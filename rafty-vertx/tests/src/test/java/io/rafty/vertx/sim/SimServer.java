@@ -7,8 +7,12 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -16,6 +20,7 @@ import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
@@ -222,18 +227,41 @@ public final class SimServer {
     env = transport.start(random, clock, () -> cluster.judges().changed(this));
     machine = cluster.newMachine();
     Plant plant = cluster.plant();
+    Log observed = newLog(plant);
+    StateMachine applier = cluster.dressed(this, machine);
+    SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
+    node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
+      : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),
+        Hosting.alone().in(new RepairableFolder(new SimFolder(disks), () -> newLog(plant)))));
+    transport.serve(node);
+    node.onEvent(event -> cluster.judges().told(this, event));
+    node.onChange(state -> {
+      if (state.running() && state.note().contains("is setting its data aside")) {
+        cluster.judges().ended(this, "ends its life, to be repaired");
+        cluster.judges().starting(this);
+      }
+    });
+    cluster.judges().starting(this);
+    return node.start().onFailure(this::nodeFailed).onSuccess(started -> node.ended().onFailure(this::nodeFailed));
+  }
+
+  private Log newLog(Plant plant) {
     Disk disk = plant.disk(id, disks.log());
     Log log = plant.log(id, cluster.hasJournals()
       ? plant.nodes().journaled(env, disks.journal(), disk, options.getSegmentBytes())
       : plant.nodes().log(disk, options.getSegmentBytes()));
-    Log observed = plant.believed(id, new ObservedLog(log, record, this, cluster));
-    StateMachine applier = cluster.dressed(this, machine);
-    node = plant.node(this, plant.nodes().node(env, options, observed, plant.nodes().snapshots(disks.snapshots()),
-      applier, peers()));
-    transport.serve(node);
-    node.onEvent(event -> cluster.judges().told(this, event));
-    cluster.judges().starting(this);
-    return node.start().onFailure(this::nodeFailed).onSuccess(started -> node.ended().onFailure(this::nodeFailed));
+    return plant.believed(id, new ObservedLog(log, record, this, cluster));
+  }
+
+  /** Called before a log is opened. A server that has set its files aside counts as a new one. */
+  void opening() {
+    if (cluster.repairs() && !serverId().equals(ServerId.NONE)
+      && disks.log().list().stream().noneMatch(name -> name.startsWith("hard-state"))) {
+      cluster.tell(this, Kind.NOTE, "has set its data aside");
+      cluster.coverage().count("folders set aside by their server");
+      forget();
+      disks.setAside();
+    }
   }
 
   private PeersProvider peers() {

@@ -91,7 +91,7 @@ public record FolderLock(Path key, FileChannel channel) {
   }
 
   /** Creates the folder and its missing parents, and makes each durable in its parent. */
-  private static void makeFolder(Path folder) {
+  public static void makeFolder(Path folder) {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
       throw new LogUnavailableException("The folder " + folder + " is a file. Choose another folder");
     }

@@ -103,6 +103,10 @@ public final class Commands implements Feature, RequestTable.Performer {
     if (core.appliedState().failedAt() > 0) {
       throw core.appliedState().refusal();
     }
+    if (core.appliedState().awaitsState()) {
+      throw new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is being repaired, and waits"
+        + " for the leader's state: ask another server", core.leaderId());
+    }
   }
 
   private RejectedException unknownMachine(String name) {

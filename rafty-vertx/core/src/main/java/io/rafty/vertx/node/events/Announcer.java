@@ -129,6 +129,13 @@ public final class Announcer {
     eventHandlers.forEach(handler -> handler.handle(event));
   }
 
+  /** The node is between two lives. It still runs, so that nobody takes this for its end. */
+  public void renewing() {
+    conditions.forgetLife();
+    publish(new NodeState(latest.id(), Role.FOLLOWER, 0, Optional.empty(), Optional.empty(), 0, 0, 0, 0,
+      Configuration.NONE, true, "this server is setting its data aside, to join again"));
+  }
+
   /** The node has ended, maybe in the middle of a turn: whatever the rest of that turn publishes is ignored. */
   public void ended(String why) {
     publish(new NodeState(latest.id(), Role.STOPPED, latest.term(), latest.votedFor(), Optional.empty(),

@@ -128,6 +128,11 @@ public final class Inspection {
     additions = additions.andThen(aboutState);
   }
 
+  /** The life that has made these additions is over. */
+  public void forget() {
+    additions = report -> { };
+  }
+
   /** The report of a running node; without log entries if the disk is stalled. Concurrent callers share one. */
   public Future<JsonObject> own(NodeVitals vitals) {
     if (vitals.diskStalled()) {

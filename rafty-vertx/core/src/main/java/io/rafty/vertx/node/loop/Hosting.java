@@ -2,6 +2,7 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.node.GroupMemory;
+import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.PeersProvider;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,9 +16,10 @@ import java.util.function.BooleanSupplier;
  *                    empty if the node may found a cluster at once
  * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
  * @param memory      what the node holds of the memory that it shares with other groups
+ * @param folder      where the node's log and snapshots are; empty if they cannot be set aside
  */
 public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
-                      GroupMemory.Parts memory) {
+                      GroupMemory.Parts memory, Optional<DataFolder> folder) {
 
   /** The only node of its server. */
   public static Hosting alone() {
@@ -26,21 +28,26 @@ public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleL
 
   /** One of the groups of a server. */
   public static Hosting among(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
-    return new Hosting(busyLeaders, Optional.of(idleLeaders), false, GroupMemory.Parts.ALONE);
+    return new Hosting(busyLeaders, Optional.of(idleLeaders), false, GroupMemory.Parts.ALONE, Optional.empty());
   }
 
   /** A node whose owner decides when to found a cluster, and what happens when two of them meet. */
   public static Hosting managed() {
-    return new Hosting(new AtomicInteger(), Optional.empty(), true, GroupMemory.Parts.ALONE);
+    return new Hosting(new AtomicInteger(), Optional.empty(), true, GroupMemory.Parts.ALONE, Optional.empty());
   }
 
   /** The same for a group that shares its memory with others. */
   public Hosting sharing(GroupMemory.Parts parts) {
-    return new Hosting(busyLeaders, idleLeaders, quiet, parts);
+    return new Hosting(busyLeaders, idleLeaders, quiet, parts, folder);
+  }
+
+  /** The same for a node whose log and snapshots are those of this folder. */
+  public Hosting in(DataFolder own) {
+    return new Hosting(busyLeaders, idleLeaders, quiet, memory, Optional.of(own));
   }
 
   /** No cluster outside this process can know a node whose peers are all within it. */
   Hosting reaching(PeersProvider peers) {
-    return peers instanceof InProcessPeers ? new Hosting(busyLeaders, Optional.empty(), quiet, memory) : this;
+    return peers instanceof InProcessPeers ? new Hosting(busyLeaders, Optional.empty(), quiet, memory, folder) : this;
   }
 }

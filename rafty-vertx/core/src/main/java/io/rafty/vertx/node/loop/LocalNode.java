@@ -26,6 +26,8 @@ import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.machine.MachineLife;
 import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.repair.BadCopy;
+import io.rafty.vertx.node.repair.RepairOrder;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.Log;
@@ -125,24 +127,67 @@ public final class LocalNode implements RaftNode {
           + "' was started before: create a new one"));
       }
       lifecycle = Lifecycle.STARTING;
-      new Start(context, provider, peerCache, announcer.conditions()).run(begin -> {
+      newStart().run(begin -> {
         if (!options.isWitness()) {
           life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
         }
-        loop = Optional.of(new NodeLoop(context, hosting, limits, peerCache, announcer, instrumentation, inspection,
-          begin));
-        lifecycle = Lifecycle.RUNNING;
-        loop.get().begin();
-        started.tryComplete();
-      }, failure -> {
-        close();
-        announcer.ended(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString));
-        release().onComplete(released -> {
-          started.tryFail(failure);
-          ended.tryFail(failure);
-        });
-      });
+        run(begin);
+      }, this::refused);
       return started.future();
+    });
+  }
+
+  private Start newStart() {
+    return new Start(context, provider, peerCache, announcer.conditions(), hosting.folder(), inspection);
+  }
+
+  private void run(Start.Beginning begin) {
+    loop = Optional.of(new NodeLoop(context, hosting, limits, peerCache, announcer, instrumentation, inspection,
+      begin));
+    lifecycle = Lifecycle.RUNNING;
+    loop.get().begin();
+    started.tryComplete();
+  }
+
+  private void refused(Throwable failure) {
+    if (started.future().succeeded()) {
+      failForGood(failure);
+      return;
+    }
+    close();
+    announcer.ended(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString));
+    release().onComplete(released -> {
+      started.tryFail(failure);
+      ended.tryFail(failure);
+    });
+  }
+
+  /** Ends the running loop, but not the node. Returns the start of its next life. */
+  private Start renew() {
+    NodeLoop old = loop.orElseThrow();
+    lifecycle = Lifecycle.STARTING;
+    loop = Optional.empty();
+    context.renew();
+    inspection.forget();
+    announcer.renewing();
+    old.abandon("node '" + options.getNodeId() + "' is being repaired");
+    old.farewell().endLeave("it is being repaired");
+    return newStart();
+  }
+
+  /** Answers an operator's order to set the data aside. */
+  JsonObject obey(JsonObject order) {
+    String clusterId = state().configuration().clusterId();
+    return RepairOrder.obey(order, options.getNodeId(), hosting.folder().isPresent(),
+      reason -> context.later(() -> renew().renew(reason, clusterId, this::run, this::refused)));
+  }
+
+  @Override
+  public Future<Void> repair(String memberId) {
+    Objects.requireNonNull(memberId, "memberId");
+    return inbox.call(() -> {
+      refuseUnlessRunning();
+      return RepairOrder.give(this, inspection, memberId);
     });
   }
 
@@ -182,8 +227,17 @@ public final class LocalNode implements RaftNode {
       + "' was stopped before it had started")).onComplete(released -> ended.tryComplete());
   }
 
-  /** Fail-stop: a node that can no longer guarantee correctness stops. */
+  /** Fail-stop: a node that can no longer guarantee correctness stops, unless a new copy of the data cures that. */
   private void fail(Throwable cause) {
+    if (lifecycle == Lifecycle.RUNNING && stopped.isEmpty() && hosting.folder().isPresent() && options.isSelfRepair()
+      && BadCopy.isCause(cause)) {
+      Guard.run(() -> renew().repair(cause, this::run, this::refused)).ifPresent(thrown -> failForGood(cause));
+    } else {
+      failForGood(cause);
+    }
+  }
+
+  private void failForGood(Throwable cause) {
     if (lifecycle == Lifecycle.STARTING || lifecycle == Lifecycle.RUNNING) {
       close();
       try {
@@ -352,7 +406,8 @@ public final class LocalNode implements RaftNode {
   @Override
   public Future<NodeVitals> vitals() {
     NodeState latest = announcer.latest();
-    return latest.running() ? inbox.call(() -> Future.succeededFuture(loop.orElseThrow().vitals()))
+    return latest.running() ? inbox.call(() -> Future.succeededFuture(loop.map(NodeLoop::vitals)
+      .orElseGet(() -> NodeVitals.notRunning(announcer.latest()))))
       : Future.succeededFuture(NodeVitals.notRunning(latest));
   }
 

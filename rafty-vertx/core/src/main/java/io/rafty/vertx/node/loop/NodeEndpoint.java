@@ -12,10 +12,12 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.repair.RepairOrder;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 
 /** Requests from other servers and from clients, passed to the node's thread. */
@@ -49,10 +51,21 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
 
   /** A server that was just added has no configuration yet, but must report how much of its snapshot it has. */
   private Future<Buffer> inspected(NodeLoop loop, CommandRequest request) {
-    if (request.body().length() > 0) {
-      return Future.succeededFuture(loop.applier().compare(request.body()).toBuffer());
+    if (request.body().length() == 0) {
+      return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
     }
-    return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
+    JsonObject question = question(request.body());
+    return RepairOrder.isIn(question) ? Future.succeededFuture(node.obey(question).toBuffer())
+      : loop.repair().answer(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)))
+        .map(JsonObject::toBuffer);
+  }
+
+  private static JsonObject question(Buffer body) {
+    try {
+      return body.toJsonValue() instanceof JsonObject json ? json : new JsonObject();
+    } catch (DecodeException e) {
+      return new JsonObject();
+    }
   }
 
   @Override

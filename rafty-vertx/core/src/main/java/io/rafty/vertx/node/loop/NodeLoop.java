@@ -73,6 +73,12 @@ final class NodeLoop {
     this.instrumentation = instrumentation;
     this.core = new RaftCore(context.options(), beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
+    beginning.rejoin().ifPresent(again -> {
+      core.members().rejoin(again.members());
+      if (again.awaitsState()) {
+        core.appliedState().awaitState();
+      }
+    });
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().opening());
     ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
@@ -84,7 +90,7 @@ final class NodeLoop {
     this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders());
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
-    this.repair = new Repair(context, core, snapshots, announcer);
+    this.repair = new Repair(context, core, snapshots, reads, announcer, hosting.folder(), beginning.stage());
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection);
     this.farewell = new Farewell(context, core, commands);
     this.features = new Feature[] {peers, this::store, snapshots, repair, replies, applier, commands, reads, events,
@@ -259,6 +265,10 @@ final class NodeLoop {
 
   Peers peers() {
     return peers;
+  }
+
+  Repair repair() {
+    return repair;
   }
 
   Applier applier() {

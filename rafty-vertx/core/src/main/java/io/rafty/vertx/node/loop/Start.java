@@ -2,6 +2,7 @@ package io.rafty.vertx.node.loop;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.guard.Guard;
@@ -11,8 +12,13 @@ import io.rafty.vertx.input.internal.SnapshotFit;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.repair.BadCopy;
+import io.rafty.vertx.node.repair.DataFolder;
+import io.rafty.vertx.node.repair.DataFolder.Stage;
+import io.rafty.vertx.node.repair.SetAside;
 import io.rafty.vertx.node.snapshots.Restore;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -31,8 +37,13 @@ import java.util.function.Supplier;
  */
 final class Start {
 
-  /** What a node begins with. */
-  record Beginning(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied) {
+  /**
+   * What a node begins with.
+   *
+   * @param rejoin present if the node has set its data aside, and has no other yet
+   */
+  record Beginning(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied, Stage stage,
+                   Optional<SetAside.Outcome> rejoin) {
   }
 
   private static final String OR_REJOIN = ". Or, only if 'rafty status' shows that the other servers have a leader,"
@@ -42,22 +53,88 @@ final class Start {
   private final PeersProvider provider;
   private final PeerCache peerCache;
   private final Conditions conditions;
+  private final Optional<DataFolder> folder;
+  private final Optional<SetAside> setAside;
+  private Stage stage = Stage.NONE;
+  private Optional<SetAside.Outcome> rejoin = Optional.empty();
+  /** Whether the failure of the start lies in this server's copy of the data. */
+  private boolean misfit;
+  private boolean restoring;
 
-  Start(NodeContext context, PeersProvider provider, PeerCache peerCache, Conditions conditions) {
+  Start(NodeContext context, PeersProvider provider, PeerCache peerCache, Conditions conditions,
+        Optional<DataFolder> folder, Inspection inspection) {
     this.context = context;
     this.provider = provider;
     this.peerCache = peerCache;
     this.conditions = conditions;
+    this.folder = folder;
+    this.setAside = folder.map(own -> new SetAside(context, own, peerCache, inspection));
   }
 
   void run(Consumer<Beginning> success, Consumer<Throwable> failure) {
-    Future<Beginning> steps = openLog().compose(recovered -> step("SnapshotStore.open()", context.store()::open)
-      .compose(snapshot -> {
-        checkTogether(recovered, snapshot);
-        return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
-      }));
+    finish(readStage().compose(read -> open()).compose(this::soundAgain, this::repair), success, failure);
+  }
+
+  /** The start of a node that has run, and whose data is damaged. */
+  void repair(Throwable damage, Consumer<Beginning> success, Consumer<Throwable> failure) {
+    restoring = true;
+    finish(readStage().compose(read -> repair(damage)), success, failure);
+  }
+
+  /** The start of a node that has run, and that shall set its data aside and join that cluster. */
+  void renew(String reason, String clusterId, Consumer<Beginning> success, Consumer<Throwable> failure) {
+    restoring = true;
+    finish(setAside(reason, clusterId).recover(cause -> Future.failedFuture(new NodeFailedException(
+      "this server could not be repaired: " + cause.getMessage() + ". Start it again", cause))), success, failure);
+  }
+
+  private void finish(Future<Beginning> steps, Consumer<Beginning> success, Consumer<Throwable> failure) {
     tellIfOverdue(steps);
     context.back(steps, success, failure);
+  }
+
+  /** A folder that cannot be read is reported by the log. */
+  private Future<Stage> readStage() {
+    return folder.map(own -> step(() -> own.stage().otherwise(Stage.NONE))).orElse(Future.succeededFuture(stage))
+      .map(found -> stage = found);
+  }
+
+  private Future<Beginning> open() {
+    return openLog().compose(recovered -> step("SnapshotStore.open()", context.store()::open).compose(snapshot -> {
+      checkTogether(recovered, snapshot);
+      return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
+    }));
+  }
+
+  /** After a start with sound data, the next damage is not the second in a row. */
+  private Future<Beginning> soundAgain(Beginning begin) {
+    if (stage == Stage.NONE || rejoin.isPresent() || begin.recovered().lastIndex() == 0) {
+      return Future.succeededFuture(begin);
+    }
+    return step(() -> folder.orElseThrow().stage(Stage.NONE))
+      .map(new Beginning(begin.recovered(), begin.snapshot(), begin.lastApplied(), Stage.NONE, rejoin));
+  }
+
+  /** If the server cannot be repaired, it fails as it would have without trying, and logs why. */
+  private Future<Beginning> repair(Throwable cause) {
+    if (folder.isEmpty() || !context.options().isSelfRepair() || !(misfit || BadCopy.isCause(cause))) {
+      return Future.failedFuture(cause);
+    }
+    Future<Beginning> repaired = stage == Stage.NONE ? setAside(BadCopy.what(cause), "")
+      : Future.failedFuture("it has just been repaired, so its disk or its database does not keep what is written");
+    return repaired.recover(why -> {
+      context.lines().advise("this server does not repair itself: " + why.getMessage());
+      return Future.failedFuture(cause);
+    });
+  }
+
+  private Future<Beginning> setAside(String reason, String clusterId) {
+    return discover().compose(peers -> setAside.orElseThrow().run(reason, peers, clusterId, restoring))
+      .compose(outcome -> {
+        rejoin = Optional.of(outcome);
+        context.machine().forget();
+        return readStage();
+      }).compose(read -> open());
   }
 
   private void tellIfOverdue(Future<?> steps) {
@@ -113,10 +190,11 @@ final class Start {
       : Optional.empty();
   }
 
-  private static void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
+  private void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
     SnapshotFit.otherCluster(snapshot, recovered.hardState()).or(() -> SnapshotFit.gap(snapshot, recovered.baseIndex()))
-      .ifPresent(misfit -> {
-        throw new LogUnavailableException(misfit.what() + ": " + misfit.remedy() + OR_REJOIN);
+      .ifPresent(found -> {
+        misfit = true;
+        throw new LogUnavailableException(found.what() + ": " + found.remedy() + OR_REJOIN);
       });
   }
 
@@ -124,13 +202,17 @@ final class Start {
     if (recovered.hardState().fresh() || (recovered.lastIndex() == 0 && snapshot.isEmpty())) {
       return Future.succeededFuture();
     }
+    return discover()
+      .compose(known -> step(() -> ClusterCheck.run(context, peerCache, recovered.hardState(),
+        members(recovered, snapshot), known)));
+  }
+
+  private Future<List<String>> discover() {
     Promise<List<String>> addresses = context.env().promise();
     Env.Timer patience = context.env().schedule(context.callTimeout(), () -> addresses.tryComplete(List.of()));
     context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
       unknown -> addresses.tryComplete(List.of()));
-    return step(() -> addresses.future().onComplete(known -> patience.cancel()))
-      .compose(known -> step(() -> ClusterCheck.run(context, peerCache, recovered.hardState(),
-        members(recovered, snapshot), known)));
+    return step(() -> addresses.future().onComplete(known -> patience.cancel()));
   }
 
   /** The latest members on the disk. */
@@ -154,13 +236,20 @@ final class Start {
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
       : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
     return step("open() or lastApplied() of the state machine", context.machine()::lastApplied).compose(lastApplied -> {
-      if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
+      if (stage == Stage.COPYING && rejoin.isEmpty()) {
+        // the process has ended before the leader's state was in the database
+        context.machine().forget();
+        rejoin = snapshot.isPresent() ? rejoin : Optional.of(new SetAside.Outcome(List.of(), true));
+      } else if (lastApplied < 0 || lastApplied > recovered.lastIndex()) {
+        misfit = lastApplied > 0;
         throw new LogUnavailableException("the state machine reports that it has applied entry " + lastApplied
           + ", but the log ends with entry " + recovered.lastIndex() + ": they do not belong together. Put back"
           + " the data folder of this database, or, after 'rafty restore' or to join again, move the database aside");
       }
+      restoring |= snapshot.isPresent();
       return snapshot.isEmpty() ? Future.succeededFuture(0L)
         : Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
-    }).compose(index -> step("Log.compact()", replaceLog).map(new Beginning(recovered, snapshot, index)));
+    }).compose(index -> step("Log.compact()", replaceLog)
+      .map(new Beginning(recovered, snapshot, index, stage, rejoin)));
   }
 }

@@ -22,7 +22,6 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -122,7 +121,7 @@ public final class Applier implements Feature {
   }
 
   /** Answers the leader, which compares the replicas. */
-  public JsonObject compare(Buffer question) {
+  public JsonObject compare(JsonObject question) {
     return check.answer(question);
   }
 

@@ -13,7 +13,6 @@ import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
@@ -84,7 +83,7 @@ final class ReplicaCheck {
   }
 
   /** Answers the leader's question. */
-  JsonObject answer(Buffer question) {
+  JsonObject answer(JsonObject question) {
     read(question).ifPresent(all -> others = all);
     Optional<Fingerprint> mine = own();
     conclude(mine);
@@ -94,18 +93,14 @@ final class ReplicaCheck {
   }
 
   /** Empty if the leader is new, and has not compared yet. */
-  private static Optional<Map<String, Fingerprint>> read(Buffer question) {
-    Map<String, Fingerprint> all = new HashMap<>();
-    try {
-      if (question.toJsonValue() instanceof JsonObject json && json.getValue(OTHERS) instanceof JsonObject byId) {
-        byId.fieldNames().stream().filter(id -> byId.getValue(id) instanceof JsonObject)
-          .forEach(id -> Fingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
-        return Optional.of(all);
-      }
-      return Optional.empty();
-    } catch (DecodeException e) {
+  private static Optional<Map<String, Fingerprint>> read(JsonObject question) {
+    if (!(question.getValue(OTHERS) instanceof JsonObject byId)) {
       return Optional.empty();
     }
+    Map<String, Fingerprint> all = new HashMap<>();
+    byId.fieldNames().stream().filter(id -> byId.getValue(id) instanceof JsonObject)
+      .forEach(id -> Fingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
+    return Optional.of(all);
   }
 
   /** Compares, reacts, and returns whether all agree. */

@@ -123,6 +123,7 @@ final class DiskCheck {
 
   private void end() {
     stage = Stage.IDLE;
+    repair.checked();
     pause();
     deadline = Math.max(deadline, nextCheck);
   }

@@ -7,6 +7,8 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Announcer;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.repair.DataFolder.Stage;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -14,7 +16,9 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
@@ -31,22 +35,51 @@ public final class Repair implements Feature {
   private final Snapshots snapshots;
   private final Announcer announcer;
   private final DiskCheck check;
+  private final Permits permits;
+  private final Optional<DataFolder> folder;
+  private Stage stage;
   /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
   private long damagedUpTo;
   /** When the next snapshot is requested; never while the disk is intact, or while one is being taken. */
   private long nextAttempt = Long.MAX_VALUE;
   private boolean repairing;
 
-  public Repair(NodeContext context, RaftCore core, Snapshots snapshots, Announcer announcer) {
+  public Repair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
+                Optional<DataFolder> folder, Stage stage) {
     this.context = context;
     this.core = core;
     this.snapshots = snapshots;
     this.announcer = announcer;
     this.check = new DiskCheck(context, core, this);
+    this.permits = new Permits(context, core, reads, snapshots);
+    this.folder = folder;
+    this.stage = stage;
+    snapshots.afterRestore(() -> advance(Stage.COPYING, Stage.DONE));
     snapshots.onUnreadable((meta, cause) -> {
       snapshotFailed(meta, cause);
       core.snapshots().unreadable(snapshots.isDamaged());
     });
+  }
+
+  private Future<Void> advance(Stage from, Stage to) {
+    if (stage != from || folder.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    stage = to;
+    return folder.get().stage(to);
+  }
+
+  /** The check has read everything. If it has found nothing, the next damage is not the second in a row. */
+  void checked() {
+    if (!repairing) {
+      context.ask(() -> advance(Stage.DONE, Stage.NONE), noted -> { }, unnoted -> { });
+    }
+  }
+
+  /** Answers the question of another server; empty if it is not about a permit. */
+  public Optional<Future<JsonObject>> answer(JsonObject question) {
+    return question.containsKey(Permit.REQUEST)
+      ? Optional.of(permits.answer(Permit.Request.of(question)).map(Permit::toJson)) : Optional.empty();
   }
 
   /** The entries for a follower cannot be read. */
@@ -124,11 +157,8 @@ public final class Repair implements Feature {
   private void report(String part, Throwable cause) {
     requireDamage(part, cause);
     if (announcer.conditions().detail(ConditionKind.DAMAGED, part).isEmpty()) {
-      String what = cause instanceof CorruptLogException damage && !damage.file().isEmpty()
-        ? "file " + damage.file() + ", offset " + damage.offset() + ": " + damage.what()
-        : cause.getClass().getSimpleName();
-      announcer.conditions().set(ConditionKind.DAMAGED, part, "the " + part + " of this server is damaged (" + what
-        + "): keep the server running, so that it can replace the file, and check its disk");
+      announcer.conditions().set(ConditionKind.DAMAGED, part, "the " + part + " of this server is damaged ("
+        + BadCopy.what(cause) + "): keep the server running, so that it can replace the file, and check its disk");
       // the repair may be over before the next turn, and meters must see it
       announcer.publishConditions();
     }

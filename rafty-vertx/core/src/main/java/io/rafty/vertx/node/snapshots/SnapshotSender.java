@@ -68,14 +68,14 @@ final class SnapshotSender {
   /** Begins to send the newest snapshot to a follower. */
   void install(Ready.Install install) {
     context.demand("SnapshotStore.newest()", store::newest, found -> {
-      if (found.isEmpty()) {
+      if (found.isEmpty() && core.snapshots().baseIndex() > 0) {
         throw new IllegalStateException("the log begins after entry " + core.snapshots().baseIndex()
           + ", but there is no snapshot");
       }
-      if (owner.isWhole(found.get().meta().lastIncludedIndex())) {
+      if (found.isPresent() && owner.isWhole(found.get().meta().lastIncludedIndex())) {
         deliver(deliveries, install, found.get(), () -> { });
       } else {
-        found.get().close();
+        found.ifPresent(SnapshotStore.Reader::close);
         takeWholeFor(install);
       }
     }, Delivery.UNREADABLE);

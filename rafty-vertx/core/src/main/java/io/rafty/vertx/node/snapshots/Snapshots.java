@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What a running node does with snapshots: it takes, sends and receives them, and compacts the log afterwards. */
@@ -41,6 +42,7 @@ public final class Snapshots implements Feature {
   private long wholeAt;
   /** The last entry in the newest snapshot if that is damaged; otherwise 0. */
   private long damagedAt;
+  private Supplier<Future<Void>> afterRestore = Future::succeededFuture;
   private BiConsumer<SnapshotMeta, Throwable> unreadable = (meta, cause) -> { };
 
   public Snapshots(NodeContext context, RaftCore core, PendingReplies replies, Peers peers, Events events,
@@ -140,6 +142,16 @@ public final class Snapshots implements Feature {
     damagedAt = meta.lastIncludedIndex() == compaction.newest() ? meta.lastIncludedIndex() : damagedAt;
   }
 
+  /** False if this server is known to take no snapshots. */
+  public boolean isAble() {
+    return taker.isAble();
+  }
+
+  /** Sets what must be durable after a leader's snapshot is restored, before anything more is applied. */
+  public void afterRestore(Supplier<Future<Void>> work) {
+    afterRestore = work;
+  }
+
   /** Whether the newest snapshot is known to be damaged. */
   public boolean isDamaged() {
     return damagedAt > 0;
@@ -226,8 +238,10 @@ public final class Snapshots implements Feature {
   public void restore(LongConsumer done) {
     Restore.run(context, index -> {
       taker.stored(context.machine().restoredBytes(), true);
-      done.accept(index);
-      context.wake();
+      context.demand("the note of a repair", afterRestore, noted -> {
+        done.accept(index);
+        context.wake();
+      }, "the data folder failed");
     }, cause -> {
       throw cause instanceof NodeFailedException failure ? failure
         : new NodeFailedException(String.valueOf(cause.getMessage()), cause);

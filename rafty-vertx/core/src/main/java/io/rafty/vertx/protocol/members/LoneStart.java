@@ -76,6 +76,11 @@ final class LoneStart {
       ? "listening for a cluster that has this server as a member, before founding one" : "";
   }
 
+  /** This server has set its data aside, and knows that its cluster is at these addresses. */
+  void rejoin(List<String> members) {
+    learned = members;
+  }
+
   /** Discovery has returned these addresses. */
   void discovered(List<String> addresses) {
     discovered = addresses;

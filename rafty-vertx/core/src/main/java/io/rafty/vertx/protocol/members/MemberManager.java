@@ -113,6 +113,11 @@ public final class MemberManager {
     joinClient.seeds(lone.seeds());
   }
 
+  /** This server has set its data aside, and joins the members at these addresses again. */
+  public void rejoin(List<String> members) {
+    lone.rejoin(members);
+  }
+
   /** Another cluster may know this server; {@code idleLeaders} is true while an idle one may have yet to call. */
   public void listen(boolean idleLeaders) {
     lone.listen(idleLeaders);

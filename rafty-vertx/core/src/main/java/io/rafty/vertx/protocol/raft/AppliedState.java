@@ -40,6 +40,7 @@ public final class AppliedState {
   private long examinedTerm;
   private Optional<String> objection = Optional.empty();
   private boolean owesRecord;
+  private boolean awaitsState;
   private long delay;
   private String trouble = "";
   private Cure cure = Cure.REPAIR;
@@ -59,6 +60,16 @@ public final class AppliedState {
     skipped.restored(meta);
     restoredTo = meta.lastIncludedIndex();
     restoreBegan = replica.now();
+  }
+
+  /** Before the first input: the state machine has the state of an earlier life, to which no entry must be applied. */
+  public void awaitState() {
+    awaitsState = true;
+  }
+
+  /** True until a leader's snapshot has replaced such a state. */
+  public boolean awaitsState() {
+    return awaitsState;
   }
 
   /** True if this server could not answer commands as the leader, although its log may be up to date. */
@@ -143,6 +154,7 @@ public final class AppliedState {
   public void appliedTo(long index) {
     Invariant.check(index > lastApplied, "entries are applied in order", index, lastApplied);
     lastApplied = index;
+    awaitsState = false;
     replica.membership().applied(index);
     replica.checkInvariants();
   }

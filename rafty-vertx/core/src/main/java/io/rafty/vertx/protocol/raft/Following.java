@@ -30,6 +30,11 @@ public final class Following {
       replica.replyWhenDurable(0, new Ready.AppendReply(call, conflict(request.prevLogIndex())));
       return;
     }
+    if (!request.entries().isEmpty() && log.lastIndex() == 0 && replica.applied().awaitsState()) {
+      // every log matches before its first entry, so this refusal can only be a request for a snapshot
+      replica.reply(new Ready.AppendReply(call, new AppendEntriesResponse(replica.term(), false, 0, 0, 1)));
+      return;
+    }
     if (!request.entries().isEmpty() && log.undurableBytes() > replica.options().getMaxPendingBytes()) {
       replica.refuse(call, RejectedException.Reason.OVERLOADED, "the disk of server '" + replica.selfId()
         + "' is " + log.undurableBytes() + " bytes behind");

@@ -296,6 +296,9 @@ public final class Leadership {
       follower.refused(request.prevLogIndex(), sent.round().sentAt());
       if (refusalMatters(follower, request) && !follower.outdated(sent.round())) {
         follower.goBackTo(Math.min(request.prevLogIndex(), whereLogsMayPart(response)));
+      } else if (request.prevLogIndex() == 0 && follower.matchIndex() == 0 && !follower.installing()) {
+        follower.goBackTo(1);
+        replica.member(follower.server()).ifPresent(member -> install(member, follower));
       }
     }
   }
@@ -306,7 +309,7 @@ public final class Leadership {
    * again.
    */
   private boolean awaitsSnapshot(Progress follower, long matchIndex) {
-    return follower.installing() && matchIndex < replica.log().baseIndex();
+    return follower.installing() && matchIndex < Math.max(1, replica.log().baseIndex());
   }
 
   /** A refusal matters only if it adds to what is already known of the follower's log. */
@@ -402,8 +405,7 @@ public final class Leadership {
   private void serve(Member member, Progress follower, long confirmation, long dueBy) {
     if (follower.nextIndex() <= replica.log().baseIndex() && !follower.installing()) {
       // the log no longer has the next entry for the follower, so it gets a snapshot (section 7)
-      follower.beginInstall();
-      replica.install(installAt(member));
+      install(member, follower);
     }
     while (follower.mayStream(replica.now()) && follower.nextIndex() <= replica.log().lastIndex()) {
       stream(member, follower);
@@ -418,6 +420,11 @@ public final class Leadership {
       }
       follower.sentEmpty(reads.round());
     }
+  }
+
+  private void install(Member member, Progress follower) {
+    follower.beginInstall();
+    replica.install(installAt(member));
   }
 
   private Ready.Install installAt(Member member) {

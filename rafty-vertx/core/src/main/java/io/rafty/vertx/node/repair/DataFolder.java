@@ -1,0 +1,52 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+
+/** The folder with a node's log and snapshots, as far as a repair needs it. Futures may complete on any thread. */
+public interface DataFolder {
+
+  /** How far the last repair has got. This is stored in the folder. */
+  enum Stage {
+    /** There was none, or the folder has proved sound since. */
+    NONE,
+    /** The data is set aside, but a database still has its old state, and must take the leader's. */
+    COPYING,
+    /** The data is set aside, and nothing of the old state is in use. */
+    DONE
+  }
+
+  /** A subfolder for the data, while log and snapshot store are closed. */
+  interface Aside {
+
+    /** Where it is, for messages. */
+    String describe();
+
+    /** A store in it, for the state of a database. */
+    SnapshotStore database();
+
+    /** Moves all files there. After a crash, the data folder is as it was, empty, or one that no start accepts. */
+    Future<Void> move();
+
+    /** Unlocks the data folder. */
+    Future<Void> close();
+  }
+
+  Future<Stage> stage();
+
+  Future<Void> stage(Stage next);
+
+  /** The members, as far as the damaged files still tell; {@link Configuration#NONE} if they do not. */
+  Future<Configuration> members();
+
+  /** Locks the folder. Fails if its disk has no room for a second copy of the data. */
+  Future<Aside> aside();
+
+  /** A log in this folder that is not open yet. */
+  Log log();
+
+  /** The same for the snapshots. */
+  SnapshotStore snapshots();
+}

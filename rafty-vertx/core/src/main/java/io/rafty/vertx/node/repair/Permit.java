@@ -1,0 +1,72 @@
+package io.rafty.vertx.node.repair;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Arrays;
+
+/**
+ * Whether a server may set its data aside. Request and answer travel as JSON in an INSPECT request. A release that does
+ * not know them answers something else, which grants nothing.
+ *
+ * @param why the reason, unless it is granted
+ */
+record Permit(Verdict verdict, String why) {
+
+  /** What the leader says. */
+  enum Verdict {
+    GRANTED,
+    /** Not now, and perhaps never. */
+    LATER,
+    /** Not now, but the cluster works, and another repair is in progress. */
+    BUSY,
+    NEVER
+  }
+
+  static final Permit GRANTED = new Permit(Verdict.GRANTED, "");
+  static final String REQUEST = "permit";
+
+  /**
+   * The request for a permit.
+   *
+   * @param address    where the member must be, if the server does not know its cluster any more; otherwise empty
+   * @param needsState true if the server has a state that only a snapshot can replace
+   * @param trial      true to learn only whether it would be granted, if that server were stopped
+   */
+  record Request(String id, String address, boolean needsState, boolean trial) {
+
+    Buffer toBuffer() {
+      return JsonObject.of(REQUEST, id, "address", address, "needsState", needsState, "trial", trial).toBuffer();
+    }
+
+    static Request of(JsonObject json) {
+      return new Request(String.valueOf(json.getValue(REQUEST)), String.valueOf(json.getValue("address")),
+        Boolean.TRUE.equals(json.getValue("needsState")), Boolean.TRUE.equals(json.getValue("trial")));
+    }
+  }
+
+  static Permit later(String why) {
+    return new Permit(Verdict.LATER, why);
+  }
+
+  static Permit busy(String why) {
+    return new Permit(Verdict.BUSY, why);
+  }
+
+  static Permit never(String why) {
+    return new Permit(Verdict.NEVER, why);
+  }
+
+  boolean isGranted() {
+    return verdict == Verdict.GRANTED;
+  }
+
+  JsonObject toJson() {
+    return JsonObject.of("verdict", verdict.name(), "why", why);
+  }
+
+  static Permit of(JsonObject json) {
+    return Arrays.stream(Verdict.values()).filter(known -> known.name().equals(json.getValue("verdict"))).findFirst()
+      .map(verdict -> new Permit(verdict, String.valueOf(json.getValue("why"))))
+      .orElseGet(() -> never("the server that was asked runs a release without repairs"));
+  }
+}

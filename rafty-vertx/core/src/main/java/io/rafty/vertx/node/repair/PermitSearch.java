@@ -1,0 +1,111 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.protocol.members.MemberManager;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A server that does not run looks for its leader, and asks for a {@link Permit}. It waits as long as the others may
+ * need to start and elect one, and for longer only while a leader says that another repair is in progress.
+ */
+final class PermitSearch {
+
+  /** The permit is refused; the message says why. */
+  static final class Refused extends RuntimeException {
+
+    Refused(String why) {
+      super(why, null, false, false);
+    }
+  }
+
+  private final NodeContext context;
+  private final RaftOptions options;
+  private final PeerCache peers;
+  private final Inspection inspection;
+  private final String clusterId;
+  private final boolean needsState;
+  private final Set<String> addresses = new TreeSet<>();
+  private final Promise<JoinResponse> granted = Promise.promise();
+  private String why = "no leader answers";
+  private long deadline;
+  private boolean asking;
+
+  /** {@code clusterId} is empty if the files no longer tell. */
+  PermitSearch(NodeContext context, PeerCache peers, Inspection inspection, String clusterId, boolean needsState) {
+    this.context = context;
+    this.options = context.options();
+    this.peers = peers;
+    this.inspection = inspection;
+    this.clusterId = clusterId;
+    this.needsState = needsState;
+  }
+
+  /** Completes with what the leader has said of its cluster, or fails with {@link Refused}. */
+  Future<JoinResponse> run(Collection<String> known) {
+    known.forEach(this::add);
+    deadline = addresses.isEmpty() ? context.now() : context.now() + context.callTimeout();
+    why = addresses.isEmpty() ? "it knows no other server" : why;
+    round();
+    return granted.future();
+  }
+
+  private void add(String address) {
+    if (!address.isEmpty() && !MemberManager.samePlace(address, options.getAddress())) {
+      addresses.add(address);
+    }
+  }
+
+  private void round() {
+    if (context.now() >= deadline) {
+      granted.tryFail(new Refused(why));
+    }
+    if (!granted.future().isComplete()) {
+      context.after(options.getMinElectionTimeout(), this::round);
+      for (String address : new TreeSet<>(addresses)) {
+        context.ask(() -> peers.at(address, context.now()).join(MemberManager.asStranger(options)),
+          answer -> heard(address, answer), silent -> { });
+      }
+    }
+  }
+
+  private void heard(String address, JoinResponse answer) {
+    Configuration theirs = answer.configuration();
+    if (!clusterId.isEmpty() && !clusterId.equals(theirs.clusterId())) {
+      return;
+    }
+    add(answer.leaderAddress());
+    Optional<Member> leader = theirs.member(answer.server())
+      .filter(member -> MemberManager.samePlace(member.address(), answer.leaderAddress()));
+    if (leader.isPresent() && !asking && !granted.future().isComplete()) {
+      asking = true;
+      var request = new Permit.Request(options.getNodeId(), clusterId.isEmpty() ? options.getAddress() : "",
+        needsState, false);
+      context.back(inspection.ask(new Member(leader.get().id(), address, leader.get().role()), theirs.clusterId(),
+        request.toBuffer()), (json, failure) -> {
+          asking = false;
+          decided(failure == null ? Permit.of(json) : Permit.later(String.valueOf(failure.getMessage())), answer);
+        });
+    }
+  }
+
+  private void decided(Permit permit, JoinResponse leader) {
+    why = permit.why();
+    switch (permit.verdict()) {
+      case GRANTED -> granted.tryComplete(leader);
+      case NEVER -> granted.tryFail(new Refused(why));
+      case BUSY -> deadline = context.now() + context.callTimeout();
+      case LATER -> { }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeVitals.Follower;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.raft.Threshold;
+import io.rafty.vertx.quorum.Quorum;
+import io.vertx.core.Future;
+import java.util.Optional;
+
+/**
+ * A leader's answer to a server that wants to set its data aside. The cluster must have all that is committed without
+ * that server, and go on committing. Only one server is repaired at a time.
+ */
+final class Permits {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Reads reads;
+  private final Snapshots snapshots;
+  /** The server that had the last permit, as it was then. */
+  private ServerId permitted = ServerId.NONE;
+  private long permittedAt;
+
+  Permits(NodeContext context, RaftCore core, Reads reads, Snapshots snapshots) {
+    this.context = context;
+    this.core = core;
+    this.reads = reads;
+    this.snapshots = snapshots;
+  }
+
+  /** A deposed leader would judge by members and entries that are out of date, so a majority confirms it first. */
+  Future<Permit> answer(Permit.Request request) {
+    return !core.isLeader() ? Future.succeededFuture(Permit.later("the server that was asked leads no more"))
+      : reads.barrier(() -> { }).map(confirmed -> decide(request));
+  }
+
+  private Permit decide(Permit.Request request) {
+    Configuration members = core.state().configuration();
+    String id = request.id();
+    Optional<Member> member = members.member(id);
+    if (member.isEmpty() || (!request.address().isEmpty()
+      && !MemberManager.samePlace(member.get().address(), request.address()))) {
+      return Permit.never("cluster " + core.clusterId() + " has no member '" + id + "'"
+        + (request.address().isEmpty() ? "" : " at " + request.address()));
+    }
+    if (request.needsState() && !snapshots.isAble()) {
+      return Permit.never("the leader takes no snapshots, so it cannot replace a state");
+    }
+    if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && hasAllCommitted(other))) {
+      return Permit.later("the other servers do not commit without '" + id + "'");
+    }
+    if (!permitted.name().equals(id) && isUnderRepair(members)) {
+      return Permit.busy("server '" + permitted.name() + "' is being repaired");
+    }
+    if (request.trial()) {
+      return Permit.GRANTED;
+    }
+    if (follower(id).filter(Follower::alive).isPresent()) {
+      return Permit.later("the leader still hears from a server '" + id + "'");
+    }
+    permitted = member.get().serverId();
+    permittedAt = context.now();
+    return Permit.GRANTED;
+  }
+
+  private Optional<Follower> follower(String id) {
+    return core.followers().stream().filter(each -> each.id().equals(id)).findFirst();
+  }
+
+  private boolean hasAllCommitted(String id) {
+    long committed = core.appliedState().commitIndex();
+    return id.equals(context.options().getNodeId()) ? core.state().durableIndex() >= committed
+      : follower(id).filter(each -> each.alive() && each.matchIndex() >= committed).isPresent();
+  }
+
+  /** A repair ends when the server has caught up, or is gone. */
+  private boolean isUnderRepair(Configuration members) {
+    Optional<Follower> server = follower(permitted.name());
+    if (server.filter(Follower::alive).isEmpty()) {
+      return server.isPresent() && context.now() - permittedAt < Threshold.GONE.millis(context.options());
+    }
+    if (members.member(permitted).isEmpty() && server.get().matchIndex() > 0
+      && !core.lagging().contains(permitted.name())) {
+      permitted = ServerId.NONE;
+    }
+    return !permitted.equals(ServerId.NONE) && members.member(permitted).isEmpty();
+  }
+}

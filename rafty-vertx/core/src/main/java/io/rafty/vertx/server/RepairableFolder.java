@@ -1,0 +1,225 @@
+package io.rafty.vertx.server;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.Verifier;
+import io.rafty.vertx.node.repair.DataFolder;
+import io.rafty.vertx.spi.DiskUsage;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A data folder whose files can be set aside. They move to a new subfolder {@code aside-<number>}, which is then a data
+ * folder itself. The stage of the repair is the name of an empty file.
+ */
+public final class RepairableFolder implements DataFolder {
+
+  /** The disks of a data folder. */
+  public interface Disks {
+
+    /** The folder itself for an empty path, or a subfolder. */
+    Disk at(String path);
+
+    /** Runs blocking work on a disk, which may use the others too. */
+    <T> Future<T> run(Disk disk, Callable<T> work);
+
+    /** Whether the folder, or that subfolder, exists. Blocks. */
+    boolean exists(String path);
+
+    /** The store in a subfolder, not open yet. */
+    SnapshotStore store(String path);
+  }
+
+  public static final String SNAPSHOTS = "snapshots";
+
+  private static final Pattern ASIDE = Pattern.compile("aside-(\\d{1,9})(/.*)?");
+  /** First, since without a hard state the remaining entries are never taken for a shorter log. */
+  private static final Pattern HARD_STATE = Pattern.compile("hard-state(-copy)?");
+  private static final Pattern ENTRIES = Pattern.compile("\\d+\\.log");
+  private static final Pattern SNAPSHOT = Pattern.compile("[\\d-]+\\.snapshot");
+
+  private final Disks disks;
+  private final Supplier<Log> logs;
+
+  public RepairableFolder(Disks disks, Supplier<Log> logs) {
+    this.disks = disks;
+    this.logs = logs;
+  }
+
+  /** A folder of the file system; {@code stores} creates the snapshot store at a path. */
+  public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs,
+                                    Function<String, SnapshotStore> stores) {
+    return new RepairableFolder(new Disks() {
+      @Override
+      public Disk at(String path) {
+        return FolderDisk.of(Path.of(folder, path));
+      }
+
+      @Override
+      public <T> Future<T> run(Disk disk, Callable<T> work) {
+        return vertx.executeBlocking(work, false);
+      }
+
+      @Override
+      public boolean exists(String path) {
+        return Files.isDirectory(Path.of(folder, path));
+      }
+
+      @Override
+      public SnapshotStore store(String path) {
+        return stores.apply(folder + "/" + path);
+      }
+    }, logs);
+  }
+
+  /** The folder of a server that has a single node. */
+  public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs) {
+    return of(vertx, folder, logs, path -> FileSnapshots.create(vertx, path));
+  }
+
+  private static String marker(Stage stage) {
+    return "repair-" + stage.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static Stage stageOf(Disk disk) throws IOException {
+    List<String> names = disk.list();
+    return Arrays.stream(Stage.values()).filter(stage -> names.contains(marker(stage))).findFirst().orElse(Stage.NONE);
+  }
+
+  @Override
+  public Future<Stage> stage() {
+    Disk disk = disks.at("");
+    return disks.run(disk, () -> disks.exists("") ? stageOf(disk) : Stage.NONE);
+  }
+
+  @Override
+  public Future<Void> stage(Stage next) {
+    Disk disk = disks.at("");
+    return disks.run(disk, () -> {
+      Stage now = stageOf(disk);
+      if (now == next) {
+        return next;
+      } else if (now == Stage.NONE) {
+        disk.open(marker(next)).close();
+      } else if (next == Stage.NONE) {
+        disk.delete(marker(now));
+      } else {
+        disk.rename(marker(now), marker(next));
+      }
+      disk.syncFolder();
+      return next;
+    }).mapEmpty();
+  }
+
+  @Override
+  public Future<Configuration> members() {
+    Disk disk = disks.at("");
+    return disks.run(disk, () -> Verifier.verify(disk,
+      Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), "").configuration()).eventually(disk::close);
+  }
+
+  @Override
+  public Future<Aside> aside() {
+    Disk disk = disks.at("");
+    Disk snapshots = disks.at(SNAPSHOTS);
+    Supplier<Future<Void>> close = () -> Future.join(disk.close(), snapshots.close()).mapEmpty();
+    return disks.run(disk, () -> {
+      disk.lock();
+      snapshots.lock();
+      requireRoom(disk, snapshots);
+      return disk.list().stream().map(ASIDE::matcher).filter(Matcher::matches)
+        .mapToInt(found -> Integer.parseInt(found.group(1))).max().orElse(0) + 1;
+    }).<Aside>map(number -> new Subfolder(disk, snapshots, "aside-" + number, close))
+      .recover(cause -> close.get().transform(closed -> Future.failedFuture(cause)));
+  }
+
+  private static void requireRoom(Disk log, Disk snapshots) {
+    Optional<DiskUsage> usage = measured(log);
+    long needed = usage.map(DiskUsage::bytes).orElse(0L) + measured(snapshots).map(DiskUsage::bytes).orElse(0L);
+    if (usage.isPresent() && usage.get().freeBytes() < needed) {
+      throw new LogUnavailableException("the disk has " + usage.get().freeBytes() + " free bytes, and a new copy needs "
+        + needed + ": make room, and start this server again");
+    }
+  }
+
+  /** A folder of the file system measures at once. */
+  private static Optional<DiskUsage> measured(Disk disk) {
+    Future<Optional<DiskUsage>> usage = disk.usage();
+    return usage.succeeded() ? usage.result() : Optional.empty();
+  }
+
+  @Override
+  public Log log() {
+    return logs.get();
+  }
+
+  @Override
+  public SnapshotStore snapshots() {
+    return disks.store(SNAPSHOTS);
+  }
+
+  private final class Subfolder implements Aside {
+
+    private final Disk log;
+    private final Disk snapshots;
+    private final String name;
+    private final Supplier<Future<Void>> close;
+
+    private Subfolder(Disk log, Disk snapshots, String name, Supplier<Future<Void>> close) {
+      this.log = log;
+      this.snapshots = snapshots;
+      this.name = name;
+      this.close = close;
+    }
+
+    @Override
+    public String describe() {
+      return log.describe() + "/" + name;
+    }
+
+    @Override
+    public SnapshotStore database() {
+      return disks.store(name + "/database");
+    }
+
+    @Override
+    public Future<Void> move() {
+      return move(log, HARD_STATE, name).compose(moved -> move(log, ENTRIES, name))
+        .compose(moved -> move(snapshots, SNAPSHOT, "../" + name + "/" + SNAPSHOTS));
+    }
+
+    private Future<Void> move(Disk from, Pattern files, String to) {
+      return disks.run(from, () -> {
+        for (String file : from.list()) {
+          if (files.matcher(file).matches()) {
+            from.rename(file, to + "/" + file);
+          }
+        }
+        from.syncFolder();
+        return to;
+      }).mapEmpty();
+    }
+
+    @Override
+    public Future<Void> close() {
+      return close.get();
+    }
+  }
+}

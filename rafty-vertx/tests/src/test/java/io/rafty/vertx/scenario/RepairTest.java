@@ -1,0 +1,196 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.status.ClusterStatus;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A server with a bad copy sets it aside and joins again, if the others commit without it. */
+class RepairTest extends Story {
+
+  private final SimCluster cluster = newCluster().repairing();
+  private final RandomGenerator random = new SplittableRandom(1);
+  private final List<String> written = new ArrayList<>();
+
+  private SimServer start(boolean databases, String... ids) {
+    if (databases) {
+      cluster.onDatabases();
+    }
+    cluster.start(ids.length == 0 ? new String[] {"a", "b", "c"} : ids);
+    writeMore();
+    return followers(cluster).get(0);
+  }
+
+  private void writeMore() {
+    for (int i = 0; i < 5; i++) {
+      written.add("c" + written.size());
+      write(cluster, written.get(written.size() - 1));
+    }
+    cluster.run(300);
+  }
+
+  private void snapshots(SimServer server) {
+    for (int i = 0; i < 2; i++) {
+      writeMore();
+      cluster.await(server.node().snapshot()).close();
+    }
+    cluster.run(300);
+  }
+
+  private static List<String> aside(SimServer server) {
+    return server.disk().list().stream().filter(name -> name.startsWith("aside-")).toList();
+  }
+
+  private void heals(SimServer server, ServerId before) {
+    cluster.runUntil(server.id() + " votes again", 30_000, () -> !server.serverId().equals(before) && server.running()
+      && server.state().configuration().member(server.serverId()).filter(self -> self.role().votes()).isPresent());
+    writeMore();
+    assertEquals(String.join(" ", written), cluster.await(server.node().readLocal(Buffer.buffer())).toString());
+    assertEquals(ClusterStatus.Health.WELL, cluster.await(ClusterStatus.of(server.node())).health());
+  }
+
+  private void damage(SimServer server, String how) {
+    server.crash();
+    switch (how) {
+      case "entry" -> server.flipBit(random).orElseThrow();
+      case "snapshot" -> server.flipSnapshotBit(random).orElseThrow();
+      case "no snapshot" -> server.snapshotDisk().list().forEach(server.snapshotDisk()::lose);
+      case "no log" -> server.disk().list().forEach(server.disk()::lose);
+      case "no hard state" -> List.of("hard-state", "hard-state-copy").forEach(server.disk()::lose);
+      default -> throw new IllegalArgumentException(how);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"entry, false", "snapshot, false", "no snapshot, false", "no log, false", "no hard state, false",
+    "entry, true", "no snapshot, true", "no log, true", "no hard state, true"})
+  void aServerThatCannotStartWithItsDataJoinsAgain(String how, boolean databases) {
+    SimServer server = start(databases);
+    snapshots(server);
+    ServerId before = server.serverId();
+    damage(server, how);
+
+    cluster.await(server.start());
+    heals(server, before);
+    server.crash();
+    cluster.await(server.start());
+    heals(server, before);
+  }
+
+  @Test
+  void itsFilesAreKept() {
+    SimServer server = start(false);
+    damage(server, "entry");
+    List<String> files = server.disk().list();
+    cluster.await(server.start());
+    assertEquals(files.stream().map(name -> "aside-1/" + name).toList(), aside(server));
+  }
+
+  @Test
+  void aServerWithoutPeersFindsTheOthersInWhatIsLeftOfItsLog() {
+    SimServer server = start(false);
+    ServerId before = server.serverId();
+    server.crash();
+    server.disk().flipBit("0000000000000000001.log", 600, 0);
+    server.seeds(List.of());
+    cluster.await(server.start());
+    heals(server, before);
+  }
+
+  @Test
+  void twoDamagedServersOfThreeBothKeepTheirData() {
+    start(false);
+    List<SimServer> both = followers(cluster);
+    both.forEach(server -> damage(server, "entry"));
+    List<Future<Void>> starts = both.stream().map(SimServer::start).toList();
+    cluster.run(15_000);
+
+    starts.forEach(start -> assertInstanceOf(CorruptLogException.class, start.cause()));
+    both.forEach(server -> assertEquals(List.of(), aside(server)));
+  }
+
+  @Test
+  void twoOfFiveAreRepairedOneAfterTheOther() {
+    start(false, "a", "b", "c", "d", "e");
+    List<SimServer> both = followers(cluster).subList(0, 2);
+    List<ServerId> before = both.stream().map(SimServer::serverId).toList();
+    both.forEach(server -> damage(server, "entry"));
+    both.forEach(SimServer::start);
+
+    cluster.runUntil("both have begun", 30_000, () -> both.stream().noneMatch(server -> aside(server).isEmpty()));
+    assertTrue(both.stream().anyMatch(server -> server.durableIndex() > written.size()));
+    cluster.run(5_000);
+    heals(both.get(0), before.get(0));
+    heals(both.get(1), before.get(1));
+  }
+
+  @Test
+  void aSecondDamageInARowEndsTheServer() {
+    SimServer server = start(false);
+    ServerId before = server.serverId();
+    damage(server, "entry");
+    server.start();
+    heals(server, before);
+    damage(server, "entry");
+    Future<Void> second = server.start();
+    cluster.run(1_000);
+
+    assertInstanceOf(CorruptLogException.class, second.cause());
+    assertFalse(aside(server).stream().anyMatch(name -> name.startsWith("aside-2")));
+  }
+
+  @Test
+  void theOptionTurnsItOff() {
+    SimServer server = start(false);
+    damage(server, "entry");
+    server.options(options -> options.setSelfRepair(false));
+    Future<Void> start = server.start();
+    cluster.run(1_000);
+    assertInstanceOf(CorruptLogException.class, start.cause());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOperatorHasARunningServerTakeTheLeadersState(boolean databases) {
+    SimServer follower = start(databases);
+    for (SimServer server : List.of(follower, leader(cluster))) {
+      ServerId before = server.serverId();
+      cluster.await(follower.node().repair(server.id()));
+      heals(server, before);
+      assertFalse(server.node().ended().isComplete());
+      assertEquals(databases ? 1 : 0, server.disks().database().restores());
+    }
+  }
+
+  @Test
+  void theOrderIsRefusedWhileTheOthersNeedTheServer() {
+    SimServer server = start(false);
+    ServerId before = server.serverId();
+    followers(cluster).get(1).kill();
+    cluster.run(2_000);
+    Future<Void> order = server.node().repair(server.id());
+    writeMore();
+
+    assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage().contains("do not commit without"));
+    assertEquals(before, server.serverId());
+    assertNotEquals(0, server.state().lastApplied());
+  }
+}
