@@ -11,6 +11,7 @@ import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.server.DamagedJournal;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.RepairableFolder;
@@ -144,7 +145,12 @@ public final class RaftGroups extends VerticleBase {
       Env env = Env.of(vertx);
       Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,
         JOURNAL_BYTES, env.random());
-      journal.damage().onSuccess(found -> env.log(Env.Level.ERROR, found.getMessage(), Optional.empty()));
+      journal.damage().onSuccess(found -> context.runOnContext(hop -> {
+        env.log(Env.Level.ERROR, found.getMessage(), Optional.empty());
+        if (options.isSelfRepair()) {
+          DamagedJournal.setAside(vertx, bound, () -> nodes().values());
+        }
+      }));
       vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
       HttpPeers peers = HttpPeers.create(vertx, bound, ports.security());
       uptime = since(env);

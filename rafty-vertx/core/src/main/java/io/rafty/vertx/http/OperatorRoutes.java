@@ -51,6 +51,7 @@ final class OperatorRoutes {
     post(router, "/members", operators, body -> change(MembershipChange.fromBuffer(body)));
     post(router, "/leader", operators, this::transfer);
     post(router, "/skip", operators, body -> node.skip(entry(body)).map(Configuration::toBuffer));
+    post(router, "/repair", operators, this::repair);
     post(router, "/snapshot", operators, body -> snapshot());
     router.delete("/members/:id").handler(operators).handler(context -> answer(context,
       () -> remove(context.pathParam("id"), Boolean.parseBoolean(context.request().getParam("force")))));
@@ -98,6 +99,18 @@ final class OperatorRoutes {
 
   private Future<Buffer> transfer(Buffer body) {
     return node.transferLeadership(target(body)).map(leader -> new JsonObject().put("leader", leader).toBuffer());
+  }
+
+  private Future<Buffer> repair(Buffer body) {
+    try {
+      JsonObject json = new JsonObject(body);
+      if (json.size() == 1 && json.getValue("id") instanceof String id) {
+        return node.repair(id).map(begun -> json.toBuffer());
+      }
+    } catch (DecodeException e) {
+      // reported below
+    }
+    throw new IllegalArgumentException("name the server to repair, as in {\"id\":\"2\"}");
   }
 
   private Future<Buffer> snapshot() {

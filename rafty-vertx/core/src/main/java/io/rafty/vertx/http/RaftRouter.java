@@ -60,6 +60,7 @@ import java.util.function.Supplier;
  * one; the answer is the new leader
  * <li>POST {@code /skip}: skips the entry in {@code {"index":17}}, at which all state machines fail; the answer is the
  * members once this is committed
+ * <li>POST {@code /repair}: has the server in {@code {"id":"ID"}} set its data aside, see {@link RaftNode#repair}
  * <li>POST {@code /snapshot}: this server takes a {@link RaftNode#snapshot()}; the answer is its last entry and size
  * </ul>
  *
@@ -80,7 +81,7 @@ public final class RaftRouter {
   private static final String JSON = HttpHeaderValues.APPLICATION_JSON.toString();
   private static final String BYTES = HttpHeaderValues.APPLICATION_OCTET_STREAM.toString();
   private static final List<String> CHANGING = List.of("/command", "/query", "/members", "/members/:id", "/leader",
-    "/skip", "/snapshot");
+    "/skip", "/repair", "/snapshot");
 
   private final RaftNode node;
   private final String address;

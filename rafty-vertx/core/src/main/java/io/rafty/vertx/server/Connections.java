@@ -40,7 +40,8 @@ final class Connections {
   private static final int SWITCHED = 101;
   private static final int ROOM_FOR_SERVERS = 64;
   private static final Pattern OF_OPERATORS =
-    Pattern.compile("(/groups/[^/]+)?/(status/cluster|members(/[^/]+)?|leader|skip|snapshot|metrics|health(/[^/]+)?)");
+    Pattern.compile("(/groups/[^/]+)?/(status/cluster|members(/[^/]+)?|leader|skip|repair|snapshot"
+      + "|metrics|health(/[^/]+)?)");
   /** Clients ask for the status too, and a download keeps its room for minutes. */
   private static final Pattern OF_THE_PROGRAM = Pattern.compile(".*/(status|backup)");
   /** About what an idle connection keeps on the heap, without and with TLS. */

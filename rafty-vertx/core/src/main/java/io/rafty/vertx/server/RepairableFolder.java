@@ -1,6 +1,5 @@
 package io.rafty.vertx.server;
 
-import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
@@ -53,7 +52,7 @@ public final class RepairableFolder implements DataFolder {
   /** First, since without a hard state the remaining entries are never taken for a shorter log. */
   private static final Pattern HARD_STATE = Pattern.compile("hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d+\\.log");
-  private static final Pattern SNAPSHOT = Pattern.compile("[\\d-]+\\.snapshot");
+  private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
   private final Disks disks;
   private final Supplier<Log> logs;
@@ -129,10 +128,33 @@ public final class RepairableFolder implements DataFolder {
   }
 
   @Override
-  public Future<Configuration> members() {
+  public Future<Remains> remains() {
     Disk disk = disks.at("");
-    return disks.run(disk, () -> Verifier.verify(disk,
-      Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), "").configuration()).eventually(disk::close);
+    return disks.run(disk, () -> Verifier.verify(disk, Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), ""))
+      .map(report -> new Remains(report.hardState(), report.configuration())).eventually(disk::close);
+  }
+
+  @Override
+  public Future<Optional<String>> withoutNewestSnapshot(long baseIndex) {
+    Disk snapshots = disks.at(SNAPSHOTS);
+    return disks.run(snapshots, () -> {
+      snapshots.lock();
+      List<String> names = snapshots.list().stream().filter(name -> SNAPSHOT.matcher(name).matches()).toList();
+      long older = names.size() < 2 ? 0 : Long.parseLong(names.get(names.size() - 2).split("-", 2)[0]);
+      if (names.isEmpty() || older < baseIndex) {
+        return Optional.<String>empty();
+      }
+      String newest = names.get(names.size() - 1);
+      String target = nextAside(disks.at("")) + "/" + SNAPSHOTS + "/" + newest;
+      snapshots.rename(newest, "../" + target);
+      snapshots.syncFolder();
+      return Optional.of(target);
+    }).eventually(snapshots::close);
+  }
+
+  private static String nextAside(Disk folder) throws IOException {
+    return "aside-" + (1 + folder.list().stream().map(ASIDE::matcher).filter(Matcher::matches)
+      .mapToInt(found -> Integer.parseInt(found.group(1))).max().orElse(0));
   }
 
   @Override
@@ -144,9 +166,8 @@ public final class RepairableFolder implements DataFolder {
       disk.lock();
       snapshots.lock();
       requireRoom(disk, snapshots);
-      return disk.list().stream().map(ASIDE::matcher).filter(Matcher::matches)
-        .mapToInt(found -> Integer.parseInt(found.group(1))).max().orElse(0) + 1;
-    }).<Aside>map(number -> new Subfolder(disk, snapshots, "aside-" + number, close))
+      return nextAside(disk);
+    }).<Aside>map(name -> new Subfolder(disk, snapshots, name, close))
       .recover(cause -> close.get().transform(closed -> Future.failedFuture(cause)));
   }
 

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * <li>GET {@code /}: the page, one file that loads nothing else
  * <li>GET {@code /state}: what it shows, as JSON
  * <li>GET {@code /events}: the same, once a second and whenever something happens, as server-sent events
- * <li>POST {@code /leader}, {@code /members}, {@code /snapshot}: its buttons
+ * <li>POST {@code /leader}, {@code /members}, {@code /repair}, {@code /snapshot}: its buttons
  * </ul>
  *
  * <p>The server that serves the page asks the others over the connections between servers, so a browser needs to reach

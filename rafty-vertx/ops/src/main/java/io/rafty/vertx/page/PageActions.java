@@ -45,6 +45,7 @@ final class PageActions {
       .map(leader -> new JsonObject().put("leader", leader)));
     operation(router, "/members", body -> node.changeMembers(MembershipChange.fromBuffer(body.toBuffer()))
       .map(configuration -> configuration.toJson()));
+    operation(router, "/repair", body -> node.repair(body.getString("id", "")).map(body));
     operation(router, "/snapshot", body -> node.snapshot().compose(PageActions::index));
     router.post("/*").failureHandler(context -> Statuses.fail(context, context.failure() == null
       ? new HttpException(context.statusCode()) : context.failure()));

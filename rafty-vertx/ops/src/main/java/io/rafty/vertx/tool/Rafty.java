@@ -15,6 +15,7 @@ import io.rafty.vertx.tool.remote.Deadline;
 import io.rafty.vertx.tool.remote.LeadCommand;
 import io.rafty.vertx.tool.remote.MembersCommand;
 import io.rafty.vertx.tool.remote.RemoveCommand;
+import io.rafty.vertx.tool.remote.RepairCommand;
 import io.rafty.vertx.tool.remote.ServerOptions;
 import io.rafty.vertx.tool.remote.SkipCommand;
 import io.rafty.vertx.tool.remote.SnapshotCommand;
@@ -100,8 +101,8 @@ public final class Rafty {
   private static List<?> commands(ToolContext context, String name) {
     List<?> all = List.of(new StatusCommand(context), new MembersCommand(context), new AddCommand(context),
       new RemoveCommand(context), new LeadCommand(context), new SnapshotCommand(context), new SkipCommand(context),
-      new BackupCommand(context), new RestoreCommand(context), new VerifyCommand(context), new RecoverCommand(context),
-      new MigrateCommand(context), new CompletionCommand());
+      new RepairCommand(context), new BackupCommand(context), new RestoreCommand(context), new VerifyCommand(context),
+      new RecoverCommand(context), new MigrateCommand(context), new CompletionCommand());
     List<?> named = all.stream().filter(command -> !(command instanceof CompletionCommand)
       && command.getClass().getAnnotation(Command.class).name().equals(name)).toList();
     return named.isEmpty() ? all : named;

@@ -96,6 +96,22 @@ class RepairTest extends Story {
   }
 
   @Test
+  void aServerWhoseLogIsWholeStartsWithoutItsDamagedSnapshotAndWithoutAnyOther() {
+    cluster.start("a");
+    writeMore();
+    SimServer alone = cluster.server("a");
+    cluster.await(alone.node().snapshot()).close();
+    ServerId before = alone.serverId();
+    damage(alone, "snapshot");
+
+    cluster.await(alone.start());
+    writeMore();
+    assertEquals(written, cluster.journal("a"));
+    assertEquals(before, alone.serverId());
+    assertTrue(alone.snapshotDisk().list().get(0).startsWith("../aside-1/snapshots/"));
+  }
+
+  @Test
   void itsFilesAreKept() {
     SimServer server = start(false);
     damage(server, "entry");

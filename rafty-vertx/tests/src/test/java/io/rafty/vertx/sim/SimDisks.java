@@ -122,9 +122,13 @@ public final class SimDisks {
     damagedSnapshot = Optional.empty();
   }
 
+  private static boolean isSnapshot(String name) {
+    return name.endsWith(".snapshot") && !name.contains("/");
+  }
+
   /** Whether there is a snapshot. */
   public boolean hasSnapshots() {
-    return snapshots.list().stream().anyMatch(name -> name.endsWith(".snapshot"));
+    return snapshots.list().stream().anyMatch(SimDisks::isSnapshot);
   }
 
   /** Damages or removes one of the two copies of the hard state; the other one remains. */
@@ -180,7 +184,7 @@ public final class SimDisks {
 
   /** Flips a bit of the newest snapshot. */
   Optional<String> flipSnapshotBit(RandomGenerator random) {
-    Optional<String> now = snapshots.list().stream().filter(name -> name.endsWith(".snapshot"))
+    Optional<String> now = snapshots.list().stream().filter(SimDisks::isSnapshot)
       .max(String::compareTo).map(name -> snapshots.flipBit(name,
         random.nextInt(snapshots.durable(name).length), random.nextInt(8)));
     now.ifPresent(what -> cluster.tell(server, Kind.NOTE, "has a flipped bit in its snapshot: " + what));
@@ -195,7 +199,7 @@ public final class SimDisks {
 
   /** The same for the newest snapshot. */
   public Optional<String> damagedSnapshot() {
-    return damagedSnapshot;
+    return damagedSnapshot.filter(still -> hasSnapshots());
   }
 
   /** Describes snapshots whose log was lost, if there are any: the next process must refuse them. */

@@ -19,13 +19,13 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
-import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
@@ -296,7 +296,7 @@ public final class HttpHost implements Host {
       public Peer connect(String address) {
         return connections.connect(address);
       }
-    }, Hosting.managed());
+    }, storage.folder().map(Hosting.managed()::in).orElseGet(Hosting::managed));
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));
@@ -307,7 +307,7 @@ public final class HttpHost implements Host {
 
   @Override
   public Storage dataFolder() {
-    return new Storage(FileLog.create(vertx, options.getDataFolder(), RaftOptions.DEFAULT_SEGMENT_BYTES),
-      FileSnapshots.create(vertx, options.getDataFolder() + "/snapshots"));
+    return Storage.in(RepairableFolder.of(vertx, options.getDataFolder(),
+      () -> FileLog.create(vertx, options.getDataFolder(), RaftOptions.DEFAULT_SEGMENT_BYTES)));
   }
 }

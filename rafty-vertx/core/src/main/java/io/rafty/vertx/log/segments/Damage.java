@@ -48,7 +48,7 @@ public final class Damage {
 
   public static LogUnavailableException withoutJournal(Disk disk) {
     return new LogUnavailableException("The log in " + disk.describe() + " is incomplete: " + NO_JOURNAL
-      + ". To go on, " + BRING_JOURNAL);
+      + ". To go on, " + BRING_JOURNAL, new CorruptLogException("the journal is missing"));
   }
 
   private static CorruptLogException damaged(String kind, Disk disk, String file, long offset, String what) {

@@ -100,10 +100,33 @@ final class Start {
   }
 
   private Future<Beginning> open() {
-    return openLog().compose(recovered -> step("SnapshotStore.open()", context.store()::open).compose(snapshot -> {
+    return openLog().compose(recovered -> openStore(recovered).compose(snapshot -> {
       checkTogether(recovered, snapshot);
       return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
     }));
+  }
+
+  /**
+   * Does without a damaged snapshot if an older one or the log has all. The log can only be applied to a state machine
+   * that has got no part of the snapshot, so that is verified first.
+   */
+  private Future<Optional<SnapshotMeta>> openStore(RecoveredLog log) {
+    Future<Optional<SnapshotMeta>> opened = step("SnapshotStore.open()", context.store()::open);
+    if (folder.isEmpty() || !context.options().isSelfRepair() || log.lastIndex() == 0) {
+      return opened;
+    }
+    return opened.compose(found -> found.isEmpty() || log.baseIndex() > 0 ? Future.succeededFuture(found)
+      : step(() -> Restore.verify(context).map(found))).recover(cause -> !BadCopy.isCause(cause)
+      ? Future.failedFuture(cause) : step(context.store()::close)
+        .compose(closed -> step(() -> folder.get().withoutNewestSnapshot(log.baseIndex()))).compose(place -> {
+          if (place.isEmpty()) {
+            return Future.failedFuture(cause);
+          }
+          context.lines().advise("this server starts without its newest snapshot, which is now " + place.get() + ": "
+            + BadCopy.what(cause) + ". Check its disk");
+          context.replace(context.log(), folder.get().snapshots());
+          return openStore(log);
+        }));
   }
 
   /** After a start with sound data, the next damage is not the second in a row. */

@@ -1,9 +1,11 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
+import java.util.Optional;
 
 /** The folder with a node's log and snapshots, as far as a repair needs it. Futures may complete on any thread. */
 public interface DataFolder {
@@ -16,6 +18,12 @@ public interface DataFolder {
     COPYING,
     /** The data is set aside, and nothing of the old state is in use. */
     DONE
+  }
+
+  /** What damaged files still tell: {@link HardState#EMPTY} and {@link Configuration#NONE} if they do not. */
+  record Remains(HardState owner, Configuration members) {
+
+    static final Remains NONE = new Remains(HardState.EMPTY, Configuration.NONE);
   }
 
   /** A subfolder for the data, while log and snapshot store are closed. */
@@ -38,8 +46,15 @@ public interface DataFolder {
 
   Future<Void> stage(Stage next);
 
-  /** The members, as far as the damaged files still tell; {@link Configuration#NONE} if they do not. */
-  Future<Configuration> members();
+  Future<Remains> remains();
+
+  /**
+   * Sets the newest snapshot aside, if the start can do without it. The snapshot store must be closed.
+   *
+   * @param baseIndex the log begins after this entry, so an older snapshot must cover it
+   * @return where it is now; empty if it is needed
+   */
+  Future<Optional<String>> withoutNewestSnapshot(long baseIndex);
 
   /** Locks the folder. Fails if its disk has no room for a second copy of the data. */
   Future<Aside> aside();

@@ -43,13 +43,14 @@ final class Permits {
 
   private Permit decide(Permit.Request request) {
     Configuration members = core.state().configuration();
-    String id = request.id();
-    Optional<Member> member = members.member(id);
-    if (member.isEmpty() || (!request.address().isEmpty()
-      && !MemberManager.samePlace(member.get().address(), request.address()))) {
-      return Permit.never("cluster " + core.clusterId() + " has no member '" + id + "'"
-        + (request.address().isEmpty() ? "" : " at " + request.address()));
+    // a server that has lost its hard state is known by its address: the cluster manager keeps the id only there
+    Optional<Member> member = request.address().isEmpty() ? members.member(request.id()) : members.everybody().stream()
+      .filter(each -> MemberManager.samePlace(each.address(), request.address())).findFirst();
+    if (member.isEmpty()) {
+      return Permit.never("cluster " + core.clusterId() + " has no member "
+        + (request.address().isEmpty() ? "'" + request.id() + "'" : "at " + request.address()));
     }
+    String id = member.get().id();
     if (request.needsState() && !snapshots.isAble()) {
       return Permit.never("the leader takes no snapshots, so it cannot replace a state");
     }

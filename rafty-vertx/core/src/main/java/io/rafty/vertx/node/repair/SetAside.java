@@ -60,10 +60,10 @@ public final class SetAside {
    */
   public Future<Outcome> run(String reason, List<String> peers, String clusterId, boolean used) {
     return step(() -> Future.join(Guard.call(context.log()::close), Guard.call(context.store()::close)))
-      .transform(closed -> step(() -> folder.members().otherwise(Configuration.NONE)))
+      .transform(closed -> step(() -> folder.remains().otherwise(DataFolder.Remains.NONE)))
       .compose(known -> step(() -> new PermitSearch(context, this.peers, inspection,
-        clusterId.isEmpty() ? known.clusterId() : clusterId, used && !context.options().isWitness())
-        .run(Stream.concat(peers.stream(), addresses(known).stream()).toList())))
+        clusterId.isEmpty() ? known.owner().clusterId() : clusterId, used && !context.options().isWitness())
+        .run(Stream.concat(peers.stream(), addresses(known.members()).stream()).toList())))
       .compose(leader -> step(folder::aside).compose(aside -> move(aside, leader)
         .transform(end -> step(aside::close).transform(closed -> Future.<Long>future(done -> done.handle(end))))
         .map(stored -> {

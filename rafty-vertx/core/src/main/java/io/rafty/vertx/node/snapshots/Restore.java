@@ -44,6 +44,14 @@ public final class Restore implements ChunkSource {
     }, failed);
   }
 
+  /** Reads the newest snapshot to its end, without a state machine. */
+  public static Future<Void> verify(NodeContext context) {
+    return context.store().newest().compose(found -> {
+      Restore chunks = new Restore(found.orElseThrow(), context.options().getSnapshots().getChunkBytes());
+      return chunks.forEach(unused -> { }).andThen(end -> chunks.close());
+    });
+  }
+
   @Override
   public Future<Optional<Buffer>> next() {
     if (offset >= reader.size()) {

@@ -1,11 +1,13 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -16,17 +18,28 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Optional;
 
-/** The log and the snapshots of a replica. */
-public record Storage(Log log, SnapshotStore snapshots) {
+/** The log and the snapshots of a replica, with their folder if they are on disk. */
+public record Storage(Log log, SnapshotStore snapshots, Optional<DataFolder> folder) {
+
+  public Storage(Log log, SnapshotStore snapshots) {
+    this(log, snapshots, Optional.empty());
+  }
+
+  public static Storage in(DataFolder folder) {
+    return new Storage(folder.log(), folder.snapshots(), Optional.of(folder));
+  }
 
   public static Storage inMemory() {
     return new Storage(InMemoryLog.create(), InMemorySnapshots.create());
   }
 
-  /** Whose log this is, and of which cluster. */
+  /** Whose log this is, and of which cluster. Damage is left to the replica, which may repair it. */
   public Future<HardState> owner() {
-    return log.open().map(RecoveredLog::hardState).eventually(log::close);
+    return log.open().map(RecoveredLog::hardState).eventually(log::close).recover(cause ->
+      cause instanceof CorruptLogException && folder.isPresent()
+        ? folder.get().remains().map(DataFolder.Remains::owner) : Future.failedFuture(cause));
   }
 
   /** Makes the log, empty or not, that of a new cluster with one member, as {@code rafty recover} does. */
