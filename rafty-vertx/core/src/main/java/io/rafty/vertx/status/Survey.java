@@ -265,7 +265,7 @@ final class Survey {
     if (showsDamage(id, condition)) {
       boolean dispensable = leader.isPresent() && Quorum.of(configuration, other -> stores(other) && !fragile(other));
       return "Keep %s running while it replaces its damaged files, and check its disk. If this lasts, "
-        + (dispensable ? "see its note, or give it a new disk." : "see its note, and keep its data.");
+        + (dispensable ? "see its note, or run rafty repair %s." : "see its note, and keep its data.");
     }
     return switch (condition) {
       case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> certificateExpired(id)
@@ -294,12 +294,12 @@ final class Survey {
       case SNAPSHOTS_FAILING -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
       case DIVERGED -> "Find the cause: a state machine that is not deterministic, two versions, or a damaged"
         + " database. " + (
-        comparison.hasMajority() ? "Then replace the disk of %s, so that it gets the state of the others."
-          : "No majority agrees: choose the state to keep, move the leadership there with rafty lead, and replace the"
-            + " disks of the other servers, one at a time.");
+        comparison.hasMajority() ? "Then run rafty repair %s, so that it gets the state of the others."
+          : "No majority agrees: choose the state to keep, move the leadership there with rafty lead, and run rafty"
+            + " repair for the other servers, one at a time.");
       case MACHINE_FAILED -> reports.get(id).needsNewDisk()
         ? leader().filter(leader -> leader.failedAt() == 0).isPresent()
-          ? "Replace the disk of %s. A restart is no cure."
+          ? "Run rafty repair %s. A restart is no cure."
           : "Keep the disk of %s until the cluster works: there is no state that could replace it."
         : reports.get(id).needsUpgrade() ? "Upgrade %s: it cannot decode a command of a newer version."
         : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"

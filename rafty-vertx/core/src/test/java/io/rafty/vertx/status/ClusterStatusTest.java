@@ -106,7 +106,7 @@ class ClusterStatusTest {
     List.of("a", "b", "c").forEach(id -> report(id).put("failedAt", 7).put("cure", "REPLACE"));
     ClusterStatus status = says("Stopped: the state machine has failed at entry 7");
     assertEquals("Replace no disk now", status.next().split(":")[0]);
-    assertEquals(-1, status.toJson().encode().indexOf("Replace the disk"));
+    assertEquals(-1, status.toJson().encode().indexOf("rafty repair"));
   }
 
   @Test

@@ -48,7 +48,7 @@ class DivergenceTest {
     ClusterStatus status = tallies.status();
     assertEquals("Replicas differ: c, at the latest since entry " + index, status.headline());
     assertEquals(ClusterStatus.Health.AT_RISK, status.health());
-    assertTrue(status.next().contains("replace the disk of c"), status::next);
+    assertTrue(status.next().contains("rafty repair c"), status::next);
     assertEquals("102", tallies.read("c"), "nothing is stopped");
   }
 

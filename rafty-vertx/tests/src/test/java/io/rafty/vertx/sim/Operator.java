@@ -56,7 +56,7 @@ final class Operator {
       rule("stop the server at (\\w+), and start this one again. Only if", (at, said) -> refused(at, named(said))),
       rule("Only if the cluster at the address of (\\w+) has replaced", (at, said) -> outvoted(at, named(said))),
       rule("move this data folder|give this server another data folder", (at, said) -> moveAside(at)),
-      rule("(?:Replace the disk of|replace the disk of|Stop) (\\w+)[.,]", (at, said) -> moveAside(named(said))),
+      rule("(?:rafty repair|Stop) (\\w+)[.,]", (at, said) -> moveAside(named(said))),
       rule("Restart the servers with a version", (at, said) -> deploy(ids)),
       rule("restart (?:them|the servers)[:.] [tT]hey then apply", (at, said) -> restart(ids)),
       rule("If this lasts, restart (\\w+): a state machine", (at, said) -> restartOrFix(said.group(1))),

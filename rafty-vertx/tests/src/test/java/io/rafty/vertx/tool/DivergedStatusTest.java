@@ -48,7 +48,7 @@ class DivergedStatusTest {
       assertEquals(0, diverged("a") + diverged("b"));
       until("the status says so", () -> servers.rafty("a", "status").out().startsWith("Replicas differ: c, at the"));
       until("it names the version and the cure", () -> servers.rafty("a", "status").out()
-        .matches("(?s).*replace the disk of c.*\nc [^\n]*, machine 2 +c has a state that differs.*"));
+        .matches("(?s).*rafty repair c.*\nc [^\n]*, machine 2 +c has a state that differs.*"));
       until("a terminal shows it in red", () -> Program.onTerminal("status", "--servers", servers.address("a")).out()
         .startsWith("\033[1;31mReplicas differ"));
       assertTrue(servers.rafty("a", "status").code() != 0);

@@ -116,7 +116,7 @@ final class FailedMachine {
   void outdated(long index) {
     if (state.failedAt() == 0) {
       String why = "this server needs a newer version: it could not decode entry " + index + ", which other servers"
-        + " have applied. Upgrade it; if 'rafty status' then says that its state differs, replace its disk. With"
+        + " have applied. Upgrade it; if 'rafty status' then says that its state differs, run rafty repair. With"
         + " StateMachine.commandCodec, a server stops before such a command, and an upgrade is all that it needs";
       state.failAt(index, index, why, Cure.UPGRADE);
       stopped.accept(new NodeFailedException(why));

@@ -1,0 +1,131 @@
+package io.rafty.vertx.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.rafty.vertx.Depth;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.status.ClusterStatus;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A stopped server loses files, or has them damaged, or an operator has a running one repaired. Power fails at any
+ * moment of the repair. Nobody does more than to restart it, and it gets well with all commands. Runs {@code
+ * -Drafty.sim.repair.seeds=N} seeds.
+ */
+class StoppedDamageTest {
+
+  @Test
+  void aServerWithABadCopyHealsItself() {
+    Seeds.check("StoppedDamageTest", Depth.of("rafty.sim.repair.seeds", 8, 200), seed -> new Run(seed).play());
+  }
+
+  private static final class Run {
+
+    private final SimCluster cluster;
+    private final RandomGenerator random;
+    private final List<String> acknowledged = new ArrayList<>();
+    private int sent;
+
+    Run(long seed) {
+      cluster = SimCluster.of(seed).repairing();
+      random = cluster.world().split("damage");
+      int logBytes = random.nextBoolean() ? 1_500 : 1 << 20;
+      cluster.limits(options -> options.setSegmentBytes(4096).setDiskCheckInterval(3_000)
+        .setSnapshots(new SnapshotOptions().setLogBytes(logBytes)));
+      if (random.nextBoolean()) {
+        cluster.onDatabases();
+      }
+      if (random.nextInt(3) == 0) {
+        cluster.withJournals();
+      }
+      cluster.start("a", "b", "c");
+    }
+
+    void play() {
+      for (int step = 0; step < 4; step++) {
+        load();
+        SimServer server = List.copyOf(cluster.servers()).get(random.nextInt(3));
+        if (random.nextInt(4) == 0) {
+          cluster.leader().ifPresent(leader -> leader.node().repair(server.id()));
+        } else {
+          damage(server);
+          server.start();
+        }
+        interrupt(server);
+        load();
+        awaitHealth();
+        // a check finds all intact, so that the next damage is not the second in a row
+        cluster.run(8_000);
+      }
+      cluster.servers().forEach(this::hasAll);
+    }
+
+    private void load() {
+      cluster.runUntil("a leader", 30_000, () -> cluster.leader().isPresent());
+      String at = cluster.leader().orElseThrow().id();
+      for (int left = 1 + random.nextInt(30); left > 0; left--) {
+        String command = "command-" + sent++ + "-" + "x".repeat(random.nextInt(200));
+        cluster.request(at, command).onSuccess(done -> acknowledged.add(command));
+        cluster.run(random.nextInt(5));
+      }
+    }
+
+    private void damage(SimServer server) {
+      server.crash();
+      switch (random.nextInt(6)) {
+        case 0 -> server.flipBit(random);
+        case 1 -> server.disks().destroyEntry(random);
+        case 2 -> server.flipSnapshotBit(random);
+        case 3 -> lose(server.snapshotDisk(), ".*snapshot");
+        case 4 -> lose(server.disk(), "hard-state.*");
+        default -> server.disks().database().lose();
+      }
+    }
+
+    private static void lose(SimDisk disk, String pattern) {
+      disk.list().stream().filter(name -> name.matches(pattern) && !name.contains("/")).forEach(disk::lose);
+    }
+
+    /** Soon after one of the changes of its folder, so that each step of the repair gets its turn. */
+    private void interrupt(SimServer server) {
+      for (int crashes = random.nextInt(3); crashes > 0; crashes--) {
+        for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
+          List<String> files = server.disk().list();
+          long limit = cluster.world().millis() + 3_000;
+          cluster.runUntil("a change", 10_000,
+            () -> !files.equals(server.disk().list()) || cluster.world().millis() > limit);
+        }
+        cluster.runMicros(random.nextInt(random.nextBoolean() ? 300 : 300_000));
+        server.crash();
+        server.start();
+      }
+    }
+
+    private void awaitHealth() {
+      String headline = "";
+      for (int round = 0; round < 80; round++) {
+        cluster.run(500);
+        if (cluster.leader().isPresent()) {
+          ClusterStatus status = cluster.await(ClusterStatus.of(cluster.leader().get().node()));
+          if (status.health() == ClusterStatus.Health.WELL) {
+            return;
+          }
+          headline = status.headline() + ". " + status.next();
+        }
+      }
+      throw new Violation("repair", "the cluster does not get well: " + headline + "\n" + cluster.describe());
+    }
+
+    private void hasAll(SimServer server) {
+      Future<Buffer> read = server.node().read(Buffer.buffer());
+      List<String> state = List.of(cluster.await(read).toString().split(" "));
+      acknowledged.forEach(command ->
+        assertEquals(1, state.stream().filter(command::equals).count(), server.id() + ": " + command));
+    }
+  }
+}
