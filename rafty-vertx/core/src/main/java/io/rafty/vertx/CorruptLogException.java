@@ -1,8 +1,8 @@
 package io.rafty.vertx;
 
 /**
- * Data that was durable is damaged. The node does not start, because it may have lost votes or entries that other
- * servers rely on. Remove the server from the cluster, empty its data folder, and let it join again.
+ * Data that was durable is damaged. The node does not use it, because it may have lost votes or entries that other
+ * servers rely on. It fails with this exception if it cannot {@linkplain RaftOptions#setSelfRepair repair itself}.
  */
 public final class CorruptLogException extends RaftException {
 

@@ -154,8 +154,8 @@ public interface RaftNode extends ReplicatedMachine {
   Future<Configuration> skip(long index);
 
   /**
-   * Has a member set its data aside and join again, so that it gets the state of the leader: for a replica that differs,
-   * or contains a skipped command. Nothing is deleted. If the member leads, it hands over first.
+   * Has a member set its data aside and join again, so that it gets the state of the leader: for a replica that
+   * differs, or contains a skipped command. Nothing is deleted. If the member leads, it hands over first.
    *
    * @return completes when the member has begun. Fails with {@link RejectedException} and changes nothing if the other
    *     servers do not commit without it, if another server is being repaired, or if the member does not answer

@@ -175,7 +175,7 @@ public final class Verifier {
       configurations(entries);
     } catch (CorruptLogException e) {
       findings.add(new Finding(Severity.DAMAGE, Journal.FOLDER + "/" + e.file(), e.offset(), e.what(), later,
-        Damage.REPLACE_GROUP));
+        Damage.REPLACE));
     }
   }
 

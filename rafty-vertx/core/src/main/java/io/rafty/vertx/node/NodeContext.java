@@ -129,6 +129,11 @@ public final class NodeContext {
     return openCalls.ended();
   }
 
+  /** What follows a step runs on the node's thread, and not at all if the node has stopped meanwhile. */
+  public <T> Future<T> step(Supplier<Future<T>> work) {
+    return Future.future(done -> ask(work, done::succeed, done::fail));
+  }
+
   /** Runs a task after those that wait already. May be called from any thread. */
   public void later(Runnable task) {
     int own = life;

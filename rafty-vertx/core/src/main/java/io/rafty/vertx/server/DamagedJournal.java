@@ -19,10 +19,11 @@ public final class DamagedJournal {
   private DamagedJournal() {
   }
 
-  /** Waits until a group has a leader: without a majority, nothing is touched. */
+  /** Waits until a group with other servers has a leader: without a majority, nothing is touched. */
   public static void setAside(Vertx vertx, RaftOptions server, Supplier<Collection<RaftNode>> groups) {
     vertx.setPeriodic(server.getMaxElectionTimeout(), timer -> {
-      if (groups.get().stream().anyMatch(group -> group.state().leaderId().isPresent())) {
+      if (groups.get().stream().anyMatch(group -> group.state().leaderId().isPresent()
+        && group.state().configuration().members().size() > 1)) {
         vertx.cancelTimer(timer);
         RepairableFolder.of(vertx, server.getDataFolder() + "/" + Journal.FOLDER, InMemoryLog::create).aside()
           .compose(aside -> aside.move().eventually(aside::close).map(aside.describe()))

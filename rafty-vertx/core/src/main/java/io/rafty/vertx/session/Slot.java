@@ -6,6 +6,7 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.input.internal.SnapshotFit;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
@@ -170,8 +171,7 @@ final class Slot {
     if (synced.isPresent() && startedWith < synced.getAsLong()) {
       throw new DatabaseBehindException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
         + " had stored entry " + synced.getAsLong() + ", which the newest snapshot relies on: put back the database"
-        + " that belongs to this data folder. Or, only if 'rafty status' shows that the other servers have a leader,"
-        + " move both aside, and start this server with them as its peers. If there are none, restore a backup");
+        + " that belongs to this data folder. Or " + SnapshotFit.REJOIN);
     }
     long needed = atStart ? notes.get(Notes.LAST_CHANGE + name).orElse(notes.index()) : notes.index();
     boolean current = startedWith > 0 && startedWith >= needed;

@@ -249,6 +249,11 @@ public final class SimDisk implements Disk {
     synced.get(name).overwrite(offset, anything);
   }
 
+  /** Cuts a file off after that many bytes. */
+  public void cut(String name, int length) {
+    synced.get(name).cut(length);
+  }
+
   /** Removes a file. */
   public void lose(String name) {
     synced.remove(name);

@@ -113,6 +113,11 @@ final class SimFile {
     System.arraycopy(bytes, 0, live, offset, bytes.length);
   }
 
+  void cut(int length) {
+    synced = Arrays.copyOf(synced, length);
+    live = Arrays.copyOf(live, length);
+  }
+
   private static byte[] apply(byte[] content, Change change) {
     if (change.isTruncation()) {
       return Arrays.copyOf(content, (int) change.offset);

@@ -132,13 +132,28 @@ public class LoneStartTest extends Story {
   }
 
   @Test
+  public void calledTooLateItJoinsIfItHasAcknowledgedNothing() {
+    SimCluster cluster = grown(newCluster(), "b", "c").repairing();
+    cluster.server("a").wipe();
+    cluster.run(5000);
+    List<SimServer> frozen = List.of(cluster.server("b"), cluster.server("c"));
+    frozen.forEach(SimServer::pause);
+    cluster.server("a").changedCluster();
+    cluster.server("a").start();
+    cluster.runUntil("it has founded a cluster", 5000, () -> cluster.server("a").state().isLeader());
+    frozen.forEach(SimServer::resume);
+
+    cluster.runUntil("a has the data", 20_000, () -> cluster.journal("a").equals(List.of("first")));
+  }
+
+  @Test
   public void calledTooLateItStopsServingAndKeepsWhatItAcknowledged() {
     SimCluster cluster = grown(newCluster(), "b", "c");
     cluster.server("a").crash();
     cluster.run(5000);
     List<SimServer> frozen = List.of(cluster.server("b"), cluster.server("c"));
     frozen.forEach(SimServer::pause);
-    SimCluster second = cluster.addNeighbour();
+    SimCluster second = cluster.addNeighbour().repairing();
     SimServer lone = second.add("new", List.of());
     lone.options(options -> options.setNodeId("a").setAddress("a"));
     lone.start();

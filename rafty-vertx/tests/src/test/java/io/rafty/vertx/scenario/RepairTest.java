@@ -132,6 +132,56 @@ class RepairTest extends Story {
   }
 
   @Test
+  void aServerThatHasSetItsDataAsideFoundsNoClusterAfterACrash() {
+    SimServer server = start(false);
+    ServerId before = server.serverId();
+    damage(server, "entry");
+    server.start();
+    cluster.runUntil("its folder is empty", 5_000, () -> server.disk().list().contains("repair-done"));
+    server.kill();
+    List<SimServer> others = cluster.servers().stream().filter(other -> other != server).toList();
+    others.forEach(SimServer::pause);
+    server.seeds(List.of());
+    server.start();
+    cluster.run(10_000);
+    assertTrue(server.state().note().startsWith("waiting for the leader of the cluster"), server.state().note());
+
+    others.forEach(SimServer::resume);
+    heals(server, before);
+  }
+
+  @Test
+  void aRunningWitnessHasNoStateToRepairItsLogWith() {
+    cluster.limits(options -> options.setDiskCheckInterval(2_000).setWitness(options.getNodeId().equals("c")));
+    start(false);
+    SimServer witness = cluster.server("c");
+    ServerId before = witness.serverId();
+    witness.disk().flipBit("0000000000000000001.log", 600, 0);
+
+    cluster.runUntil("it has a new life", 20_000, () -> !aside(witness).isEmpty());
+    cluster.run(5_000);
+    assertNotEquals(before, witness.serverId());
+    assertEquals(ClusterStatus.Health.WELL, cluster.await(ClusterStatus.of(witness.node())).health());
+  }
+
+  @Test
+  void theLossOfTheNewestFileIsNoticedAfterACrash() {
+    cluster.limits(options -> options.setSegmentBytes(1 << 20));
+    SimServer server = start(false);
+    for (int i = 0; i < 3; i++) {
+      written.add(i + "x".repeat(400_000));
+      write(cluster, written.get(written.size() - 1));
+    }
+    cluster.run(500);
+    ServerId before = server.serverId();
+    server.crash();
+    server.disk().lose(server.disk().list().get(1));
+
+    cluster.await(server.start());
+    heals(server, before);
+  }
+
+  @Test
   void twoDamagedServersOfThreeBothKeepTheirData() {
     start(false);
     List<SimServer> both = followers(cluster);

@@ -13,12 +13,14 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of the servers a, b and c there is a backup with the command "old". Since then, they have acknowledged "newer". */
 class RestoredServerTest extends Story {
 
   private static final List<String> ALL = List.of("a", "b", "c");
-  private static final String JOIN = "To join that cluster, move this data folder";
+  private static final String JOIN = "It joins that cluster by itself if it is a member. Otherwise, move this data";
   private static final String IF_SAME = "Only if it was made from the same backup or from newer data, move this";
 
   private final SimCluster cluster = newCluster();
@@ -84,6 +86,30 @@ class RestoredServerTest extends Story {
     assertTrue(status("c").next().contains(JOIN));
     assertEquals("Works; the next loss stops it", status("a").headline());
     assertTrue(status("a").next().startsWith("This cluster works: keep its servers running."));
+  }
+
+  @ParameterizedTest(name = "with peers: {0}")
+  @ValueSource(booleans = {false, true})
+  void withRepairsItJoinsTheWorkingMajorityByItself(boolean withPeers) {
+    restore("c");
+    cluster.repairing();
+    cluster.await(start("c", withPeers ? ALL : List.of()));
+    cluster.runUntil("c has the data", 20_000, () -> cluster.journal("c").equals(List.of("old", "newer")));
+    cluster.run(3_000);
+    assertEquals(ClusterStatus.Health.WELL, status("c").health());
+  }
+
+  @Test
+  void withRepairsItKeepsWhatItHasAcknowledged() {
+    List.of("a", "b").forEach(id -> cluster.server(id).pause());
+    restore("c");
+    cluster.repairing();
+    start("c", List.of());
+    cluster.run(3_000);
+    cluster.await(cluster.request("c", "only here"));
+    List.of("a", "b").forEach(id -> cluster.server(id).resume());
+    cluster.run(30_000);
+    assertEquals(List.of("old", "only here"), cluster.journal("c"));
   }
 
   @Test

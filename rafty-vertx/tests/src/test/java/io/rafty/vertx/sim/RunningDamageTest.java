@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -17,7 +18,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Files of running servers are damaged or deleted, on any number of servers, while commands go on and disks are
+ * Files of running servers are damaged, cut or deleted, on any number of servers, while commands go on and disks are
  * replaced. No server stops, no command is lost, and in the end all start again from their disks. Runs {@code
  * -Drafty.sim.damage.seeds=N} seeds.
  */
@@ -103,19 +104,8 @@ class RunningDamageTest {
     private void damage(SimServer server) {
       cluster.runUntil(server.id() + " has applied its log", 30_000, () -> !server.disk().busy()
         && !server.snapshotDisk().busy() && server.state().lastApplied() == server.state().lastIndex());
-      SimDisk disk = random.nextInt(3) == 0 ? server.snapshotDisk() : server.disk();
-      List<String> names = disk.list().stream().filter(name -> disk.durableLength(name) > 0 && !name.endsWith(".part"))
-        .toList();
-      if (names.isEmpty()) {
-        return;
-      }
-      String name = names.get(random.nextInt(names.size()));
-      int offset = random.nextInt(disk.durableLength(name));
-      switch (random.nextInt(4)) {
-        case 0 -> disk.lose(name);
-        case 1 -> disk.destroy(name, offset, 1 + random.nextInt(2_000));
-        default -> disk.flipBit(name, offset, random.nextInt(8));
-      }
+      cluster.tell(server, Kind.NOTE, Rot.anyFile(random.nextInt(3) == 0 ? server.snapshotDisk() : server.disk(),
+        random));
     }
 
     private void awaitHealth() {

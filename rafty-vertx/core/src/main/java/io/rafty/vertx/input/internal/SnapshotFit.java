@@ -8,6 +8,10 @@ import java.util.function.LongUnaryOperator;
 /** Decides whether the newest snapshot and the log belong together, for a starting server and for a verifier. */
 public final class SnapshotFit {
 
+  /** The advice for every bad copy of the data. */
+  public static final String REJOIN = "start the server while the others have a leader: it repairs itself, or logs why"
+    + " it does not. If they cannot get one, restore a backup, or recover another surviving server";
+
   /** Why they do not: what was found, and what the operator should do. */
   public record Misfit(String what, String remedy) {
   }

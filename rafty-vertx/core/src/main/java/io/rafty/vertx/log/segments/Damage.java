@@ -3,6 +3,7 @@ package io.rafty.vertx.log.segments;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.UnknownFormatException;
+import io.rafty.vertx.input.internal.SnapshotFit;
 import io.rafty.vertx.log.Disk;
 
 /** Builds the messages about damage: what is damaged, where, and what to do. */
@@ -12,14 +13,9 @@ public final class Damage {
   public static final String NEXT_START = "nothing: the next start puts it right";
   public static final String NO_JOURNAL = "its newest entries are in the journal of a server with groups, and that"
     + " journal is not here, or is of another time";
-  public static final String REPLACE_GROUP = "only if 'rafty status' shows that the group has a leader among the other"
-    + " servers, move that group's folder aside and let this server join the group again; if not, restore a backup, or"
-    + " recover another surviving server";
+  public static final String REJOIN = SnapshotFit.REJOIN;
   public static final String BRING_JOURNAL = "deploy the group in a RaftGroups whose folder 'journal' was written"
-    + " together with this folder. If that is lost, and " + REPLACE_GROUP;
-  public static final String REJOIN = "only if 'rafty status' shows that the other servers have a leader, move this"
-    + " server's data aside, and start it with them as its peers: it joins again. If not, restore a backup, or recover"
-    + " another surviving server";
+    + " together with this folder. If that is lost, " + REJOIN;
   public static final String REPLACE = "leave the file as it is, and " + REJOIN;
 
   private Damage() {
@@ -36,14 +32,13 @@ public final class Damage {
   public static CorruptLogException ofParked(Disk journal, String file) {
     String what = "the checksum of the parked entries is wrong";
     return new CorruptLogException("The file " + file + " in " + journal.describe() + " is damaged: " + what
-      + ". Move the file aside and, " + REPLACE_GROUP, file, 0, what);
+      + ". To go on, " + REJOIN, file, 0, what);
   }
 
   public static CorruptLogException ofJournal(Disk journal, CorruptLogException found) {
     return new CorruptLogException("The journal in " + journal.describe() + " is damaged: file " + found.file()
-      + ", offset " + found.offset() + ": " + found.what() + ". Groups that need it do not start; the others run"
-      + " without it. For each group that does not start, " + REPLACE_GROUP + ". Then stop the server and"
-      + " move the journal's files aside, except *.parked", found.file(), found.offset(), found.what());
+      + ", offset " + found.offset() + ": " + found.what() + ". Groups that need it do not start with their data;"
+      + " the others run without it. To go on, " + REJOIN, found.file(), found.offset(), found.what());
   }
 
   public static LogUnavailableException withoutJournal(Disk disk) {

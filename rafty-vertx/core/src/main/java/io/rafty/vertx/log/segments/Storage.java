@@ -27,6 +27,8 @@ public final class Storage {
   /** The files kept for reuse: this many bytes in total, but at least one file. */
   private static final int SPARE_BYTES = 64 << 20;
   private static final int MOST_SPARES = 16;
+  /** The hard state costs two syncs, which would slow down the many small files of groups. */
+  private static final int WORTH_A_SEAL = 1 << 20;
 
   private final Disk disk;
   private final int segmentBytes;
@@ -224,6 +226,10 @@ public final class Storage {
     for (Segment full : segments.subMap(firstUsed, segments.lastKey()).values()) {
       full.close();
     }
+    if (segments.lastKey() >= entries.firstIndex() && segments.lastEntry().getValue().limit() >= WORTH_A_SEAL) {
+      // nothing else would show that the newest file is missing
+      seal();
+    }
   }
 
   /** Writes one entry or more. Pieces are small enough to be still in the CPU cache when they are written. */
@@ -342,6 +348,10 @@ public final class Storage {
   /** Called last: records that all entries are durable, so that a damaged end is not taken for a torn write. */
   public void finish() throws IOException {
     remove(disk, List.copyOf(spares));
+    seal();
+  }
+
+  private void seal() throws IOException {
     StateRecord state = stateFile.newest();
     if (lastIndex > state.durableIndex()) {
       stateFile.write(state.next(state.hardState(), lastIndex));

@@ -28,6 +28,7 @@ import io.rafty.vertx.node.machine.MachineLife;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.BadCopy;
 import io.rafty.vertx.node.repair.RepairOrder;
+import io.rafty.vertx.node.repair.StartRepair;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.Log;
@@ -45,6 +46,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link Inbox}, and {@link
@@ -127,7 +129,7 @@ public final class LocalNode implements RaftNode {
           + "' was started before: create a new one"));
       }
       lifecycle = Lifecycle.STARTING;
-      newStart().run(begin -> {
+      context.back(newStart().first(), begin -> {
         if (!options.isWitness()) {
           life.started(begin.snapshot().isEmpty() && !context.machine().outlivesRestarts());
         }
@@ -138,7 +140,8 @@ public final class LocalNode implements RaftNode {
   }
 
   private Start newStart() {
-    return new Start(context, provider, peerCache, announcer.conditions(), hosting.folder(), inspection);
+    return new Start(context, provider, peerCache, announcer.conditions(),
+      new StartRepair(context, hosting.folder(), peerCache, inspection));
   }
 
   private void run(Start.Beginning begin) {
@@ -162,8 +165,8 @@ public final class LocalNode implements RaftNode {
     });
   }
 
-  /** Ends the running loop, but not the node. Returns the start of its next life. */
-  private Start renew() {
+  /** Ends the running loop, but not the node, and starts its next life. */
+  private void renew(Function<Start, Future<Start.Beginning>> next) {
     NodeLoop old = loop.orElseThrow();
     lifecycle = Lifecycle.STARTING;
     loop = Optional.empty();
@@ -172,14 +175,13 @@ public final class LocalNode implements RaftNode {
     announcer.renewing();
     old.abandon("node '" + options.getNodeId() + "' is being repaired");
     old.farewell().endLeave("it is being repaired");
-    return newStart();
+    context.back(next.apply(newStart()), this::run, this::refused);
   }
 
   /** Answers an operator's order to set the data aside. */
   JsonObject obey(JsonObject order) {
-    String clusterId = state().configuration().clusterId();
-    return RepairOrder.obey(order, options.getNodeId(), hosting.folder().isPresent(),
-      reason -> context.later(() -> renew().renew(reason, clusterId, this::run, this::refused)));
+    return RepairOrder.obey(order, state(), hosting.folder().isPresent(),
+      bad -> context.later(() -> renew(start -> start.without(bad))));
   }
 
   @Override
@@ -229,9 +231,9 @@ public final class LocalNode implements RaftNode {
 
   /** Fail-stop: a node that can no longer guarantee correctness stops, unless a new copy of the data cures that. */
   private void fail(Throwable cause) {
-    if (lifecycle == Lifecycle.RUNNING && stopped.isEmpty() && hosting.folder().isPresent() && options.isSelfRepair()
-      && BadCopy.isCause(cause)) {
-      Guard.run(() -> renew().repair(cause, this::run, this::refused)).ifPresent(thrown -> failForGood(cause));
+    if (lifecycle == Lifecycle.RUNNING && stopped.isEmpty() && StartRepair.isOn(context, hosting.folder())
+      && Guard.value(() -> BadCopy.of(cause, true).isPresent(), false)) {
+      Guard.run(() -> renew(start -> start.after(cause))).ifPresent(thrown -> failForGood(cause));
     } else {
       failForGood(cause);
     }

@@ -73,7 +73,7 @@ final class NodeLoop {
     this.instrumentation = instrumentation;
     this.core = new RaftCore(context.options(), beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
-    beginning.rejoin().ifPresent(again -> {
+    beginning.repair().rejoin().ifPresent(again -> {
       core.members().rejoin(again.members());
       if (again.awaitsState()) {
         core.appliedState().awaitState();
@@ -90,7 +90,7 @@ final class NodeLoop {
     this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders());
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
-    this.repair = new Repair(context, core, snapshots, reads, announcer, hosting.folder(), beginning.stage());
+    this.repair = new Repair(context, core, snapshots, reads, announcer, beginning.repair());
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection);
     this.farewell = new Farewell(context, core, commands);
     this.features = new Feature[] {peers, this::store, snapshots, repair, replies, applier, commands, reads, events,
@@ -213,7 +213,7 @@ final class NodeLoop {
     if (request.fresh() && !context.machine().accepts(request)) {
       return Future.succeededFuture(JoinResponse.otherApplication(context.options().getNodeId()));
     }
-    peers.introduced(request);
+    peers.introduced(request, repair::giveUp);
     return replies.join(request);
   }
 

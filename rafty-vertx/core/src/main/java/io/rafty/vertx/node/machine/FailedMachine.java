@@ -189,21 +189,20 @@ final class FailedMachine {
 
   /**
    * The state contains an entry that the others skip. After a restart, the node applies its log without it, unless it
-   * is in the snapshot or in a database. Then the server needs an empty data folder. Until it gets one it goes on
-   * voting: there may be no majority without the servers that have to be replaced.
+   * is in the snapshot or in a database. Then the server needs a repair. Until then it goes on voting: there may be
+   * no majority without such servers.
    */
   private void contains(long index) {
     String applied = "an operator has skipped entry " + index + ", but this server had applied it, so its state differs"
       + " from that of the others";
     if (!state.snapshotCovers(index) && !context.machine().outlivesRestarts()) {
       throw new NodeFailedException(applied + ": restart the server to apply its log without that entry. If its state"
-        + " machine stores its state itself, replace its disk instead");
+        + " machine stores its state itself, run rafty repair instead");
     }
     ending = true;
     String why = applied + (state.snapshotCovers(index) ? ". The entry is in its snapshot, too"
-      : ". Its state machine has stored it, so a restart does not help") + ": only if 'rafty status' shows that the"
-      + " cluster works, move the data folder and any database aside and restart the server with the others as its"
-      + " peers. If several servers report this, do so one after the other, each time the last one votes again";
+      : ". Its state machine has stored it, so a restart does not help") + ": run rafty repair "
+      + context.options().getNodeId();
     state.failAt(index, index, why, Cure.REPLACE);
     stopped.accept(new NodeFailedException(why));
   }

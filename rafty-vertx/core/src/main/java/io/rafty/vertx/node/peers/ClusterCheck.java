@@ -85,7 +85,9 @@ public final class ClusterCheck {
       admit();
     } else if (!answered.isEmpty()) {
       restored.flatMap(self -> self.givesWayTo(address, answer))
-        .ifPresent(why -> verdict.tryFail(new LogUnavailableException(why)));
+        .ifPresent(why -> verdict.tryFail(restored.orElseThrow().losesNothingTo(answered)
+          ? new LogUnavailableException(why, new SecondClusterException(answered, address, false))
+          : new LogUnavailableException(why)));
       Descent descent = Descent.of(answered, clusterId);
       if (descent == Descent.SUCCESSOR) {
         askMembers(address, answered);

@@ -13,12 +13,14 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,8 @@ import java.util.stream.Stream;
 final class ClusterWatch {
 
   private static final int MOST_RIVALS = 16;
+  /** A log without commands grows by an entry or two with each start. */
+  private static final int FEW_ENTRIES = 256;
 
   private record Rival(String clusterId, boolean led) {
   }
@@ -43,6 +47,8 @@ final class ClusterWatch {
   private final Map<String, ServerId> aliases = new TreeMap<>();
   private List<String> peers = List.of();
   private boolean gaveWay;
+  /** This server as it was when it gave way. */
+  private Optional<RestoredServer> former = Optional.empty();
 
   /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
   ClusterWatch(NodeContext context, RaftCore core, Conditions conditions, boolean on) {
@@ -132,6 +138,28 @@ final class ClusterWatch {
     }
   }
 
+  /**
+   * A leader introduces itself to a member that answers for another cluster. If this server has stopped serving, and
+   * has acknowledged nothing that the leader lacks, nobody needs to choose between the two.
+   */
+  void invited(JoinRequest request, Consumer<SecondClusterException> join) {
+    String theirs = request.clusterId();
+    if (MemberManager.isOfStranger(request) || request.fresh() || theirs.equals(core.clusterId())) {
+      return;
+    }
+    long last = core.lastIndex();
+    if (former.filter(self -> self.losesNothingTo(theirs)).isPresent()) {
+      join.accept(new SecondClusterException(theirs, request.address(), true));
+    } else if (conditions.all().stream().anyMatch(ConditionKind.FOUNDED_SECOND_CLUSTER::is)
+      && core.snapshots().baseIndex() == 0 && last <= FEW_ENTRIES) {
+      context.ask(() -> context.log().read(1, FEW_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
+        if (entries.size() == last && entries.stream().noneMatch(entry -> entry.type() == EntryType.COMMAND)) {
+          join.accept(new SecondClusterException(theirs, request.address(), false));
+        }
+      }, unreadable -> { });
+    }
+  }
+
   /** The server at that address has answered a question or an introduction. */
   void answered(String address, JoinResponse answer) {
     String theirs = answer.configuration().clusterId();
@@ -176,6 +204,7 @@ final class ClusterWatch {
   }
 
   private void giveWay(String why) {
+    former = restored();
     gaveWay = true;
     core.members().retire(ConditionKind.GAVE_WAY, why);
     context.wake();

@@ -118,9 +118,10 @@ public final class Peers implements Feature {
     return watch.toJson();
   }
 
-  /** A server introduces itself. Throws if it gets no answer. */
-  public void introduced(JoinRequest request) {
+  /** A server introduces itself. Throws if it gets no answer. {@code join} is called if this one should join it. */
+  public void introduced(JoinRequest request, Consumer<SecondClusterException> join) {
     peerCache.heardFrom(request.address());
+    watch.invited(request, join);
     watch.introduced(request);
   }
 

@@ -51,11 +51,15 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
       ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member", descent)) : Optional.empty();
   }
 
+  /** Only the cluster that the data has come from is known to have all of it. Any other may be from an older backup. */
+  boolean losesNothingTo(String other) {
+    return untouched && Descent.of(other, clusterId) == Descent.PREDECESSOR;
+  }
+
   private String refusal(String why, Descent other) {
     return "this server was restored or recovered, and does not serve: " + why + ". " + advice(other);
   }
 
-  /** Only the cluster that the data has come from is known to have all of it. Any other may be from an older backup. */
   private String advice(Descent other) {
     String join = "move this data folder and any database aside, and start this server with that cluster's servers as"
       + " its peers";
@@ -64,7 +68,7 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
       return "This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other one"
         + " lacks: " + choose;
     }
-    return other == Descent.PREDECESSOR ? "To join that cluster, " + join
+    return other == Descent.PREDECESSOR ? "It joins that cluster by itself if it is a member. Otherwise, " + join
       : "That cluster may lack commands that this server has. Only if it was made from the same backup or from newer"
         + " data, " + join + ". Otherwise, " + choose;
   }

@@ -1,34 +1,46 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.node.peers.SecondClusterException;
 import io.rafty.vertx.session.DatabaseBehindException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells the failures that a new copy of the data cures from those that it would not. */
-public final class BadCopy {
+/**
+ * Why a server should set its data aside.
+ *
+ * @param what      what is wrong, without advice
+ * @param clusterId the cluster to join; empty for the one that the files name
+ * @param addresses servers of that cluster, besides the peers
+ * @param hasState  true if the state machine may have been given commands or a snapshot
+ */
+public record BadCopy(String what, String clusterId, List<String> addresses, boolean hasState) {
 
   /** A state machine may pass a failure on as a cause of its own, and causes may form a circle. */
   private static final int MOST_CAUSES = 16;
 
-  private BadCopy() {
-  }
-
-  private static Optional<Throwable> in(Throwable failure) {
+  /** The bad copy behind a failure; empty if a new copy of the data would not cure that. */
+  public static Optional<BadCopy> of(Throwable failure, boolean hasState) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES)
-      .filter(cause -> cause instanceof CorruptLogException || cause instanceof DatabaseBehindException).findFirst();
+      .flatMap(cause -> itself(cause, hasState).stream()).findFirst();
   }
 
-  public static boolean isCause(Throwable failure) {
-    return in(failure).isPresent();
+  private static Optional<BadCopy> itself(Throwable cause, boolean hasState) {
+    if (cause instanceof SecondClusterException second) {
+      return Optional.of(new BadCopy(what(cause), second.clusterId(), List.of(second.address()), second.hasState()));
+    }
+    return cause instanceof CorruptLogException || cause instanceof DatabaseBehindException
+      ? Optional.of(new BadCopy(what(cause), "", List.of(), hasState)) : Optional.empty();
   }
 
   /** What is wrong, without the advice for a person that the message has. */
-  public static String what(Throwable failure) {
-    Throwable cause = in(failure).orElse(failure);
-    return cause instanceof CorruptLogException damage && !damage.file().isEmpty()
-      ? "file " + damage.file() + ", offset " + damage.offset() + ": " + damage.what()
-      : String.valueOf(cause.getMessage()).split(": ", 2)[0];
+  static String what(Throwable cause) {
+    if (cause instanceof CorruptLogException damage) {
+      return (damage.file().isEmpty() ? "" : "file " + damage.file() + ", offset " + damage.offset() + ": ")
+        + damage.what();
+    }
+    return String.valueOf(cause.getMessage()).split(": ", 2)[0];
   }
 }

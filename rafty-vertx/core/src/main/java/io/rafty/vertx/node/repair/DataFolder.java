@@ -14,6 +14,8 @@ public interface DataFolder {
   enum Stage {
     /** There was none, or the folder has proved sound since. */
     NONE,
+    /** The files are being moved. */
+    MOVING,
     /** The data is set aside, but a database still has its old state, and must take the leader's. */
     COPYING,
     /** The data is set aside, and nothing of the old state is in use. */

@@ -67,7 +67,7 @@ record Permit(Verdict verdict, String why) {
   static Permit of(JsonObject json) {
     return Arrays.stream(Verdict.values()).filter(known -> known.name().equals(json.getValue("verdict"))).findFirst()
       .map(verdict -> new Permit(verdict, String.valueOf(json.getValue("why"))))
-      .orElseGet(() -> never("the leader or that server runs a release without repairs: upgrade it, or replace the"
-        + " disk as the manual says"));
+      .orElseGet(() -> never("the leader or that server runs a release without repairs: upgrade it. Or, "
+        + StartRepair.BY_HAND));
   }
 }

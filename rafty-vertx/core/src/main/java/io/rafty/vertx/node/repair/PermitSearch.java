@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A server that does not run looks for its leader, and asks for a {@link Permit}. It waits as long as the others may
+ * A server looks for its leader, and asks for a {@link Permit}. It waits as long as the others may
  * need to start and elect one, and for longer only while a leader says that another repair is in progress.
  */
 final class PermitSearch {
@@ -34,21 +34,29 @@ final class PermitSearch {
   private final PeerCache peers;
   private final Inspection inspection;
   private final String clusterId;
-  private final boolean needsState;
+  private final Permit.Request request;
   private final Set<String> addresses = new TreeSet<>();
   private final Promise<JoinResponse> granted = Promise.promise();
   private String why = "no leader answers";
   private long deadline;
   private boolean asking;
 
-  /** {@code clusterId} is empty if the files no longer tell. */
-  PermitSearch(NodeContext context, PeerCache peers, Inspection inspection, String clusterId, boolean needsState) {
+  /**
+   * Prepares a search.
+   *
+   * @param ownCluster the cluster that the files name; empty if they no longer tell
+   * @param trial      true if the server still runs, and wants to know whether it should stop
+   */
+  PermitSearch(NodeContext context, PeerCache peers, Inspection inspection, BadCopy bad, String ownCluster,
+               boolean trial) {
     this.context = context;
     this.options = context.options();
     this.peers = peers;
     this.inspection = inspection;
-    this.clusterId = clusterId;
-    this.needsState = needsState;
+    this.clusterId = bad.clusterId().isEmpty() ? ownCluster : bad.clusterId();
+    this.request = new Permit.Request(options.getNodeId(), clusterId.isEmpty() ? options.getAddress() : "",
+      bad.hasState() && !options.isWitness(), trial);
+    bad.addresses().forEach(this::add);
   }
 
   /** Completes with what the leader has said of its cluster, or fails with {@link Refused}. */
@@ -68,7 +76,8 @@ final class PermitSearch {
 
   private void round() {
     if (context.now() >= deadline) {
-      granted.tryFail(new Refused(why));
+      granted.tryFail(new Refused(why + ". Start the others, check its peers, and start it again. If the others cannot"
+        + " get a leader, keep all data, and see 'Disaster recovery' in the manual"));
     }
     if (!granted.future().isComplete()) {
       context.after(options.getMinElectionTimeout(), this::round);
@@ -89,8 +98,6 @@ final class PermitSearch {
       .filter(member -> MemberManager.samePlace(member.address(), answer.leaderAddress()));
     if (leader.isPresent() && !asking && !granted.future().isComplete()) {
       asking = true;
-      var request = new Permit.Request(options.getNodeId(), clusterId.isEmpty() ? options.getAddress() : "",
-        needsState, false);
       context.back(inspection.ask(new Member(leader.get().id(), address, leader.get().role()), theirs.clusterId(),
         request.toBuffer()), (json, failure) -> {
           asking = false;

@@ -48,11 +48,13 @@ final class Permits {
       .filter(each -> MemberManager.samePlace(each.address(), request.address())).findFirst();
     if (member.isEmpty()) {
       return Permit.never("cluster " + core.clusterId() + " has no member "
-        + (request.address().isEmpty() ? "'" + request.id() + "'" : "at " + request.address()));
+        + (request.address().isEmpty() ? "'" + request.id() + "'" : "at " + request.address())
+        + ". Check this server's id and peers. To let it join as a new member, " + StartRepair.BY_HAND);
     }
     String id = member.get().id();
     if (request.needsState() && !snapshots.isAble()) {
-      return Permit.never("the leader takes no snapshots, so it cannot replace a state");
+      return Permit.never("the leader takes no snapshots, so it cannot replace a state. Restart server '" + id
+        + "' instead. If its state machine stores its state itself, " + StartRepair.BY_HAND);
     }
     if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && hasAllCommitted(other))) {
       return Permit.later("the other servers do not commit without '" + id + "'");

@@ -23,7 +23,8 @@ import java.util.Optional;
 /**
  * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
  * takes a new snapshot, and removes the damaged entries from its log. It votes all the while. If that takes long or is
- * not possible, a leader hands over to a server that can send what a follower needs.
+ * not possible, a leader hands over to a server that can send what a follower needs. A witness has no state, and a
+ * second cluster has no use: they end their life for a {@link StartRepair}, but only if a leader would permit that.
  */
 public final class Repair implements Feature {
 
@@ -36,6 +37,7 @@ public final class Repair implements Feature {
   private final Announcer announcer;
   private final DiskCheck check;
   private final Permits permits;
+  private final StartRepair start;
   private final Optional<DataFolder> folder;
   private Stage stage;
   /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
@@ -43,17 +45,19 @@ public final class Repair implements Feature {
   /** When the next snapshot is requested; never while the disk is intact, or while one is being taken. */
   private long nextAttempt = Long.MAX_VALUE;
   private boolean repairing;
+  private boolean asking;
 
   public Repair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
-                Optional<DataFolder> folder, Stage stage) {
+                StartRepair start) {
     this.context = context;
     this.core = core;
     this.snapshots = snapshots;
     this.announcer = announcer;
     this.check = new DiskCheck(context, core, this);
     this.permits = new Permits(context, core, reads, snapshots);
-    this.folder = folder;
-    this.stage = stage;
+    this.start = start;
+    this.folder = start.folder();
+    this.stage = start.stage();
     snapshots.afterRestore(() -> advance(Stage.COPYING, Stage.DONE));
     snapshots.onUnreadable((meta, cause) -> {
       snapshotFailed(meta, cause);
@@ -71,8 +75,8 @@ public final class Repair implements Feature {
 
   /** The check has read everything. If it has found nothing, the next damage is not the second in a row. */
   void checked() {
-    if (!repairing) {
-      context.ask(() -> advance(Stage.DONE, Stage.NONE), noted -> { }, unnoted -> { });
+    if (!repairing && core.lastIndex() > 0) {
+      context.ask(() -> advance(stage == Stage.MOVING ? stage : Stage.DONE, Stage.NONE), noted -> { }, unnoted -> { });
     }
   }
 
@@ -80,6 +84,16 @@ public final class Repair implements Feature {
   public Optional<Future<JsonObject>> answer(JsonObject question) {
     return question.containsKey(Permit.REQUEST)
       ? Optional.of(permits.answer(Permit.Request.of(question)).map(Permit::toJson)) : Optional.empty();
+  }
+
+  /** Ends this life with that failure, as soon as it is known that the next one may set the data aside. */
+  public void giveUp(RuntimeException failure) {
+    if (!asking && stage == Stage.NONE && StartRepair.isOn(context, folder)) {
+      asking = true;
+      context.back(start.trial(BadCopy.of(failure, true).orElseThrow(), core.state().configuration()), permitted -> {
+        throw failure;
+      }, refused -> asking = false);
+    }
   }
 
   /** The entries for a follower cannot be read. */
@@ -207,7 +221,10 @@ public final class Repair implements Feature {
   @Override
   public void tick(long now) {
     check.tick(now);
-    if (now >= nextAttempt) {
+    if (now >= nextAttempt && context.options().isWitness()) {
+      giveUp(new CorruptLogException("the log or the snapshot of this witness is damaged"));
+      retryAfter(context.callTimeout());
+    } else if (now >= nextAttempt) {
       nextAttempt = Long.MAX_VALUE;
       context.back(snapshots.request(), reader -> {
         reader.close();

@@ -49,16 +49,18 @@ public final class RepairOrder {
     return question.containsKey(ORDER);
   }
 
-  /** Answers the order. {@code begin} gets the reason for the log, unless this server cannot obey. */
-  public static JsonObject obey(JsonObject order, String ownId, boolean hasFolder, Consumer<String> begin) {
+  /** Answers the order. {@code begin} is called unless this server cannot obey. */
+  public static JsonObject obey(JsonObject order, NodeState own, boolean hasFolder, Consumer<BadCopy> begin) {
+    String ownId = own.id();
     if (!ownId.equals(order.getValue(ORDER))) {
       return Permit.never("server '" + ownId + "' answers at that address").toJson();
     }
     if (!hasFolder) {
-      return Permit.never("server '" + ownId + "' has a log or a snapshot store of its application's own: stop it, move"
-        + " its data aside, and start it with the other servers as its peers").toJson();
+      return Permit.never("server '" + ownId + "' has a log or a snapshot store of its application's own. To repair it"
+        + " by hand, stop it and, " + StartRepair.BY_HAND).toJson();
     }
-    begin.accept("an operator has asked for it");
+    begin.accept(new BadCopy("an operator has asked for it", own.configuration().clusterId(),
+      SetAside.addresses(own.configuration()), true));
     return Permit.GRANTED.toJson();
   }
 }

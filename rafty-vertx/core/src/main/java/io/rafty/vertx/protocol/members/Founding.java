@@ -32,9 +32,6 @@ final class Founding {
   /** The term of the first entry. The first leader is elected in the next term. */
   static final long FIRST_TERM = 1;
 
-  private static final String OLD_STATE = "waiting for a leader to replace the state that this server has set aside: if"
-    + " this lasts, check its peers";
-
   private final Replica replica;
 
   Founding(Replica replica) {
@@ -57,7 +54,7 @@ final class Founding {
 
   /** Founds a cluster of this server alone. Returns why it must wait; empty if it has founded one. */
   String withoutPeers(LoneStart lone) {
-    String objection = replica.applied().awaitsState() ? OLD_STATE : lone.objection();
+    String objection = lone.objection();
     if (objection.isEmpty()) {
       begin(new Configuration(replica.randomId(), List.of(self())));
     }
@@ -73,9 +70,6 @@ final class Founding {
    * @return what this server waits for, as a message to the operator; empty once the cluster is founded
    */
   String together(List<String> peers, Map<String, JoinResponse> answers, Predicate<String> recent) {
-    if (replica.applied().awaitsState()) {
-      return OLD_STATE;
-    }
     List<Configuration> founded = answers.values().stream().filter(answer -> answer.standing() == Standing.FOUNDED)
       .map(JoinResponse::configuration).distinct().toList();
     Optional<Configuration> own = founded.stream().filter(this::isMember).findFirst();

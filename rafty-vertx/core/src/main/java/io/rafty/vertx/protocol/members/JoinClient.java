@@ -324,7 +324,8 @@ final class JoinClient {
   private String foundTogether() {
     Map<String, JoinResponse> answers = new TreeMap<>();
     probes.all(Question.ROUND).forEach(probe -> probe.answer().ifPresent(last -> answers.put(probe.address, last)));
-    return founding.together(peers, answers, seed -> replica.recent(round(seed).orElseThrow().answeredAt()));
+    return lone.rejoins() ? LoneStart.REJOINING
+      : founding.together(peers, answers, seed -> replica.recent(round(seed).orElseThrow().answeredAt()));
   }
 
   private String unreachable() {

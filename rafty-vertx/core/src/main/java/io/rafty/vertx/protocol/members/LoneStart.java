@@ -27,6 +27,9 @@ final class LoneStart {
   /** A leader calls its members once a heartbeat, and may need a few to connect. */
   static final int HEARTBEATS = 5;
 
+  static final String REJOINING = "waiting for the leader of the cluster whose data this server has set aside: if this"
+    + " lasts, restart it with the other servers in its peers";
+
   private enum State {
     /** No cluster can know this server, or its owner decides what happens when two clusters meet. */
     DEAF,
@@ -41,6 +44,7 @@ final class LoneStart {
   private final long began;
   private State state = State.DEAF;
   private boolean idleLeaders;
+  private boolean rejoins;
   private List<String> discovered = List.of();
   private List<String> learned = List.of();
   /** The cluster that has last called this server by its id, or has claimed it. */
@@ -65,6 +69,9 @@ final class LoneStart {
 
   /** Why this fresh server must not found a cluster alone; empty if it may. */
   String objection() {
+    if (rejoins) {
+      return REJOINING;
+    }
     if (state == State.CLAIMED) {
       return "cluster " + calling + " calls this server as its member, and has not said where it is: if this lasts,"
         + " restart this server with the other servers in its peers";
@@ -79,6 +86,12 @@ final class LoneStart {
   /** This server has set its data aside, and knows that its cluster is at these addresses. */
   void rejoin(List<String> members) {
     learned = members;
+    rejoins = true;
+  }
+
+  /** True if this server knows that it has a cluster, and so founds none. */
+  boolean rejoins() {
+    return rejoins;
   }
 
   /** Discovery has returned these addresses. */
@@ -173,8 +186,9 @@ final class LoneStart {
       if (!replica.fresh()) {
         replica.retire(ConditionKind.FOUNDED_SECOND_CLUSTER, "this server has founded a second cluster, and has"
           + " stopped serving: it is a member of cluster " + clusterId + ", which lacks what this server has"
-          + " acknowledged. To join that cluster without those commands, move this data folder aside and restart. To"
-          + " keep this cluster instead, stop the other one, and restart");
+          + " acknowledged. If that is nothing, it joins that cluster by itself. Otherwise, to join it without those"
+          + " commands, move this data folder aside and restart. To keep this cluster instead, stop the other one, and"
+          + " restart");
       }
     }
   }

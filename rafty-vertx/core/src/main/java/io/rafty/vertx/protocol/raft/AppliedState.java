@@ -25,7 +25,7 @@ public final class AppliedState {
     REPAIR,
     /** Start a newer version. A server with that version may have acknowledged the entry. */
     UPGRADE,
-    /** Replace the disk: the state contains an entry that the others skip. */
+    /** Set the data aside: the state contains an entry that the others skip. */
     REPLACE
   }
 

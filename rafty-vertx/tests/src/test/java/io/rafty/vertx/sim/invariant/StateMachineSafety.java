@@ -1,10 +1,13 @@
 package io.rafty.vertx.sim.invariant;
 
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.Violation;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -20,10 +23,18 @@ final class StateMachineSafety implements Observer {
   private final TreeMap<Long, Applied> entries = new TreeMap<>();
   private final Map<Long, Long> previous = new HashMap<>();
   private final Map<String, Long> last = new HashMap<>();
+  private final Map<String, RaftNode> nodes = new HashMap<>();
+  private final Set<String> repaired = new HashSet<>();
 
   @Override
   public void starting(SimServer server) {
-    last.put(server.id(), 0L);
+    if (server.node().equals(nodes.put(server.id(), server.node()))) {
+      // a repair keeps the state machine, whose state only a snapshot may replace
+      repaired.add(server.id());
+    } else {
+      repaired.remove(server.id());
+      last.put(server.id(), 0L);
+    }
   }
 
   /**
@@ -33,7 +44,7 @@ final class StateMachineSafety implements Observer {
   public void restored(SimServer server, long index) {
     Map.Entry<Long, Applied> before = entries.floorEntry(index);
     long now = before == null ? 0 : before.getKey();
-    if (now < last.getOrDefault(server.id(), 0L)) {
+    if (!repaired.remove(server.id()) && now < last.getOrDefault(server.id(), 0L)) {
       throw new Violation("state machine safety", server.id() + " goes back to entry " + now + " from "
         + last.get(server.id()));
     }

@@ -1,0 +1,31 @@
+package io.rafty.vertx.node.peers;
+
+/** This server has a cluster of its own by mistake. It has acknowledged nothing that the right one lacks. */
+public final class SecondClusterException extends IllegalStateException {
+
+  private final String clusterId;
+  private final String address;
+  private final boolean hasState;
+
+  SecondClusterException(String clusterId, String address, boolean hasState) {
+    super("it has a second cluster, which has acknowledged nothing, and is a member of cluster " + clusterId);
+    this.clusterId = clusterId;
+    this.address = address;
+    this.hasState = hasState;
+  }
+
+  /** The right cluster. */
+  public String clusterId() {
+    return clusterId;
+  }
+
+  /** Where a server of that cluster is. */
+  public String address() {
+    return address;
+  }
+
+  /** Whether the state machine has been given a state. */
+  public boolean hasState() {
+    return hasState;
+  }
+}
