@@ -1,5 +1,6 @@
 package io.rafty.vertx.server;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
@@ -8,6 +9,7 @@ import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -131,7 +133,9 @@ public final class RepairableFolder implements DataFolder {
   public Future<Remains> remains() {
     Disk disk = disks.at("");
     return disks.run(disk, () -> Verifier.verify(disk, Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), ""))
-      .map(report -> new Remains(report.hardState(), report.configuration())).eventually(disk::close);
+      .map(report -> new Remains(report.hardState().clusterId(), report.configuration().clusterId().isEmpty()
+        ? report.snapshot().map(SnapshotMeta::configuration).orElse(Configuration.NONE) : report.configuration()))
+      .eventually(disk::close);
   }
 
   @Override

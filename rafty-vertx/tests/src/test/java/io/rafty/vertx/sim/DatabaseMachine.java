@@ -149,7 +149,9 @@ final class DatabaseMachine implements DiskStateMachine {
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
-    if (!server.state().running() && database.index() > 0 && !cluster.hasCommandBetween(database.index(), index)) {
+    boolean setAside = server.disk().list().contains("repair-copying");
+    if (!server.state().running() && !setAside && database.index() > 0
+      && !cluster.hasCommandBetween(database.index(), index)) {
       misused("replaces a database that is up to date");
     }
     resumed = true;

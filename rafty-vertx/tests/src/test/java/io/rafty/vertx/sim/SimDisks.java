@@ -152,6 +152,8 @@ public final class SimDisks {
   /** Opening the log has restored both copies of the hard state. */
   void opened() {
     hardStateDamaged = false;
+    // the server may have set them aside
+    stray = stray.filter(still -> hasSnapshots());
   }
 
   /** The node has accepted the disk: it writes nothing before. */
@@ -200,6 +202,12 @@ public final class SimDisks {
   /** The same for the newest snapshot. */
   public Optional<String> damagedSnapshot() {
     return damagedSnapshot.filter(still -> hasSnapshots());
+  }
+
+  /** The server opens its snapshots again, perhaps without the damaged one. */
+  void reopenSnapshots() {
+    damagedSnapshot = damagedSnapshot
+      .filter(what -> snapshots.list().stream().filter(SimDisks::isSnapshot).anyMatch(what::endsWith));
   }
 
   /** Describes snapshots whose log was lost, if there are any: the next process must refuse them. */

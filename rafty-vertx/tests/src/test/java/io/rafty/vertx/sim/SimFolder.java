@@ -28,6 +28,7 @@ record SimFolder(SimDisks disks) implements RepairableFolder.Disks {
 
   @Override
   public SnapshotStore store(String path) {
+    disks.reopenSnapshots();
     return path.equals(RepairableFolder.SNAPSHOTS) ? FileSnapshots.create(disks.snapshots())
       : InMemorySnapshots.create();
   }

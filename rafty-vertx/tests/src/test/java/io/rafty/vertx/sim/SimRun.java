@@ -32,6 +32,8 @@ public final class SimRun {
 
   /** One of so many seeds has its logs in journals. */
   private static final int JOURNALS = 7;
+  /** In one of so many seeds, only the operator replaces a bad copy. */
+  private static final int SELF_REPAIR = 3;
   /** One of so many seeds has the production transport, and one of so many has options at the ends of their ranges. */
   private static final int OVER_HTTP = 4;
   private static final int AT_THE_ENDS = 4;
@@ -75,6 +77,10 @@ public final class SimRun {
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
       .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))));
     cluster.slowCommands(rarities.late());
+    // a planted bug has a node of its own making
+    if (plant == Plant.NONE && Math.floorMod(seed, SELF_REPAIR) != 0) {
+      cluster.repairing();
+    }
     if (Math.floorMod(seed, 5) == 3) {
       cluster.onDatabases();
     }

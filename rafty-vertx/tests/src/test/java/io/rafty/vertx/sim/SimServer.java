@@ -229,6 +229,9 @@ public final class SimServer {
     Plant plant = cluster.plant();
     Log observed = newLog(plant);
     StateMachine applier = cluster.dressed(this, machine);
+    if (cluster.repairs()) {
+      disks.reopenSnapshots();
+    }
     SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
     node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
       : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),

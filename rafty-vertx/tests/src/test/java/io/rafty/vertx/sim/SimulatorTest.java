@@ -65,6 +65,7 @@ class SimulatorTest {
     "heartbeats of a leader at rest", "batches of several commands", "syncs of a database", "copies of a database",
     "servers set up twice", "machines back after they were replaced", "machines suspended with their clocks",
     "logs lost without their snapshots", "snapshots lost without their log", "halves of a disk refused",
+    "folders set aside by their server",
     "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster",
     "servers that left", "clusters with journals", "reads at deposed leaders", "clusters over HTTP",
     "clusters behind a proxy", "exchanges of a leader broken");

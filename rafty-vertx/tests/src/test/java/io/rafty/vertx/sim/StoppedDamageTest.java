@@ -1,14 +1,19 @@
 package io.rafty.vertx.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +29,11 @@ class StoppedDamageTest {
     Seeds.check("StoppedDamageTest", Depth.of("rafty.sim.repair.seeds", 8, 200), seed -> new Run(seed).play());
   }
 
+  @Test
+  void twoOfThreeAreNeverBothWithoutTheirData() {
+    Seeds.check("StoppedDamageTest", Depth.of("rafty.sim.repair.seeds", 8, 200), seed -> new Run(seed).playTwo());
+  }
+
   private static final class Run {
 
     private final SimCluster cluster;
@@ -35,7 +45,8 @@ class StoppedDamageTest {
       cluster = SimCluster.of(seed).repairing();
       random = cluster.world().split("damage");
       int logBytes = random.nextBoolean() ? 1_500 : 1 << 20;
-      cluster.limits(options -> options.setSegmentBytes(4096).setDiskCheckInterval(3_000)
+      int segmentBytes = random.nextInt(4) == 0 ? 1 << 20 : 4096;
+      cluster.limits(options -> options.setSegmentBytes(segmentBytes).setDiskCheckInterval(3_000)
         .setSnapshots(new SnapshotOptions().setLogBytes(logBytes)));
       if (random.nextBoolean()) {
         cluster.onDatabases();
@@ -65,6 +76,33 @@ class StoppedDamageTest {
       cluster.servers().forEach(this::hasAll);
     }
 
+    /** The second server is damaged before, during or after the repair of the first. */
+    void playTwo() {
+      load();
+      cluster.run(100);
+      List<SimServer> all = new ArrayList<>(cluster.servers());
+      Collections.shuffle(all, new Random(random.nextLong()));
+      SimServer first = all.get(0);
+      SimServer second = all.get(1);
+      List<ServerId> before = List.of(first.serverId(), second.serverId());
+      for (SimServer server : List.of(first, second)) {
+        server.crash();
+        server.flipBit(random);
+        server.start();
+        cluster.run(random.nextInt(random.nextBoolean() ? 2_500 : 10));
+      }
+      long end = cluster.world().millis() + 20_000;
+      cluster.runUntil("the end", 21_000, () -> {
+        boolean both = !before.contains(first.serverId()) && !before.contains(second.serverId());
+        assertFalse(both && Math.max(first.durableIndex(), second.durableIndex()) < acknowledged.size());
+        return cluster.world().millis() > end;
+      });
+      if (first.running() && second.running()) {
+        awaitHealth();
+        all.forEach(this::hasAll);
+      }
+    }
+
     private void load() {
       cluster.runUntil("a leader", 30_000, () -> cluster.leader().isPresent());
       String at = cluster.leader().orElseThrow().id();
@@ -75,14 +113,24 @@ class StoppedDamageTest {
       }
     }
 
+    /** After a crash, the end of a log may be torn anyway, so only a stopped server can notice any damage there. */
     private void damage(SimServer server) {
+      if (random.nextBoolean()) {
+        cluster.await(server.stop());
+        SimDisk disk = List.of(server.disk(), server.disk(), server.snapshotDisk(), server.disks().journal())
+          .get(random.nextInt(4));
+        cluster.tell(server, Kind.NOTE, Rot.anyFile(disk, random));
+        return;
+      }
       server.crash();
-      switch (random.nextInt(6)) {
+      switch (random.nextInt(8)) {
         case 0 -> server.flipBit(random);
         case 1 -> server.disks().destroyEntry(random);
-        case 2 -> server.flipSnapshotBit(random);
-        case 3 -> lose(server.snapshotDisk(), ".*snapshot");
-        case 4 -> lose(server.disk(), "hard-state.*");
+        case 2 -> cluster.tell(server, Kind.NOTE, Rot.anyFile(server.snapshotDisk(), random));
+        case 3 -> lose(server.disk(), "hard-state.*");
+        case 4 -> lose(server.disk(), ".*");
+        case 5 -> lose(server.disks().journal(), ".*");
+        case 6 -> lose(server.disks().journal(), "hard-state.*");
         default -> server.disks().database().lose();
       }
     }

@@ -1,7 +1,6 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -22,10 +21,15 @@ public interface DataFolder {
     DONE
   }
 
-  /** What damaged files still tell: {@link HardState#EMPTY} and {@link Configuration#NONE} if they do not. */
-  record Remains(HardState owner, Configuration members) {
+  /**
+   * What damaged files still tell.
+   *
+   * @param clusterId the cluster that the hard state names; empty if that is lost
+   * @param members   those in the log or the snapshot; {@link Configuration#NONE} if neither tells
+   */
+  record Remains(String clusterId, Configuration members) {
 
-    static final Remains NONE = new Remains(HardState.EMPTY, Configuration.NONE);
+    static final Remains NONE = new Remains("", Configuration.NONE);
   }
 
   /** A subfolder for the data, while log and snapshot store are closed. */

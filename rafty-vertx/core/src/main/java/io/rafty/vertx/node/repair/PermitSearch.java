@@ -7,6 +7,7 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.repair.DataFolder.Remains;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,6 +15,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A server looks for its leader, and asks for a {@link Permit}. It waits as long as the others may
@@ -44,24 +46,26 @@ final class PermitSearch {
   /**
    * Prepares a search.
    *
-   * @param ownCluster the cluster that the files name; empty if they no longer tell
-   * @param trial      true if the server still runs, and wants to know whether it should stop
+   * @param known what the files still tell
+   * @param trial true if the server still runs, and wants to know whether it should stop
    */
-  PermitSearch(NodeContext context, PeerCache peers, Inspection inspection, BadCopy bad, String ownCluster,
+  PermitSearch(NodeContext context, PeerCache peers, Inspection inspection, BadCopy bad, Remains known,
                boolean trial) {
     this.context = context;
     this.options = context.options();
     this.peers = peers;
     this.inspection = inspection;
-    this.clusterId = bad.clusterId().isEmpty() ? ownCluster : bad.clusterId();
-    this.request = new Permit.Request(options.getNodeId(), clusterId.isEmpty() ? options.getAddress() : "",
+    this.clusterId = Stream.of(bad.clusterId(), known.clusterId(), known.members().clusterId())
+      .filter(id -> !id.isEmpty()).findFirst().orElse("");
+    this.request = new Permit.Request(options.getNodeId(), known.clusterId().isEmpty() ? options.getAddress() : "",
       bad.hasState() && !options.isWitness(), trial);
     bad.addresses().forEach(this::add);
+    SetAside.addresses(known.members()).forEach(this::add);
   }
 
   /** Completes with what the leader has said of its cluster, or fails with {@link Refused}. */
-  Future<JoinResponse> run(Collection<String> known) {
-    known.forEach(this::add);
+  Future<JoinResponse> run(Collection<String> discovered) {
+    discovered.forEach(this::add);
     deadline = addresses.isEmpty() ? context.now() : context.now() + context.callTimeout();
     why = addresses.isEmpty() ? "it knows no other server" : why;
     round();

@@ -17,7 +17,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The one cure for a bad copy: with a leader's permit, a server that does not run sets its data aside. It then joins
@@ -42,8 +41,7 @@ final class SetAside {
   Future<Rejoin> run(BadCopy bad, List<String> discovered) {
     return step(() -> Future.join(Guard.call(context.log()::close), Guard.call(context.store()::close)))
       .transform(closed -> step(() -> folder.remains().otherwise(DataFolder.Remains.NONE)))
-      .compose(known -> step(() -> new PermitSearch(context, peers, inspection, bad, known.owner().clusterId(), false)
-        .run(Stream.concat(discovered.stream(), addresses(known.members()).stream()).toList())))
+      .compose(known -> step(() -> new PermitSearch(context, peers, inspection, bad, known, false).run(discovered)))
       .compose(leader -> step(folder::aside).compose(aside -> move(aside, leader)
         .transform(end -> step(aside::close).transform(closed -> Future.<Long>future(done -> done.handle(end))))
         .map(stored -> {

@@ -132,8 +132,8 @@ public final class StartRepair {
 
   /** Succeeds if a leader would permit this server, which still runs with these members, to set its data aside. */
   Future<?> trial(BadCopy bad, Configuration members) {
-    return new PermitSearch(context, peers, inspection, bad, members.clusterId(), true)
-      .run(SetAside.addresses(members));
+    return new PermitSearch(context, peers, inspection, bad, new DataFolder.Remains(members.clusterId(), members), true)
+      .run(List.of());
   }
 
   /** Gives the context the log and the store of an empty folder, if a leader permits that. */
