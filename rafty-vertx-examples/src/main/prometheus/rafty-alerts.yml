@@ -163,7 +163,7 @@ groups:
             Server {{ $labels.node }} of {{ $labels.job }}/{{ $labels.group }} is waiting for a disk that does not
             answer.
           description: >-
-            Check the volume and the kernel log. If the disk is broken, see "Replace a disk" in the manual.
+            Check the volume and the kernel log. If the disk is broken, see "Damaged files" in the manual.
 
       - alert: RaftySnapshotsFailing
         expr: rafty_snapshots_failing == 1

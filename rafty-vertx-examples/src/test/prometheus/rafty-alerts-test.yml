@@ -305,7 +305,7 @@ tests:
             exp_annotations:
               summary: "Server a of rafty/default is waiting for a disk that does not answer."
               description: >-
-                Check the volume and the kernel log. If the disk is broken, see "Replace a disk" in the manual.
+                Check the volume and the kernel log. If the disk is broken, see "Damaged files" in the manual.
 
   - name: failing snapshots are reported
     interval: 1m

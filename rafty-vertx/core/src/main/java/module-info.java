@@ -35,6 +35,7 @@ module io.rafty.vertx {
     io.rafty.vertx.ops;
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.cluster, io.rafty.vertx.testkit;
+  exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;

@@ -158,7 +158,8 @@ public interface RaftNode extends ReplicatedMachine {
    * differs, or contains a skipped command. Nothing is deleted. If the member leads, it hands over first.
    *
    * @return completes when the member has begun. Fails with {@link RejectedException} and changes nothing if the other
-   *     servers do not commit without it, if another server is being repaired, or if the member does not answer
+   *     servers do not commit without it, if another server is being repaired, or if the member does not answer or has
+   *     no room for a second copy
    */
   default Future<Void> repair(String memberId) {
     return Future.failedFuture(new UnsupportedOperationException(getClass().getName() + " repairs no servers"));

@@ -133,7 +133,7 @@ public final class RepairableFolder implements DataFolder {
   public Future<Remains> remains() {
     Disk disk = disks.at("");
     return disks.run(disk, () -> Verifier.verify(disk, Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), ""))
-      .map(report -> new Remains(report.hardState().clusterId(), report.configuration().clusterId().isEmpty()
+      .map(report -> new Remains(report.hardState(), report.configuration().clusterId().isEmpty()
         ? report.snapshot().map(SnapshotMeta::configuration).orElse(Configuration.NONE) : report.configuration()))
       .eventually(disk::close);
   }
@@ -169,25 +169,27 @@ public final class RepairableFolder implements DataFolder {
     return disks.run(disk, () -> {
       disk.lock();
       snapshots.lock();
-      requireRoom(disk, snapshots);
       return nextAside(disk);
     }).<Aside>map(name -> new Subfolder(disk, snapshots, name, close))
       .recover(cause -> close.get().transform(closed -> Future.failedFuture(cause)));
   }
 
-  private static void requireRoom(Disk log, Disk snapshots) {
-    Optional<DiskUsage> usage = measured(log);
-    long needed = usage.map(DiskUsage::bytes).orElse(0L) + measured(snapshots).map(DiskUsage::bytes).orElse(0L);
-    if (usage.isPresent() && usage.get().freeBytes() < needed) {
-      throw new LogUnavailableException("the disk has " + usage.get().freeBytes() + " free bytes, and a new copy needs "
-        + needed + ": make room, and start this server again");
-    }
+  @Override
+  public Future<Void> requireRoom() {
+    return usage("").compose(log -> usage(SNAPSHOTS).map(snapshots -> {
+      long needed = log.map(DiskUsage::bytes).orElse(0L) + snapshots.map(DiskUsage::bytes).orElse(0L);
+      if (log.isPresent() && log.get().freeBytes() < needed) {
+        throw new LogUnavailableException("the disk has " + log.get().freeBytes() + " free bytes, and a new copy needs "
+          + needed + ": make room, but delete no file of the log, and try again");
+      }
+      return needed;
+    })).mapEmpty();
   }
 
-  /** A folder of the file system measures at once. */
-  private static Optional<DiskUsage> measured(Disk disk) {
-    Future<Optional<DiskUsage>> usage = disk.usage();
-    return usage.succeeded() ? usage.result() : Optional.empty();
+  /** A folder of the file system measures on the caller's thread. */
+  private Future<Optional<DiskUsage>> usage(String path) {
+    Disk disk = disks.at(path);
+    return disks.run(disk, disk::usage).compose(Function.identity()).otherwise(Optional.empty());
   }
 
   @Override

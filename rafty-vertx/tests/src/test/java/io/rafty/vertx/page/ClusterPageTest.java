@@ -141,7 +141,7 @@ class ClusterPageTest {
   @Test
   void onlyOperatorsMayChangeTheCluster() {
     RaftNode node = serveOne();
-    for (String path : new String[] {"leader", "members", "snapshot", "another"}) {
+    for (String path : new String[] {"leader", "members", "repair", "snapshot", "another"}) {
       assertEquals(403, post(path, "{}", FROM_THE_PAGE), path);
     }
     assertEquals(1, node.state().configuration().members().size());
@@ -149,6 +149,7 @@ class ClusterPageTest {
     assertEquals(200, post("leader", "{\"to\":\"1\"}", operator));
     assertEquals(200, post("snapshot", "{}", operator));
     assertEquals(409, post("members", "{\"remove\":[\"1\"]}", operator));
+    assertEquals(409, post("repair", "{\"id\":\"2\"}", operator));
     assertEquals(400, post("members", "{\"remove\":1}", operator));
     assertEquals(400, post("leader", "no JSON", operator));
     assertEquals(413, post("leader", " ".repeat(100_000), operator));

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica whose state differs is named, for as long as it differs. */
 class DivergenceTest {
@@ -95,6 +97,27 @@ class DivergenceTest {
 
     tallies.replaceDisk("c");
     assertEquals(WORKS, tallies.status().headline());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRepairEndsTheAlarm(boolean databases) {
+    if (databases) {
+      cluster.onDatabases();
+    }
+    cluster.repairing();
+    tallies.start();
+    diverge("c");
+    cluster.run(3_000);
+    assertNamed("c");
+
+    cluster.await(tallies.leader().node().repair("c"));
+    cluster.run(10_000);
+    tallies.add(1);
+    cluster.run(10_000);
+    assertEquals(WORKS, tallies.status().headline());
+    assertEquals("3", tallies.read("c"));
+    assertEquals(List.of(), cluster.server("c").node().conditions());
   }
 
   @Test

@@ -357,10 +357,10 @@ class PoisonTest {
     assertEquals("a b poison c d", read(leader()));
   }
 
-  /** Only an empty disk repairs them, and until they get one their votes may be needed. */
+  /** Only a new copy of the state repairs them, and until they get one their votes may be needed. */
   @Test
-  void serversWithTheSkippedCommandInASnapshotVoteUntilTheyAreWiped() {
-    cluster.limits(options -> options.setSnapshots(new SnapshotOptions().setLogBytes(1)));
+  void serversWithTheSkippedCommandInASnapshotVoteUntilTheyAreRepaired() {
+    cluster.repairing().limits(options -> options.setSnapshots(new SnapshotOptions().setLogBytes(1)));
     cluster.start("1", "2", "3", "4", "5");
     write("a");
     List<SimServer> healthy = List.of(cluster.server("1"), cluster.server("2"));
@@ -383,9 +383,9 @@ class PoisonTest {
     supervise(10_000);
     write("b");
     for (SimServer server : healthy) {
-      assertTrue(server.state().note().contains("The entry is in its snapshot, too: only if 'rafty status' shows"),
+      assertTrue(server.state().note().contains("The entry is in its snapshot, too: run rafty repair " + server.id()),
         server.state()::note);
-      server.wipe();
+      cluster.await(leader().node().repair(server.id()));
       supervise(10_000);
       assertEquals("a b", read(server));
     }

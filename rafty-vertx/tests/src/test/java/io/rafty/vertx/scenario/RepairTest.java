@@ -247,6 +247,22 @@ class RepairTest extends Story {
   }
 
   @Test
+  void aSecondOrderWaitsForTheFirstRepair() {
+    start(false);
+    List<SimServer> both = followers(cluster);
+    List<ServerId> before = both.stream().map(SimServer::serverId).toList();
+    List<Future<Void>> orders = both.stream().map(server -> leader(cluster).node().repair(server.id())).toList();
+    writeMore();
+
+    int first = orders.get(0).succeeded() ? 0 : 1;
+    assertEquals(RejectedException.Reason.CHANGE_IN_PROGRESS,
+      assertInstanceOf(RejectedException.class, orders.get(1 - first).cause()).reason());
+    heals(both.get(first), before.get(first));
+    cluster.await(leader(cluster).node().repair(both.get(1 - first).id()));
+    heals(both.get(1 - first), before.get(1 - first));
+  }
+
+  @Test
   void theOrderIsRefusedWhileTheOthersNeedTheServer() {
     SimServer server = start(false);
     ServerId before = server.serverId();
@@ -254,6 +270,7 @@ class RepairTest extends Story {
     cluster.run(2_000);
     Future<Void> order = server.node().repair(server.id());
     writeMore();
+    cluster.run(1_000);
 
     assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage().contains("do not commit without"));
     assertEquals(before, server.serverId());

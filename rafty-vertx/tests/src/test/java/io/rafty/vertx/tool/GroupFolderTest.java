@@ -171,7 +171,7 @@ class GroupFolderTest {
       Arrays.fill(bytes, 300, 340, (byte) 7);
       Files.write(file, bytes);
     }
-    Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*move that group's folder aside.*");
+    Program.run("verify", killed).ends(ExitCode.DAMAGED).prints(".*it repairs itself.*");
     Program.run("recover", killed, "--dry-run", "--offline").ends(ExitCode.DAMAGED);
     Program.run("verify", journal).ends(ExitCode.NO_INPUT);
     Program.run("recover", journal, "--dry-run", "--offline").ends(ExitCode.NO_INPUT);

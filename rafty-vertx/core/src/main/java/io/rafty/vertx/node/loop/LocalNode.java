@@ -179,9 +179,12 @@ public final class LocalNode implements RaftNode {
   }
 
   /** Answers an operator's order to set the data aside. */
-  JsonObject obey(JsonObject order) {
-    return RepairOrder.obey(order, state(), hosting.folder().isPresent(),
-      bad -> context.later(() -> renew(start -> start.without(bad))));
+  Future<JsonObject> obey(JsonObject order) {
+    return RepairOrder.obey(order, state(), context, hosting.folder(), bad -> {
+      if (stopped.isEmpty() && left.isEmpty()) {
+        renew(start -> start.without(bad));
+      }
+    });
   }
 
   @Override
@@ -189,7 +192,7 @@ public final class LocalNode implements RaftNode {
     Objects.requireNonNull(memberId, "memberId");
     return inbox.call(() -> {
       refuseUnlessRunning();
-      return RepairOrder.give(this, inspection, memberId);
+      return RepairOrder.give(this, context, inspection, memberId);
     });
   }
 

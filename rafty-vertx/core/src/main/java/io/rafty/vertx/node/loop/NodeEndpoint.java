@@ -55,9 +55,9 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
       return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
     }
     JsonObject question = question(request.body());
-    return RepairOrder.isIn(question) ? Future.succeededFuture(node.obey(question).toBuffer())
-      : loop.repair().answer(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)))
-        .map(JsonObject::toBuffer);
+    Future<JsonObject> answer = RepairOrder.isIn(question) ? node.obey(question)
+      : loop.repair().answer(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)));
+    return answer.map(JsonObject::toBuffer);
   }
 
   private static JsonObject question(Buffer body) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -24,12 +25,12 @@ public interface DataFolder {
   /**
    * What damaged files still tell.
    *
-   * @param clusterId the cluster that the hard state names; empty if that is lost
-   * @param members   those in the log or the snapshot; {@link Configuration#NONE} if neither tells
+   * @param owner   {@link HardState#EMPTY} if the hard state is lost
+   * @param members those in the log or the snapshot; {@link Configuration#NONE} if neither tells
    */
-  record Remains(String clusterId, Configuration members) {
+  record Remains(HardState owner, Configuration members) {
 
-    static final Remains NONE = new Remains("", Configuration.NONE);
+    static final Remains NONE = new Remains(HardState.EMPTY, Configuration.NONE);
   }
 
   /** A subfolder for the data, while log and snapshot store are closed. */
@@ -62,7 +63,10 @@ public interface DataFolder {
    */
   Future<Optional<String>> withoutNewestSnapshot(long baseIndex);
 
-  /** Locks the folder. Fails if its disk has no room for a second copy of the data. */
+  /** Fails if the disk has no room for a second copy of the data. */
+  Future<Void> requireRoom();
+
+  /** Locks the folder. */
   Future<Aside> aside();
 
   /** A log in this folder that is not open yet. */

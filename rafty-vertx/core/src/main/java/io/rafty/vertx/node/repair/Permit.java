@@ -30,7 +30,7 @@ record Permit(Verdict verdict, String why) {
    *
    * @param address    where the member must be, if the server does not know its cluster any more; otherwise empty
    * @param needsState true if the server has a state that only a snapshot can replace
-   * @param trial      true to learn only whether it would be granted, if that server were stopped
+   * @param trial      true if that server still runs, and stops only if it is promised the permit
    */
   record Request(String id, String address, boolean needsState, boolean trial) {
 

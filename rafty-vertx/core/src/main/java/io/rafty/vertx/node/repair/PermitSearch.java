@@ -55,12 +55,13 @@ final class PermitSearch {
     this.options = context.options();
     this.peers = peers;
     this.inspection = inspection;
-    this.clusterId = Stream.of(bad.clusterId(), known.clusterId(), known.members().clusterId())
+    this.clusterId = Stream.of(bad.clusterId(), known.owner().clusterId(), known.members().clusterId())
       .filter(id -> !id.isEmpty()).findFirst().orElse("");
-    this.request = new Permit.Request(options.getNodeId(), known.clusterId().isEmpty() ? options.getAddress() : "",
+    this.request = new Permit.Request(options.getNodeId(), known.owner().fresh() && !trial ? options.getAddress() : "",
       bad.hasState() && !options.isWitness(), trial);
     bad.addresses().forEach(this::add);
-    SetAside.addresses(known.members()).forEach(this::add);
+    known.members().everybody().stream().filter(member -> !member.id().equals(options.getNodeId()))
+      .forEach(member -> add(member.address()));
   }
 
   /** Completes with what the leader has said of its cluster, or fails with {@link Refused}. */

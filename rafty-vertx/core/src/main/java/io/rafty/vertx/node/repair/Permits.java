@@ -24,7 +24,7 @@ final class Permits {
   private final RaftCore core;
   private final Reads reads;
   private final Snapshots snapshots;
-  /** The server that had the last permit, as it was then. */
+  /** The server that had the last permit, or was promised it, as it was then. */
   private ServerId permitted = ServerId.NONE;
   private long permittedAt;
 
@@ -56,16 +56,13 @@ final class Permits {
       return Permit.never("the leader takes no snapshots, so it cannot replace a state. Restart server '" + id
         + "' instead. If its state machine stores its state itself, " + StartRepair.BY_HAND);
     }
-    if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && hasAllCommitted(other))) {
-      return Permit.later("the other servers do not commit without '" + id + "'");
-    }
-    if (!permitted.name().equals(id) && isUnderRepair(members)) {
+    if (core.isLeader() && !permitted.name().equals(id) && isUnderRepair(members)) {
       return Permit.busy("server '" + permitted.name() + "' is being repaired");
     }
-    if (request.trial()) {
-      return Permit.GRANTED;
+    if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && counts(other, request))) {
+      return Permit.later("the other servers do not commit without '" + id + "'");
     }
-    if (follower(id).filter(Follower::alive).isPresent()) {
+    if (!request.trial() && follower(id).filter(Follower::alive).isPresent()) {
       return Permit.later("the leader still hears from a server '" + id + "'");
     }
     permitted = member.get().serverId();
@@ -77,22 +74,28 @@ final class Permits {
     return core.followers().stream().filter(each -> each.id().equals(id)).findFirst();
   }
 
+  /** While the server still runs, it may be the faster one, so the others need only keep up. */
+  private boolean counts(String id, Permit.Request request) {
+    return hasAllCommitted(id) || (request.trial() && !core.lagging().contains(id) && !core.setBack().contains(id)
+      && (id.equals(context.options().getNodeId())
+        || follower(id).filter(each -> each.alive() && each.matchIndex() > 0).isPresent()));
+  }
+
   private boolean hasAllCommitted(String id) {
     long committed = core.appliedState().commitIndex();
     return id.equals(context.options().getNodeId()) ? core.state().durableIndex() >= committed
       : follower(id).filter(each -> each.alive() && each.matchIndex() >= committed).isPresent();
   }
 
-  /** A repair ends when the server has caught up, or is gone. */
+  /** A repair ends when the server has caught up in its new life, or has not begun that in time. */
   private boolean isUnderRepair(Configuration members) {
     Optional<Follower> server = follower(permitted.name());
-    if (server.filter(Follower::alive).isEmpty()) {
+    if (members.member(permitted).isPresent() || server.filter(Follower::alive).isEmpty()) {
       return server.isPresent() && context.now() - permittedAt < Threshold.GONE.millis(context.options());
     }
-    if (members.member(permitted).isEmpty() && server.get().matchIndex() > 0
-      && !core.lagging().contains(permitted.name())) {
+    if (server.get().matchIndex() > 0 && !core.lagging().contains(permitted.name())) {
       permitted = ServerId.NONE;
     }
-    return !permitted.equals(ServerId.NONE) && members.member(permitted).isEmpty();
+    return !permitted.equals(ServerId.NONE);
   }
 }

@@ -40,9 +40,15 @@ final class SetAside {
   /** Closes log and store, and gives the context those of the empty folder. {@code discovered} has addresses. */
   Future<Rejoin> run(BadCopy bad, List<String> discovered) {
     return step(() -> Future.join(Guard.call(context.log()::close), Guard.call(context.store()::close)))
-      .transform(closed -> step(() -> folder.remains().otherwise(DataFolder.Remains.NONE)))
-      .compose(known -> step(() -> new PermitSearch(context, peers, inspection, bad, known, false).run(discovered)))
-      .compose(leader -> step(folder::aside).compose(aside -> move(aside, leader)
+      .transform(closed -> step(folder::requireRoom))
+      .compose(enough -> step(() -> folder.remains().otherwise(DataFolder.Remains.NONE)))
+      .compose(known -> run(bad, () -> step(() -> new PermitSearch(context, peers, inspection, bad, known, false)
+        .run(discovered))));
+  }
+
+  private Future<Rejoin> run(BadCopy bad, Supplier<Future<JoinResponse>> permit) {
+    return permit.get()
+      .compose(leader -> step(folder::aside).compose(aside -> move(aside, leader, permit)
         .transform(end -> step(aside::close).transform(closed -> Future.<Long>future(done -> done.handle(end))))
         .map(stored -> {
           context.lines().advise("this server has set its data aside, in " + aside.describe() + ", and joins again: "
@@ -61,10 +67,11 @@ final class SetAside {
     return members.everybody().stream().map(Member::address).toList();
   }
 
-  /** Returns the last entry in a database; 0 if there is none. */
-  private Future<Long> move(Aside aside, JoinResponse leader) {
+  /** Returns the last entry in a database; 0 if there is none. Its copy may take long, so the permit is renewed. */
+  private Future<Long> move(Aside aside, JoinResponse leader, Supplier<Future<JoinResponse>> permit) {
     return step(context::whenCallsHaveEnded).compose(idle -> step(context.machine()::stored)).compose(stored ->
-      step(() -> stored == 0 ? Future.succeededFuture() : keepDatabase(aside.database(), stored, leader))
+      step(() -> stored == 0 ? Future.succeededFuture(leader)
+        : keepDatabase(aside.database(), stored, leader).compose(kept -> permit.get()))
         .compose(kept -> step(folder::stage))
         .compose(was -> step(() -> folder.stage(was == Stage.COPYING ? was : Stage.MOVING))
           .compose(noted -> step(aside::move))

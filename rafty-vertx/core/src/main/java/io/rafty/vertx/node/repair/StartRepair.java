@@ -7,6 +7,7 @@ import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.DataFolder.Stage;
 import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Future;
@@ -132,8 +133,8 @@ public final class StartRepair {
 
   /** Succeeds if a leader would permit this server, which still runs with these members, to set its data aside. */
   Future<?> trial(BadCopy bad, Configuration members) {
-    return new PermitSearch(context, peers, inspection, bad, new DataFolder.Remains(members.clusterId(), members), true)
-      .run(List.of());
+    return context.step(folder.orElseThrow()::requireRoom).compose(enough -> new PermitSearch(context, peers,
+      inspection, bad, new DataFolder.Remains(HardState.EMPTY, members), true).run(List.of()));
   }
 
   /** Gives the context the log and the store of an empty folder, if a leader permits that. */
