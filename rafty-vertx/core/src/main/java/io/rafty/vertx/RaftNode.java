@@ -157,9 +157,9 @@ public interface RaftNode extends ReplicatedMachine {
    * Has a member set its data aside and join again, so that it gets the state of the leader: for a replica that
    * differs, or contains a skipped command. Nothing is deleted. If the member leads, it hands over first.
    *
-   * @return completes when the member has begun. Fails with {@link RejectedException} and changes nothing if the other
-   *     servers do not commit without it, if another server is being repaired, or if the member does not answer or has
-   *     no room for a second copy
+   * @return completes when the member has begun. Fails with {@link RejectedException}, and the member keeps its data,
+   *     if the others do not commit without it, or if it cannot store a snapshot of its state. The reason is {@code
+   *     CHANGE_IN_PROGRESS} while it takes that snapshot, or while another server is being repaired: call again
    */
   default Future<Void> repair(String memberId) {
     return Future.failedFuture(new UnsupportedOperationException(getClass().getName() + " repairs no servers"));

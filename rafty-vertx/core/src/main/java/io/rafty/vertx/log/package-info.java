@@ -15,10 +15,10 @@
  *
  * <p><b>The last write</b> has nothing after it, so a damaged place in it may be either. After a power failure all
  * servers may have a torn write, so in doubt it is taken for one. Two things show that an entry was durable. First, the
- * hard state names an index up to which all entries were durable. Whenever a log has been opened or closed, or has begun a
- * segment of 1 MiB or more, this is the last index, so damage to these entries is never taken for a torn write. Second,
- * a torn write consists of sectors of 512 bytes, each of which has arrived or is as it was before. So an entry with a
- * single wrong bit was complete once, and a changed bit is noticed in the last write, too.
+ * hard state names an index up to which all entries were durable. Whenever a log has been opened or closed, or has
+ * begun a segment of 1 MiB or more, this is the last index, so damage to these entries is never taken for a torn write.
+ * Second, a torn write consists of sectors of 512 bytes, each of which has arrived or is as it was before. So an entry
+ * with a single wrong bit was complete once, and a changed bit is noticed in the last write, too.
  *
  * <p>After the process was killed or lost power, some damage to the last write cannot be distinguished from a torn
  * write: more than one changed bit; a destroyed sector; a single bit if it was the last one set in its sector, since

@@ -175,9 +175,9 @@ public final class RepairableFolder implements DataFolder {
   }
 
   @Override
-  public Future<Void> requireRoom() {
+  public Future<Void> requireRoom(long more) {
     return usage("").compose(log -> usage(SNAPSHOTS).map(snapshots -> {
-      long needed = log.map(DiskUsage::bytes).orElse(0L) + snapshots.map(DiskUsage::bytes).orElse(0L);
+      long needed = more + log.map(DiskUsage::bytes).orElse(0L) + snapshots.map(DiskUsage::bytes).orElse(0L);
       if (log.isPresent() && log.get().freeBytes() < needed) {
         throw new LogUnavailableException("the disk has " + log.get().freeBytes() + " free bytes, and a new copy needs "
           + needed + ": make room, but delete no file of the log, and try again");

@@ -27,6 +27,7 @@ public final class Machines {
   private final boolean syncs;
   /** The last entry that any had applied before the node started. Most commands come after it. */
   private long furthest;
+  private long restoredAt;
   private Optional<Future<Long>> opened = Optional.empty();
 
   /** Creates the state machines of a node. {@code onContext} runs a task on its thread. */
@@ -118,6 +119,19 @@ public final class Machines {
   void forget() {
     byName.values().forEach(Slot::forget);
     furthest = 0;
+    restoredAt = 0;
+  }
+
+  /** True if that snapshot was restored, and lacks a state machine that was added since and has got commands. */
+  public boolean haveOutgrown(long snapshot) {
+    return snapshot == restoredAt && snapshot > 0 && !stateless
+      && byName.values().stream().anyMatch(slot -> slot.hasOutgrown(snapshot));
+  }
+
+  /** Makes all databases durable. */
+  Future<Void> sync() {
+    return Future.all(byName.values().stream().map(slot -> slot.machine() instanceof DiskStateMachine disk
+      ? slot.sync(disk) : Future.succeededFuture(0L)).toList()).mapEmpty();
   }
 
   private Future<Long> open() {
@@ -149,6 +163,7 @@ public final class Machines {
 
   void restored(Notes notes) {
     byName.values().forEach(slot -> slot.restored(notes));
+    restoredAt = notes.index();
   }
 
   /**
@@ -187,6 +202,9 @@ public final class Machines {
       return unnamed.machine().restore(notes.index(), chunks);
     }
     return StateSnapshot.read(chunks, StateMachines.UNNAMED,
-      (name, state) -> get(name).restore(notes, state, atStart));
+      (name, state) -> get(name).restore(notes, state, atStart)).map(done -> {
+        byName.values().forEach(Slot::requireReplaced);
+        return done;
+      });
   }
 }

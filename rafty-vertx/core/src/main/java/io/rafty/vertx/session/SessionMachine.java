@@ -369,6 +369,11 @@ public final class SessionMachine implements StateMachine {
     return lastApplied().map(opened -> machines.stored());
   }
 
+  /** Makes all databases durable. Called between two commands. */
+  public Future<Void> sync() {
+    return machines.sync();
+  }
+
   /** Forgets all that is known of the states: the next snapshot replaces them, however far they have come. */
   public void forget() {
     unsettled = Optional.empty();

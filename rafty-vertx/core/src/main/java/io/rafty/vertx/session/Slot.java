@@ -33,6 +33,12 @@ final class Slot {
   private long lastResult;
   /** Whether the leader of the current entries has decoded each of its commands before the log. */
   private boolean checked;
+  /** The last entry in the snapshot that was last restored with a state for it; 0 if there was none. */
+  private long restoredAt;
+  /** True if it has the state of a life before a repair, to which no command must be applied. */
+  private boolean stale;
+  /** True from the beginning of a restore until its success. */
+  private boolean torn;
 
   Slot(String name, StateMachine machine, Consumer<Runnable> onContext) {
     this.name = name;
@@ -87,14 +93,34 @@ final class Slot {
 
   /** The last entry that may be in a state which outlives restarts; 0 if there is none. */
   long stored() {
-    return startedWith > 0 || database.isPresent() ? Math.max(startedWith, lastChange) : 0;
+    long index = startedWith > 0 || database.isPresent() ? Math.max(startedWith, lastChange) : 0;
+    if (torn && index > 0) {
+      throw new IllegalStateException("the restore of " + describe() + " has failed: start the server again");
+    }
+    return index;
   }
 
   void forget() {
+    stale |= startedWith > 0 || lastResult > 0 || restoredAt > 0;
     startedWith = 0;
     lastChange = 0;
     lastResult = 0;
+    restoredAt = 0;
     checked = false;
+  }
+
+  /** True if it has got commands since that snapshot was restored, which has no state for it. */
+  boolean hasOutgrown(long snapshot) {
+    return restoredAt != snapshot && lastChange > snapshot;
+  }
+
+  /** After a restore: the log would now be applied to a state that contains it. */
+  void requireReplaced() {
+    if (stale) {
+      throw new IllegalStateException("the leader's snapshot has no state for " + describe() + ", so its old state"
+        + " cannot be replaced: run 'rafty snapshot', and start this server again. If that state is in a database,"
+        + " first move that and the data folder aside");
+    }
   }
 
   /** A command was applied before the node started. */
@@ -175,8 +201,16 @@ final class Slot {
     }
     long needed = atStart ? notes.get(Notes.LAST_CHANGE + name).orElse(notes.index()) : notes.index();
     boolean current = startedWith > 0 && startedWith >= needed;
-    return synced.isPresent() || current ? Future.succeededFuture()
-      : database.map(calls -> calls.restore(notes.index(), state))
-        .orElseGet(() -> call("restore()", () -> machine.restore(notes.index(), state)));
+    restoredAt = notes.index();
+    if (synced.isPresent() || current) {
+      return Future.succeededFuture();
+    }
+    torn = true;
+    return database.map(calls -> calls.restore(notes.index(), state))
+      .orElseGet(() -> call("restore()", () -> machine.restore(notes.index(), state))).map(done -> {
+        torn = false;
+        stale = false;
+        return done;
+      });
   }
 }

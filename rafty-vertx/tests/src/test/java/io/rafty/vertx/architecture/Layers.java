@@ -55,7 +55,7 @@ final class Layers {
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
-    new Row(".guard.*", "java.util.. io.vertx.core.(Future|Promise|Completable)"),
+    new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),
@@ -68,7 +68,7 @@ final class Layers {
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
       + "|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
-    new Row(".cluster.internal.group.*", CLUSTER),
+    new Row(".cluster.internal.group.*", CLUSTER + ".node.repair.DataFolder"),
     new Row(".cluster.internal.directory.*", CLUSTER),
     new Row(".cluster.internal.shared.*", DIRECTORY),
     new Row(".cluster.internal.*", DIRECTORY + ".cluster.internal.shared.*"),

@@ -252,14 +252,15 @@ class RepairTest extends Story {
     List<SimServer> both = followers(cluster);
     List<ServerId> before = both.stream().map(SimServer::serverId).toList();
     List<Future<Void>> orders = both.stream().map(server -> leader(cluster).node().repair(server.id())).toList();
-    writeMore();
+    cluster.runUntil("both orders have ended", 10_000, () -> {
+      assertTrue(both.stream().anyMatch(server -> server.state().lastIndex() > written.size()));
+      return orders.stream().allMatch(Future::isComplete);
+    });
 
-    int first = orders.get(0).succeeded() ? 0 : 1;
-    assertEquals(RejectedException.Reason.CHANGE_IN_PROGRESS,
-      assertInstanceOf(RejectedException.class, orders.get(1 - first).cause()).reason());
-    heals(both.get(first), before.get(first));
-    cluster.await(leader(cluster).node().repair(both.get(1 - first).id()));
-    heals(both.get(1 - first), before.get(1 - first));
+    orders.forEach(cluster::await);
+    cluster.run(3_000);
+    heals(both.get(0), before.get(0));
+    heals(both.get(1), before.get(1));
   }
 
   @Test
@@ -270,7 +271,7 @@ class RepairTest extends Story {
     cluster.run(2_000);
     Future<Void> order = server.node().repair(server.id());
     writeMore();
-    cluster.run(1_000);
+    cluster.run(3_000);
 
     assertTrue(assertInstanceOf(RejectedException.class, order.cause()).getMessage().contains("do not commit without"));
     assertEquals(before, server.serverId());

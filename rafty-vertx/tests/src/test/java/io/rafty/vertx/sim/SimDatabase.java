@@ -86,7 +86,7 @@ public final class SimDatabase {
 
   void restore(long index, Buffer image) {
     restores++;
-    keepOnly(new Version(index, Optional.of(image)));
+    versions.add(new Version(index, Optional.of(image)));
   }
 
   boolean hasUnsynced() {

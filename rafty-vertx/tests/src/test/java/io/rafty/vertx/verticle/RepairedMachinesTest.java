@@ -25,7 +25,6 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -303,6 +302,9 @@ class RepairedMachinesTest {
   void aStopDuringTheCopyOfTheDatabaseUnlocksTheFolder() {
     start(this::onDatabase);
     write("", "x");
+    repaired.applying = Future.failedFuture("a bug");
+    Waiting.answer(() -> node(0).request(Buffer.buffer("y")));
+    until("it has failed", () -> node(2).state().note().contains("has failed"));
     Promise<Void> copying = Promise.promise();
     Promise<Optional<Buffer>> chunk = Promise.promise();
     repaired.snapshots = Optional.of(() -> Future.succeededFuture(Optional.of(() -> {
@@ -325,16 +327,9 @@ class RepairedMachinesTest {
   void filesThatArePutBackAreNotAppliedAgain() throws IOException {
     start(this::onDatabase);
     write("", "x", "y");
-    databases.subList(0, 2).forEach(other -> other.snapshots = Optional.of(() -> Future.failedFuture("busy")));
-    await(node(0).repair("s2"));
-    Path data = folder.resolve("s2");
-    until("it waits for a copy", () -> Files.exists(data.resolve("repair-copying")) && node(2).state().term() > 0);
     IntStream.range(0, SERVERS).map(server -> 2 - server).forEach(this::stop);
-    try (Stream<Path> files = Files.list(data.resolve("aside-1"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.move(file, data.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-      }
-    }
+    Path data = folder.resolve("s2");
+    Files.createFile(data.resolve("repair-copying"));
 
     String survivor = Program.run("recover", data, "--dry-run", "--offline").ends(ExitCode.OK).out().trim();
     Program.run("recover", data, "--survivors", survivor, "--offline", "--accept-data-loss", "--reason", "fire")
@@ -375,7 +370,7 @@ class RepairedMachinesTest {
     start(server -> verticle(server, new Stored(databases.get(server))));
     write("", "x");
     repair();
-    assertFalse(repaired.restores > 0 && Files.notExists(folder.resolve("s2/aside-1/database")),
+    assertFalse(repaired.restores > 0 && Files.notExists(folder.resolve("s2/aside-1/snapshots")),
       "the state was replaced, and there is no copy of it");
   }
 }

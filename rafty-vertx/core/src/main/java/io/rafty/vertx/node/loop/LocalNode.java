@@ -75,6 +75,7 @@ public final class LocalNode implements RaftNode {
   private final Env.Timer home;
   private Lifecycle lifecycle = Lifecycle.NEW;
   private Optional<NodeLoop> loop = Optional.empty();
+  private Optional<StartRepair> repair = Optional.empty();
   /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
   private final Promise<Void> started;
   /** Without a context, since it may be asked for after Vert.x was closed. */
@@ -140,8 +141,12 @@ public final class LocalNode implements RaftNode {
   }
 
   private Start newStart() {
-    return new Start(context, provider, peerCache, announcer.conditions(),
-      new StartRepair(context, hosting.folder(), peerCache, inspection));
+    repair = Optional.of(new StartRepair(context, hosting.folder(), peerCache, inspection, permit -> {
+      if (stopped.isEmpty() && left.isEmpty()) {
+        renew(start -> start.with(permit));
+      }
+    }));
+    return new Start(context, provider, peerCache, announcer.conditions(), repair.get());
   }
 
   private void run(Start.Beginning begin) {
@@ -176,15 +181,6 @@ public final class LocalNode implements RaftNode {
     old.abandon("node '" + options.getNodeId() + "' is being repaired");
     old.farewell().endLeave("it is being repaired");
     context.back(next.apply(newStart()), this::run, this::refused);
-  }
-
-  /** Answers an operator's order to set the data aside. */
-  Future<JsonObject> obey(JsonObject order) {
-    return RepairOrder.obey(order, state(), context, hosting.folder(), bad -> {
-      if (stopped.isEmpty() && left.isEmpty()) {
-        renew(start -> start.without(bad));
-      }
-    });
   }
 
   @Override
@@ -273,6 +269,7 @@ public final class LocalNode implements RaftNode {
     Promise<Void> over = Promise.promise();
     Map<String, Future<?>> closing = new TreeMap<>(Map.of("Log.close()", Guard.call(context.log()::close),
       "SnapshotStore.close()", Guard.call(context.store()::close), "Peer.close()", peerCache.close(),
+      "the repair", repair.map(StartRepair::close).orElse(Future.succeededFuture()),
       "close() of the state machine, or a call before it", life.close()));
     Future.join(List.copyOf(closing.values())).onComplete(all -> over.tryComplete());
     if (!over.future().isComplete()) {

@@ -12,7 +12,6 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
 import io.rafty.vertx.node.events.Inspection;
-import io.rafty.vertx.node.repair.RepairOrder;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Future;
@@ -55,9 +54,8 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
       return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
     }
     JsonObject question = question(request.body());
-    Future<JsonObject> answer = RepairOrder.isIn(question) ? node.obey(question)
-      : loop.repair().answer(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)));
-    return answer.map(JsonObject::toBuffer);
+    return loop.repair().answer(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)))
+      .map(JsonObject::toBuffer);
   }
 
   private static JsonObject question(Buffer body) {

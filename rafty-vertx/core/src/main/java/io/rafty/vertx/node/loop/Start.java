@@ -15,7 +15,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
-import io.rafty.vertx.node.repair.BadCopy;
+import io.rafty.vertx.node.repair.Permitted;
 import io.rafty.vertx.node.repair.StartRepair;
 import io.rafty.vertx.node.snapshots.Restore;
 import io.rafty.vertx.spi.PeersProvider;
@@ -56,20 +56,20 @@ final class Start {
 
   /** The first start of a node. */
   Future<Beginning> first() {
-    return watched(repair.begin().compose(read -> open())
+    return watched(open()
       .recover(cause -> repair.cure(cause, hasState, this::discover).compose(cured -> open())));
   }
 
   /** The start of a node whose last life has ended with that failure. */
   Future<Beginning> after(Throwable failure) {
-    return watched(repair.begin().compose(read -> repair.cure(failure, true, this::discover)).compose(cured -> open()));
+    return watched(repair.cure(failure, true, this::discover).compose(cured -> open()));
   }
 
-  /** The start of a node that an operator has asked to set its data aside. */
-  Future<Beginning> without(BadCopy bad) {
-    return watched(repair.setAside(bad, this::discover).compose(cured -> open()).recover(cause -> Future.failedFuture(
-      new NodeFailedException("this server could not be repaired, and must be restarted: " + cause.getMessage(),
-        cause))));
+  /** The start of a node whose last life has got the permit to set its data aside. */
+  Future<Beginning> with(Permitted permit) {
+    return watched(repair.setAside(permit, this::discover).compose(cured -> open())
+      .recover(cause -> Future.failedFuture(new NodeFailedException("this server could not be repaired, and must be"
+        + " restarted: " + cause.getMessage(), cause))));
   }
 
   private Future<Beginning> watched(Future<Beginning> steps) {
@@ -78,11 +78,13 @@ final class Start {
   }
 
   private Future<Beginning> open() {
-    return openLog().compose(recovered -> repair.intactSnapshot(recovered,
-      () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
-        checkTogether(recovered, snapshot);
-        return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
-      })).compose(begin -> repair.sound().map(begin));
+    return openLog().compose(recovered -> repair.readStage().map(recovered))
+      .compose(recovered -> repair.intactSnapshot(recovered,
+        () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
+          checkTogether(recovered, snapshot);
+          return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
+        }))
+      .compose(begin -> repair.sound().map(begin));
   }
 
   private void tellIfOverdue(Future<?> steps) {
@@ -184,16 +186,18 @@ final class Start {
     Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
       : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
     return step("open() or lastApplied() of the state machine", context.machine()::lastApplied).compose(lastApplied -> {
-      if (!repair.resumes(recovered, snapshot) && (lastApplied < 0 || lastApplied > recovered.lastIndex())) {
+      if (!repair.resumes(recovered, snapshot, lastApplied)
+        && (lastApplied < 0 || lastApplied > recovered.lastIndex())) {
         String what = "the state machine reports that it has applied entry " + lastApplied + ", but the log ends with"
           + " entry " + recovered.lastIndex();
         throw lastApplied < 0 ? new LogUnavailableException(what + ": it must report 0 for an empty state")
           : misfit(what, "they do not belong together. Put back the data folder of this database, or, after"
             + " 'rafty restore', move the database aside");
       }
-      hasState |= snapshot.isPresent();
-      return snapshot.isEmpty() ? Future.succeededFuture(0L)
-        : Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
+      return snapshot.isEmpty() ? Future.succeededFuture(0L) : repair.beforeRestore().compose(intact -> {
+        hasState = true;
+        return Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
+      });
     }).compose(index -> step("Log.compact()", replaceLog)
       .map(new Beginning(recovered, snapshot, index, repair)));
   }

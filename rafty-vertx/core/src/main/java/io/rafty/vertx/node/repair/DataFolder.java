@@ -16,7 +16,7 @@ public interface DataFolder {
     NONE,
     /** The files are being moved. */
     MOVING,
-    /** The data is set aside, but a database still has its old state, and must take the leader's. */
+    /** The data is set aside, but the state machine may have its old state, and must take the leader's. */
     COPYING,
     /** The data is set aside, and nothing of the old state is in use. */
     DONE
@@ -63,8 +63,8 @@ public interface DataFolder {
    */
   Future<Optional<String>> withoutNewestSnapshot(long baseIndex);
 
-  /** Fails if the disk has no room for a second copy of the data. */
-  Future<Void> requireRoom();
+  /** Fails if the disk has no room for a second copy of log and snapshots, and for that many bytes more. */
+  Future<Void> requireRoom(long more);
 
   /** Locks the folder. */
   Future<Aside> aside();

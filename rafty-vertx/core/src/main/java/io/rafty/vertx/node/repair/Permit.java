@@ -17,12 +17,15 @@ record Permit(Verdict verdict, String why) {
     GRANTED,
     /** Not now, and perhaps never. */
     LATER,
-    /** Not now, but the cluster works, and another repair is in progress. */
+    /** Not now, but the cluster works, and the reason passes by itself. */
     BUSY,
+    /** The answer to an order: the server is ready, but must hand over first. */
+    LEADS,
     NEVER
   }
 
   static final Permit GRANTED = new Permit(Verdict.GRANTED, "");
+  static final Permit UNCONFIRMED = later("the leader does not confirm that a majority answers");
   static final String REQUEST = "permit";
 
   /**
@@ -30,17 +33,17 @@ record Permit(Verdict verdict, String why) {
    *
    * @param address    where the member must be, if the server does not know its cluster any more; otherwise empty
    * @param needsState true if the server has a state that only a snapshot can replace
-   * @param trial      true if that server still runs, and stops only if it is promised the permit
+   * @param running    true if that server still runs, and stops as soon as it has the permit
    */
-  record Request(String id, String address, boolean needsState, boolean trial) {
+  record Request(String id, String address, boolean needsState, boolean running) {
 
     Buffer toBuffer() {
-      return JsonObject.of(REQUEST, id, "address", address, "needsState", needsState, "trial", trial).toBuffer();
+      return JsonObject.of(REQUEST, id, "address", address, "needsState", needsState, "running", running).toBuffer();
     }
 
     static Request of(JsonObject json) {
       return new Request(String.valueOf(json.getValue(REQUEST)), String.valueOf(json.getValue("address")),
-        Boolean.TRUE.equals(json.getValue("needsState")), Boolean.TRUE.equals(json.getValue("trial")));
+        Boolean.TRUE.equals(json.getValue("needsState")), Boolean.TRUE.equals(json.getValue("running")));
     }
   }
 

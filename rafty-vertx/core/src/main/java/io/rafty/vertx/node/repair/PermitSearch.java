@@ -19,17 +19,9 @@ import java.util.stream.Stream;
 
 /**
  * A server looks for its leader, and asks for a {@link Permit}. It waits as long as the others may
- * need to start and elect one, and for longer only while a leader says that another repair is in progress.
+ * need to start and elect one, and for longer only while a leader says that it is busy.
  */
 final class PermitSearch {
-
-  /** The permit is refused; the message says why. */
-  static final class Refused extends RuntimeException {
-
-    Refused(String why) {
-      super(why, null, false, false);
-    }
-  }
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -38,7 +30,7 @@ final class PermitSearch {
   private final String clusterId;
   private final Permit.Request request;
   private final Set<String> addresses = new TreeSet<>();
-  private final Promise<JoinResponse> granted = Promise.promise();
+  private final Promise<Configuration> granted = Promise.promise();
   private String why = "no leader answers";
   private long deadline;
   private boolean asking;
@@ -46,26 +38,27 @@ final class PermitSearch {
   /**
    * Prepares a search.
    *
-   * @param known what the files still tell
-   * @param trial true if the server still runs, and wants to know whether it should stop
+   * @param known   what the files still tell
+   * @param running true if the server still runs, and wants to know whether it should stop
    */
   PermitSearch(NodeContext context, PeerCache peers, Inspection inspection, BadCopy bad, Remains known,
-               boolean trial) {
+               boolean running) {
     this.context = context;
     this.options = context.options();
     this.peers = peers;
     this.inspection = inspection;
     this.clusterId = Stream.of(bad.clusterId(), known.owner().clusterId(), known.members().clusterId())
       .filter(id -> !id.isEmpty()).findFirst().orElse("");
-    this.request = new Permit.Request(options.getNodeId(), known.owner().fresh() && !trial ? options.getAddress() : "",
-      bad.hasState() && !options.isWitness(), trial);
+    boolean knowsItself = running || !known.owner().fresh();
+    this.request = new Permit.Request(options.getNodeId(), knowsItself ? "" : options.getAddress(),
+      bad.hasState() && !options.isWitness(), running);
     bad.addresses().forEach(this::add);
     known.members().everybody().stream().filter(member -> !member.id().equals(options.getNodeId()))
       .forEach(member -> add(member.address()));
   }
 
-  /** Completes with what the leader has said of its cluster, or fails with {@link Refused}. */
-  Future<JoinResponse> run(Collection<String> discovered) {
+  /** Completes with the members that the leader has named, or fails with the reason. */
+  Future<Configuration> run(Collection<String> discovered) {
     discovered.forEach(this::add);
     deadline = addresses.isEmpty() ? context.now() : context.now() + context.callTimeout();
     why = addresses.isEmpty() ? "it knows no other server" : why;
@@ -81,8 +74,8 @@ final class PermitSearch {
 
   private void round() {
     if (context.now() >= deadline) {
-      granted.tryFail(new Refused(why + ". Start the others, check its peers, and start it again. If the others cannot"
-        + " get a leader, keep all data, and see 'Disaster recovery' in the manual"));
+      granted.tryFail(why + ". Start the others, check its peers, and start it again. If the others cannot"
+        + " get a leader, keep all data, and see 'Disaster recovery' in the manual");
     }
     if (!granted.future().isComplete()) {
       context.after(options.getMinElectionTimeout(), this::round);
@@ -106,18 +99,21 @@ final class PermitSearch {
       context.back(inspection.ask(new Member(leader.get().id(), address, leader.get().role()), theirs.clusterId(),
         request.toBuffer()), (json, failure) -> {
           asking = false;
-          decided(failure == null ? Permit.of(json) : Permit.later(String.valueOf(failure.getMessage())), answer);
+          decided(failure == null ? Permit.of(json) : Permit.UNCONFIRMED, answer);
         });
     }
   }
 
   private void decided(Permit permit, JoinResponse leader) {
+    if (permit.verdict() == Permit.Verdict.BUSY && !permit.why().equals(why)) {
+      context.lines().advise("this server waits for the leader's permit to repair itself: " + permit.why());
+    }
     why = permit.why();
     switch (permit.verdict()) {
-      case GRANTED -> granted.tryComplete(leader);
-      case NEVER -> granted.tryFail(new Refused(why));
+      case GRANTED -> granted.tryComplete(leader.configuration());
+      case NEVER -> granted.tryFail(why);
       case BUSY -> deadline = context.now() + context.callTimeout();
-      case LATER -> { }
+      case LATER, LEADS -> { }
     }
   }
 }

@@ -11,6 +11,7 @@ import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Threshold;
 import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import java.util.Optional;
 
@@ -24,9 +25,10 @@ final class Permits {
   private final RaftCore core;
   private final Reads reads;
   private final Snapshots snapshots;
-  /** The server that had the last permit, or was promised it, as it was then. */
+  /** The server that has the permit, as it was then. */
   private ServerId permitted = ServerId.NONE;
   private long permittedAt;
+  private Future<?> first = Future.succeededFuture();
 
   Permits(NodeContext context, RaftCore core, Reads reads, Snapshots snapshots) {
     this.context = context;
@@ -56,14 +58,24 @@ final class Permits {
       return Permit.never("the leader takes no snapshots, so it cannot replace a state. Restart server '" + id
         + "' instead. If its state machine stores its state itself, " + StartRepair.BY_HAND);
     }
-    if (core.isLeader() && !permitted.name().equals(id) && isUnderRepair(members)) {
+    if (core.isLeader() && !permitted.name().equals(id) && isUnderRepair()) {
       return Permit.busy("server '" + permitted.name() + "' is being repaired");
     }
     if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && counts(other, request))) {
       return Permit.later("the other servers do not commit without '" + id + "'");
     }
-    if (!request.trial() && follower(id).filter(Follower::alive).isPresent()) {
+    if (!request.running() && follower(id).filter(Follower::alive).isPresent()) {
       return Permit.later("the leader still hears from a server '" + id + "'");
+    }
+    if (request.needsState() && !snapshots.exist()) {
+      // only an attempt shows whether a state machine takes snapshots
+      if (first.isComplete()) {
+        first = snapshots.request().compose(SnapshotStore.Reader::close);
+      }
+      return Permit.busy("the leader is taking its first snapshot. If this lasts, see its note");
+    }
+    if (permitted.equals(ServerId.NONE)) {
+      context.after(context.options().getMinElectionTimeout(), this::watch);
     }
     permitted = member.get().serverId();
     permittedAt = context.now();
@@ -76,7 +88,7 @@ final class Permits {
 
   /** While the server still runs, it may be the faster one, so the others need only keep up. */
   private boolean counts(String id, Permit.Request request) {
-    return hasAllCommitted(id) || (request.trial() && !core.lagging().contains(id) && !core.setBack().contains(id)
+    return hasAllCommitted(id) || (request.running() && !core.lagging().contains(id) && !core.setBack().contains(id)
       && (id.equals(context.options().getNodeId())
         || follower(id).filter(each -> each.alive() && each.matchIndex() > 0).isPresent()));
   }
@@ -87,15 +99,25 @@ final class Permits {
       : follower(id).filter(each -> each.alive() && each.matchIndex() >= committed).isPresent();
   }
 
-  /** A repair ends when the server has caught up in its new life, or has not begun that in time. */
-  private boolean isUnderRepair(Configuration members) {
-    Optional<Follower> server = follower(permitted.name());
-    if (members.member(permitted).isPresent() || server.filter(Follower::alive).isEmpty()) {
-      return server.isPresent() && context.now() - permittedAt < Threshold.GONE.millis(context.options());
-    }
-    if (server.get().matchIndex() > 0 && !core.lagging().contains(permitted.name())) {
+  /** A server that has caught up once may lag again later, which is no repair. */
+  private void watch() {
+    if (isUnderRepair()) {
+      context.after(context.options().getMinElectionTimeout(), this::watch);
+    } else {
       permitted = ServerId.NONE;
     }
-    return !permitted.equals(ServerId.NONE);
+  }
+
+  /** A repair ends when the server has caught up in its new life, is gone, or goes on in its old life. */
+  private boolean isUnderRepair() {
+    long since = context.now() - permittedAt;
+    return follower(permitted.name()).filter(server -> {
+      if (!server.alive()) {
+        return since < Threshold.GONE.millis(context.options());
+      } else if (core.state().configuration().member(permitted).isPresent()) {
+        return since < 2 * context.options().getMaxElectionTimeout();
+      }
+      return server.matchIndex() == 0 || core.lagging().contains(server.id());
+    }).isPresent();
   }
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
  * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
  * takes a new snapshot, and removes the damaged entries from its log. It votes all the while. If that takes long or is
  * not possible, a leader hands over to a server that can send what a follower needs. A witness has no state, and a
- * second cluster has no use: they end their life for a {@link StartRepair}, but only if a leader would permit that.
+ * second cluster has no use: they set their data aside, if a leader permits that.
  */
 public final class Repair implements Feature {
 
@@ -37,6 +37,7 @@ public final class Repair implements Feature {
   private final Announcer announcer;
   private final DiskCheck check;
   private final Permits permits;
+  private final OrderedRepair order;
   private final StartRepair start;
   private final Optional<DataFolder> folder;
   private Stage stage;
@@ -58,7 +59,9 @@ public final class Repair implements Feature {
     this.start = start;
     this.folder = start.folder();
     this.stage = start.stage();
-    snapshots.afterRestore(() -> advance(Stage.COPYING, Stage.DONE));
+    this.order = new OrderedRepair(context, core, snapshots, permits, start);
+    snapshots.afterRestore(() -> stage != Stage.COPYING ? Future.succeededFuture()
+      : context.step(context.machine()::sync).compose(durable -> advance(Stage.COPYING, Stage.DONE)));
     snapshots.onUnreadable((meta, cause) -> {
       snapshotFailed(meta, cause);
       core.snapshots().unreadable(snapshots.isDamaged());
@@ -80,19 +83,21 @@ public final class Repair implements Feature {
     }
   }
 
-  /** Answers the question of another server; empty if it is not about a permit. */
+  /** Answers the question of another server; empty if it is not about a repair. */
   public Optional<Future<JsonObject>> answer(JsonObject question) {
+    if (question.containsKey(RepairOrder.ORDER)) {
+      return Optional.of(order.answer(question).map(Permit::toJson));
+    }
     return question.containsKey(Permit.REQUEST)
       ? Optional.of(permits.answer(Permit.Request.of(question)).map(Permit::toJson)) : Optional.empty();
   }
 
-  /** Ends this life with that failure, as soon as it is known that the next one may set the data aside. */
-  public void giveUp(RuntimeException failure) {
+  /** Ends this life to set the data aside, if a leader permits that. Otherwise the server goes on as it is. */
+  public void giveUp(RuntimeException why) {
     if (!asking && stage == Stage.NONE && StartRepair.isOn(context, folder)) {
       asking = true;
-      context.back(start.trial(BadCopy.of(failure, true).orElseThrow(), core.state().configuration()), permitted -> {
-        throw failure;
-      }, refused -> asking = false);
+      context.back(start.permit(BadCopy.of(why, true).orElseThrow(), core.state().configuration()), start::endLife,
+        refused -> asking = false);
     }
   }
 

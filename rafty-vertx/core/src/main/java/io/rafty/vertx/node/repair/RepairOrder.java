@@ -1,85 +1,63 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Member;
-import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
-import io.rafty.vertx.node.repair.Permit.Verdict;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/** An operator's word that a member shall set its data aside. It is not stopped unless the leader would permit that. */
+/** Brings an operator's word to the member that shall set its data aside, and repeats it while that is not ready. */
 public final class RepairOrder {
 
-  private static final String ORDER = "repair";
+  static final String ORDER = "repair";
+  static final String INCARNATION = "incarnation";
 
-  private RepairOrder() {
+  private final RaftNode node;
+  private final NodeContext context;
+  private final Inspection inspection;
+  private final Member member;
+  private final String clusterId;
+  private final long deadline;
+
+  private RepairOrder(RaftNode node, NodeContext context, Inspection inspection, String id) {
+    this.node = node;
+    this.context = context;
+    this.inspection = inspection;
+    this.member = node.state().configuration().member(id).orElseThrow(() -> refusal("'" + id + "' is not a member"));
+    this.clusterId = node.state().configuration().clusterId();
+    this.deadline = context.now() + 2 * context.options().getMaxElectionTimeout();
   }
 
-  /** Passes the order on. Called on the node's thread. */
+  /** Called on the node's thread. Completes when the member has stopped, to move its files. */
   public static Future<Void> give(RaftNode node, NodeContext context, Inspection inspection, String id) {
-    NodeState state = node.state();
-    Member member = state.configuration().member(id).orElseThrow(() -> refusal("'" + id + "' is not a member"));
-    String leader = state.leaderId().orElseThrow(() -> new RejectedException(Reason.NO_LEADER,
-      "a server is repaired only while the others have a leader"));
-    String clusterId = state.configuration().clusterId();
-    Buffer request = new Permit.Request(id, "", !member.role().witnesses(), true).toBuffer();
-    Future<String> other = leader.equals(id) ? node.transferLeadership() : Future.succeededFuture(leader);
-    return other.compose(next -> promised(context.env(), context.now() + context.options().getMaxElectionTimeout(),
-        () -> inspection.ask(state.configuration().member(next).orElseThrow(), clusterId, request)))
-      .compose(permitted -> inspection.ask(member, clusterId, JsonObject.of(ORDER, id).toBuffer()))
-      .map(Permit::of).map(RepairOrder::require).mapEmpty();
+    return new RepairOrder(node, context, inspection, id).ask();
   }
 
-  /** A leader that has just taken over needs a moment to hear from all. */
-  private static Future<Permit> promised(Env env, long deadline, Supplier<Future<JsonObject>> ask) {
-    return ask.get().map(Permit::of).compose(permit -> permit.verdict() != Verdict.LATER || env.now() >= deadline
-      ? Future.succeededFuture(require(permit))
-      : Future.<Void>future(paused -> env.schedule((deadline - env.now()) / 2 + 1, paused::complete))
-        .compose(paused -> promised(env, deadline, ask)));
+  private Future<Void> ask() {
+    JsonObject order = JsonObject.of(ORDER, member.id(), INCARNATION, member.serverId().toString());
+    return inspection.ask(member, clusterId, order.toBuffer()).map(Permit::of).compose(answer ->
+      switch (answer.verdict()) {
+        case GRANTED -> Future.succeededFuture();
+        case LEADS -> node.transferLeadership().compose(next -> again(answer));
+        case LATER, BUSY -> again(answer);
+        case NEVER -> throw refusal(answer.why());
+      });
   }
 
-  private static Permit require(Permit permit) {
-    if (permit.verdict() == Verdict.BUSY) {
-      throw new RejectedException(Reason.CHANGE_IN_PROGRESS, permit.why() + ": try again when it has caught up");
-    } else if (!permit.isGranted()) {
-      throw refusal(permit.why());
+  private Future<Void> again(Permit answer) {
+    if (context.now() >= deadline) {
+      throw answer.verdict() == Permit.Verdict.LATER ? refusal(answer.why())
+        : new RejectedException(Reason.CHANGE_IN_PROGRESS, answer.why() + ": try again a little later");
     }
-    return permit;
+    // not with the context: the member may be this node, whose life ends with the order
+    return Future.<Void>future(paused -> context.env().schedule(context.options().getHeartbeatInterval(),
+      paused::complete)).compose(paused -> ask());
   }
 
-  private static RejectedException refusal(String why) {
+  private RejectedException refusal(String why) {
     return new RejectedException(Reason.INVALID_CHANGE, "nothing was repaired: " + why);
-  }
-
-  /** Whether the question of another server is such an order. */
-  public static boolean isIn(JsonObject question) {
-    return question.containsKey(ORDER);
-  }
-
-  /** Answers the order. {@code begin} is called unless this server cannot obey. */
-  public static Future<JsonObject> obey(JsonObject order, NodeState own, NodeContext context,
-                                        Optional<DataFolder> folder, Consumer<BadCopy> begin) {
-    String self = "server '" + own.id() + "'";
-    if (!own.id().equals(order.getValue(ORDER))) {
-      return Future.succeededFuture(Permit.never(self + " answers at that address").toJson());
-    }
-    if (folder.isEmpty()) {
-      return Future.succeededFuture(Permit.never(self + " has a log or a snapshot store of its application's own. To"
-        + " repair it by hand, stop it and, " + StartRepair.BY_HAND).toJson());
-    }
-    return Future.future(answer -> context.ask(folder.get()::requireRoom, enough -> {
-      answer.complete(Permit.GRANTED.toJson());
-      context.later(() -> begin.accept(new BadCopy("an operator has asked for it", own.configuration().clusterId(),
-        SetAside.addresses(own.configuration()), true)));
-    }, full -> answer.complete(Permit.never("on " + self + ", " + full.getMessage()).toJson())));
   }
 }

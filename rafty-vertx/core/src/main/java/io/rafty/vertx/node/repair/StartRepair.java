@@ -2,9 +2,12 @@ package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.repair.DataFolder.Remains;
 import io.rafty.vertx.node.repair.DataFolder.Stage;
 import io.rafty.vertx.node.snapshots.Restore;
 import io.rafty.vertx.spi.HardState;
@@ -13,7 +16,9 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Decides what a server that is starting does about a bad copy, and finishes a repair that a crash has interrupted. */
 public final class StartRepair {
@@ -27,22 +32,32 @@ public final class StartRepair {
   public record Rejoin(List<String> members, boolean awaitsState) {
   }
 
-  static final String BY_HAND = "only if 'rafty status' shows that the other servers have a leader, move this server's"
+  static final String BY_HAND = "only if 'rafty status' shows that the other servers have a leader, stop it, move its"
     + " data folder and any database aside, and start it with them as its peers";
 
   private final NodeContext context;
   private final Optional<DataFolder> folder;
   private final PeerCache peers;
   private final Inspection inspection;
+  private final Consumer<Permitted> endLife;
+  private final Optional<SetAside> steps;
   private Stage stage = Stage.NONE;
   private Optional<Rejoin> rejoin = Optional.empty();
 
-  /** {@code folder} is empty if the application has a log or a snapshot store of its own. */
-  public StartRepair(NodeContext context, Optional<DataFolder> folder, PeerCache peers, Inspection inspection) {
+  /**
+   * Prepares one start.
+   *
+   * @param folder  empty if the application has a log or a snapshot store of its own
+   * @param endLife ends the life that this start begins, and starts the next one with a permit
+   */
+  public StartRepair(NodeContext context, Optional<DataFolder> folder, PeerCache peers, Inspection inspection,
+                     Consumer<Permitted> endLife) {
     this.context = context;
     this.folder = folder;
     this.peers = peers;
     this.inspection = inspection;
+    this.endLife = endLife;
+    this.steps = folder.map(own -> new SetAside(context, own));
   }
 
   /** Whether a server with these options and this folder sets a bad copy aside by itself. */
@@ -50,10 +65,10 @@ public final class StartRepair {
     return folder.isPresent() && context.options().isSelfRepair();
   }
 
-  /** Reads how far the last repair has got. A folder that cannot be read is reported by the log. */
-  public Future<Stage> begin() {
-    return folder.map(own -> context.step(() -> own.stage().otherwise(Stage.NONE)))
-      .orElse(Future.succeededFuture(stage)).map(found -> stage = found);
+  /** Reads how far the last repair has got. */
+  public Future<Stage> readStage() {
+    return folder.map(own -> context.step(own::stage)).orElse(Future.succeededFuture(stage))
+      .map(found -> stage = found);
   }
 
   Stage stage() {
@@ -93,57 +108,103 @@ public final class StartRepair {
         }));
   }
 
-  /** Log and store are open. True if a database has a state that is about to be replaced, wherever it ends. */
-  public boolean resumes(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
-    if (rejoin.isEmpty() && stage != Stage.NONE && log.lastIndex() == 0 && snapshot.isEmpty()) {
-      rejoin = Optional.of(new Rejoin(List.of(), stage == Stage.COPYING));
+  /**
+   * Log, store and state machine are open. True if the state is about to be replaced, wherever it ends. Entries without
+   * a snapshot have not come from a leader since the repair began: somebody has put the old files back.
+   */
+  public boolean resumes(RecoveredLog log, Optional<SnapshotMeta> snapshot, long lastApplied) {
+    boolean empty = log.lastIndex() == 0 && snapshot.isEmpty();
+    if (rejoin.isEmpty() && stage != Stage.NONE && empty) {
+      rejoin = Optional.of(new Rejoin(List.of(), stage == Stage.COPYING && lastApplied > 0));
+      stage = stage == Stage.COPYING && lastApplied == 0 ? Stage.DONE : stage;
     }
-    if (stage == Stage.COPYING) {
+    boolean replaces = stage == Stage.COPYING && (empty || snapshot.isPresent());
+    if (replaces) {
       context.machine().forget();
     }
-    return stage == Stage.COPYING;
+    return replaces;
+  }
+
+  /** A database whose restore has failed could not be copied any more, so the snapshot for one is read first. */
+  public Future<Void> beforeRestore() {
+    return isOn(context, folder) && context.machine().outlivesRestarts() ? context.step(() -> Restore.verify(context))
+      : Future.succeededFuture();
   }
 
   /** The state is restored. After a start with sound data, the next damage is not the second in a row. */
   public Future<?> sound() {
-    if (stage == Stage.NONE || rejoin.isPresent()) {
+    if (stage == Stage.NONE) {
       return Future.succeededFuture();
     }
-    stage = Stage.NONE;
-    return context.step(() -> folder.orElseThrow().stage(Stage.NONE));
+    Future<?> durable = stage == Stage.COPYING && rejoin.isEmpty() ? context.step(context.machine()::sync)
+      : Future.succeededFuture();
+    stage = rejoin.isEmpty() ? Stage.NONE : stage;
+    return durable.compose(synced -> context.step(() -> folder.orElseThrow().stage(stage)));
   }
 
   /** Sets the data aside if that cures the failure. Otherwise fails with it, and logs why a bad copy stays. */
   public Future<?> cure(Throwable failure, boolean hasState, Supplier<Future<List<String>>> discover) {
-    return BadCopy.of(failure, hasState).map(bad -> objection().<Future<?>>map(Future::failedFuture)
-      .orElseGet(() -> setAside(bad, discover)).recover(why -> {
+    return BadCopy.of(failure, hasState).map(bad -> readStage().compose(read -> closeIfRepairable())
+      .compose(closed -> context.step(() -> folder.orElseThrow().requireRoom(0)))
+      .compose(enough -> search(bad, discover)).compose(members -> move(new Permitted(bad, members, false), discover))
+      .recover(why -> {
         context.lines().advise("this server does not repair itself: " + why.getMessage());
         return Future.failedFuture(failure);
       })).orElseGet(() -> Future.failedFuture(failure));
   }
 
-  private Optional<String> objection() {
+  private Future<?> closeIfRepairable() {
     if (!isOn(context, folder)) {
-      return Optional.of((folder.isEmpty() ? "it has a log or a snapshot store of its application's own"
+      return Future.failedFuture((folder.isEmpty() ? "it has a log or a snapshot store of its application's own"
         : "selfRepair is off") + ". To repair it by hand, " + BY_HAND);
     }
-    return stage == Stage.NONE || stage == Stage.MOVING ? Optional.empty() : Optional.of("it has just been repaired, so"
-      + " its disk or its database does not keep what is written. Find the cause. Then, " + BY_HAND);
+    return stage == Stage.NONE || stage == Stage.MOVING ? closeFiles() : Future.failedFuture("it has just been"
+      + " repaired, so its disk or its database does not keep what is written. Find the cause. Then, " + BY_HAND);
   }
 
-  /** Succeeds if a leader would permit this server, which still runs with these members, to set its data aside. */
-  Future<?> trial(BadCopy bad, Configuration members) {
-    return context.step(folder.orElseThrow()::requireRoom).compose(enough -> new PermitSearch(context, peers,
-      inspection, bad, new DataFolder.Remains(HardState.EMPTY, members), true).run(List.of()));
+  private Future<?> closeFiles() {
+    return context.step(() -> Future.join(Guard.call(context.log()::close), Guard.call(context.store()::close))
+      .otherwiseEmpty());
   }
 
-  /** Gives the context the log and the store of an empty folder, if a leader permits that. */
-  public Future<?> setAside(BadCopy bad, Supplier<Future<List<String>>> discover) {
-    SetAside steps = new SetAside(context, folder.orElseThrow(), peers, inspection);
-    return discover.get().compose(known -> steps.run(bad, known)).compose(outcome -> {
+  private Future<Configuration> search(BadCopy bad, Supplier<Future<List<String>>> discover) {
+    return context.step(() -> folder.orElseThrow().remains().otherwise(Remains.NONE)).compose(known -> discover.get()
+      .compose(found -> new PermitSearch(context, peers, inspection, bad, known, false).run(found)));
+  }
+
+  /** Sets the data of the last life aside, which has got the permit for that. */
+  public Future<?> setAside(Permitted permit, Supplier<Future<List<String>>> discover) {
+    return closeFiles().compose(closed -> move(permit, discover));
+  }
+
+  private Future<Stage> move(Permitted permit, Supplier<Future<List<String>>> discover) {
+    Supplier<Future<?>> again = () -> search(permit.bad(), () -> discover.get()
+      .map(found -> Stream.concat(found.stream(), SetAside.addresses(permit.members()).stream()).toList()));
+    return steps.orElseThrow().run(permit, again).compose(outcome -> {
       rejoin = Optional.of(outcome);
       context.machine().forget();
-      return begin();
+      return readStage();
     });
+  }
+
+  /** Closes what a repair has open, because the node ends. */
+  public Future<?> close() {
+    return steps.map(SetAside::close).orElse(Future.succeededFuture());
+  }
+
+  /** Asks for a permit for this server, which still runs with these members. */
+  Future<Permitted> permit(BadCopy bad, Configuration members) {
+    return context.step(() -> folder.orElseThrow().requireRoom(0)).compose(enough -> new PermitSearch(context, peers,
+      inspection, bad, new Remains(HardState.EMPTY, members), true).run(List.of()))
+      .map(theirs -> new Permitted(bad, theirs, false));
+  }
+
+  Future<Permit> ask(Member leader, String clusterId, Permit.Request request) {
+    return inspection.ask(leader, clusterId, request.toBuffer()).map(Permit::of);
+  }
+
+  /** After the present task, which may still have to answer. */
+  void endLife(Permitted permit) {
+    context.later(() -> endLife.accept(permit));
   }
 }

@@ -124,7 +124,7 @@ public final class Snapshots implements Feature {
 
   /** Whether the snapshot up to an entry contains all states, and is not known to be damaged. */
   boolean isWhole(long index) {
-    return (index != damagedAt || index == 0)
+    return (index != damagedAt || index == 0) && !context.machines().haveOutgrown(index)
       && (index == wholeAt || (!context.machines().syncs() && context.machine().restoredWhole()));
   }
 
@@ -145,6 +145,11 @@ public final class Snapshots implements Feature {
   /** False if this server is known to take no snapshots. */
   public boolean isAble() {
     return taker.isAble();
+  }
+
+  /** Whether there is a snapshot, of whatever kind. */
+  public boolean exist() {
+    return compaction.newest() > 0;
   }
 
   /** Sets what must be durable after a leader's snapshot is restored, before anything more is applied. */
@@ -241,7 +246,7 @@ public final class Snapshots implements Feature {
       context.demand("the note of a repair", afterRestore, noted -> {
         done.accept(index);
         context.wake();
-      }, "the data folder failed");
+      }, "the restored state could not be made durable");
     }, cause -> {
       throw cause instanceof NodeFailedException failure ? failure
         : new NodeFailedException(String.valueOf(cause.getMessage()), cause);

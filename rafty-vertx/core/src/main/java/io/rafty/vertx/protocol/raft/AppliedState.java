@@ -281,7 +281,10 @@ public final class AppliedState {
       conditions.forget(ConditionKind.STATE_MACHINE_FAILED, other -> !other.equals(entries));
       conditions.set(ConditionKind.STATE_MACHINE_FAILED, entries, trouble);
     }
-    conditions.set(ConditionKind.RESTORING_SNAPSHOT, restoresSlowly() ? "restoring the leader's snapshot" : "");
+    conditions.set(ConditionKind.RESTORING_SNAPSHOT, restoresSlowly() ? "restoring the leader's snapshot"
+      : awaitsState && !replica.leaderId().isEmpty() ? "waiting for the leader's snapshot, to replace the state that"
+        + " this server has set aside. A leader of an earlier release may send none: choose another with rafty lead"
+      : "");
   }
 
   /** Rejects commands and reads after a failure. Names the leader, unless that is this server. */

@@ -1,0 +1,75 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Writes a snapshot of a database to a store of its own, while no node runs. It gives up before the disk is full. */
+final class DatabaseCopy {
+
+  private static final long MEASURE_EVERY = 16 << 20;
+
+  private final NodeContext context;
+  private final DataFolder folder;
+  private final SnapshotStore store;
+  private final Promise<Void> done = Promise.promise();
+  private Optional<SnapshotStore.Writer> writer = Optional.empty();
+  private Optional<ChunkSource> chunks = Optional.empty();
+  /** The call in progress, which may use the writer or the chunks on another thread. */
+  private Future<?> last = Future.succeededFuture();
+  private long bytes;
+  private long measuredAt;
+
+  DatabaseCopy(NodeContext context, DataFolder folder, SnapshotStore store) {
+    this.context = context;
+    this.folder = folder;
+    this.store = store;
+  }
+
+  Future<Void> run(SnapshotMeta meta) {
+    step(store::open).compose(none -> step(() -> store.create(meta).map(made -> writer = Optional.of(made))))
+      .compose(created -> step(() -> context.machine().snapshot().map(found -> chunks = found)))
+      .onComplete(begun -> next(), done::fail);
+    return done.future();
+  }
+
+  private <T> Future<T> step(Supplier<Future<T>> work) {
+    Future<T> begun = Guard.call(work);
+    last = begun;
+    return context.step(() -> begun);
+  }
+
+  private void next() {
+    step(() -> chunks.orElseThrow(() -> new IllegalStateException("it takes no snapshots")).next())
+      .compose(chunk -> chunk.isPresent() ? write(chunk.get()).map(true)
+        : step(() -> folder.requireRoom(2 * bytes)).compose(enough -> step(writer.orElseThrow()::commit)).map(false))
+      .onComplete(more -> context.later(more ? this::next : done::complete), done::fail);
+  }
+
+  /** The leader's snapshot, and the database that is restored from it, will each be about as large. */
+  private Future<Void> write(Buffer chunk) {
+    bytes += chunk.length();
+    Future<Void> written = step(() -> writer.orElseThrow().write(chunk));
+    if (bytes - measuredAt < MEASURE_EVERY) {
+      return written;
+    }
+    measuredAt = bytes;
+    return written.compose(stored -> step(() -> folder.requireRoom(2 * bytes)));
+  }
+
+  /** At the end, after a failure, or because the node stops. */
+  Future<?> close() {
+    return last.transform(over -> {
+      chunks.ifPresent(source -> Guard.run(source::close));
+      return writer.filter(unfinished -> !done.future().succeeded()).map(unfinished -> Guard.call(unfinished::abort))
+        .orElse(Future.succeededFuture());
+    }).eventually(store::close);
+  }
+}
