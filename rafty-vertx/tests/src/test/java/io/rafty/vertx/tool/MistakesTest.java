@@ -88,7 +88,7 @@ class MistakesTest {
     servers.stop("c");
     Program.run("restore", backup, servers.data("spare"), "--id", "c", "--address", servers.address("c"))
       .ends(ExitCode.OK);
-    servers.adjust(options -> options.setDataFolder(servers.data("spare").toString()));
+    servers.adjust(options -> options.setDataFolder(servers.data("spare").toString()).setSelfRepair(false));
     servers.start("c", List.of());
     servers.adjust(options -> { });
     once("c was restored or recovered beside another cluster", "c", "status").ends(ExitCode.STOPPED);
