@@ -204,7 +204,7 @@ public final class Machines {
     return StateSnapshot.read(chunks, StateMachines.UNNAMED,
       (name, state) -> get(name).restore(notes, state, atStart)).map(done -> {
         byName.values().forEach(Slot::requireReplaced);
-        return done;
+        return null;
       });
   }
 }

@@ -210,7 +210,7 @@ final class Slot {
       .orElseGet(() -> call("restore()", () -> machine.restore(notes.index(), state))).map(done -> {
         torn = false;
         stale = false;
-        return done;
+        return null;
       });
   }
 }
