@@ -11,6 +11,7 @@ import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -148,12 +149,21 @@ public class LoneStartTest extends Story {
 
   @Test
   public void calledTooLateItStopsServingAndKeepsWhatItAcknowledged() {
+    stopsServingAndKeepsWhatItAcknowledged(SimCluster::addNeighbour);
+  }
+
+  @Test
+  public void noRepairSetsAsideWhatItAcknowledged() {
+    stopsServingAndKeepsWhatItAcknowledged(cluster -> cluster.addNeighbour().repairing());
+  }
+
+  private void stopsServingAndKeepsWhatItAcknowledged(UnaryOperator<SimCluster> neighbourOf) {
     SimCluster cluster = grown(newCluster(), "b", "c");
     cluster.server("a").crash();
     cluster.run(5000);
     List<SimServer> frozen = List.of(cluster.server("b"), cluster.server("c"));
     frozen.forEach(SimServer::pause);
-    SimCluster second = cluster.addNeighbour().repairing();
+    SimCluster second = neighbourOf.apply(cluster);
     SimServer lone = second.add("new", List.of());
     lone.options(options -> options.setNodeId("a").setAddress("a"));
     lone.start();
