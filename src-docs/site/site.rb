@@ -77,8 +77,21 @@ module Manual
   end
 end
 
-# A listing that begins with a prompt gets the colours of a terminal session.
 Asciidoctor::Extensions.register do
+  # A line that is only a link to a file of the project becomes the listing of that file, or of its part with that tag.
+  preprocessor do
+    process do |document, reader|
+      lines = reader.source_lines.flat_map do |line|
+        next line unless (link = %r{\Alink:\.\./([^#\[]+)(?:#(\w+))?\[(.+)\]\z}.match line)
+        path, tag, title = link.captures
+        language = { '.java' => 'java', '.yaml' => 'yaml', '.service' => 'systemd', '' => 'docker' }.fetch File.extname(path)
+        [".#{title}", "[source,#{language},indent=0]", '----', "include::{root}/#{path}[#{"tag=#{tag}" if tag}]", '----']
+      end
+      Asciidoctor::PreprocessorReader.new document, lines, reader.cursor
+    end
+  end
+
+  # A listing that begins with a prompt gets the colours of a terminal session.
   tree_processor do
     process do |document|
       document.find_by(context: :listing) { |block| block.style != 'source' && block.source.start_with?('$ ') }.each do |block|

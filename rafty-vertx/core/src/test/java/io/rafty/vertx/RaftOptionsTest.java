@@ -183,7 +183,7 @@ class RaftOptionsTest {
 
   @Test
   void theManualHasATableOfThem() throws IOException {
-    Manual.says("_options.adoc", OptionsTable.ofNode());
+    Manual.says("reference.adoc", "options", OptionsTable.ofNode());
   }
 
 }

@@ -90,7 +90,7 @@ class RaftClientOptionsTest {
   void everyOptionHasATypeAndIsInTheManual() throws IOException {
     OptionTable table = new RaftClientOptions().table();
     assertEquals(OptionsTable.fields(RaftClientOptions.class), table.kinds().keySet());
-    Manual.says("_client-options.adoc", OptionsTable.of("client/RaftClientOptions", table,
+    Manual.says("reference.adoc", "client-options", OptionsTable.of("client/RaftClientOptions", table,
       tried -> new RaftClientOptions(new JsonObject().put("servers", new JsonArray().add("a:1")).mergeIn(tried))
         .validate()));
   }

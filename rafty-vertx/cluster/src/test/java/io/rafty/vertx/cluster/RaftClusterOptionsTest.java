@@ -20,7 +20,7 @@ class RaftClusterOptionsTest {
   void everyOptionHasATypeAndIsInTheManual() throws IOException {
     OptionTable table = new RaftClusterOptions().table();
     assertEquals(OptionsTable.fields(RaftClusterOptions.class), table.kinds().keySet());
-    Manual.says("_cluster-options.adoc", OptionsTable.of("cluster/RaftClusterOptions", table,
+    Manual.says("reference.adoc", "cluster-options", OptionsTable.of("cluster/RaftClusterOptions", table,
       tried -> new RaftClusterOptions(tried).validate()));
   }
 

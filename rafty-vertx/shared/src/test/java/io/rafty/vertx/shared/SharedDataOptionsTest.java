@@ -14,7 +14,7 @@ class SharedDataOptionsTest {
   void everyOptionHasATypeAndIsInTheManual() throws IOException {
     OptionTable table = new SharedDataOptions().table();
     assertEquals(OptionsTable.fields(SharedDataOptions.class), table.kinds().keySet());
-    Manual.says("_shared-options.adoc", OptionsTable.of("shared/SharedDataOptions", table,
+    Manual.says("reference.adoc", "shared-options", OptionsTable.of("shared/SharedDataOptions", table,
       tried -> new SharedDataOptions(tried).validate()));
   }
 }
