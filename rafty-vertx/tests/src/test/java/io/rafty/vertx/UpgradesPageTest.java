@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The table of formats on the page about upgrades agrees with the sources. */
@@ -18,6 +19,7 @@ class UpgradesPageTest {
 
   private static final Pattern NEWEST =
     Pattern.compile("\\b(?:byte|int) (?:FORMAT|VERSION|NEWEST|NEWEST_FORMAT) = (\\d+);");
+  private static final int COLUMNS = 4;
   private static final String SOURCES = "src/main/java/io/rafty/vertx/";
 
   /** The files that define the newest number of a format, by the first cell of its row. */
@@ -50,8 +52,10 @@ class UpgradesPageTest {
     }
     String page = Files.readString(SourceFile.root().resolve("src-docs/upgrades.adoc")).replace("\r", "");
     Map<String, String> onPage = new TreeMap<>();
-    for (String row : page.substring(page.indexOf("== Format versions")).split("\\|===\n")[1].split("\n\n")) {
-      List<String> cells = row.lines().filter(line -> line.startsWith("| ")).map(line -> line.substring(2)).toList();
+    String table = page.substring(page.indexOf("== Format versions")).split("\\|===\n")[1];
+    List<String> all = Stream.of(table.split("\\|")).skip(1).map(String::strip).toList();
+    for (int row = 0; row < all.size(); row += COLUMNS) {
+      List<String> cells = all.subList(row, row + COLUMNS);
       for (String file : ROWS.getOrDefault(cells.get(0), List.of())) {
         onPage.put(file, cells.get(1));
       }

@@ -31,10 +31,8 @@ final class WatchedServer {
 
   static RaftVerticle showingElsewhere(Vertx vertx, RaftOptions options, StateMachine machine) {
     return RaftVerticle.create(options, machine).routes((router, node) -> {
-      // tag::pages[]
       ClusterPage.create(vertx, node).pages(member -> "raft-" + member.id() + ".example.org/cluster/")
         .mount(router, "/cluster");
-      // end::pages[]
     });
   }
 }
