@@ -16,7 +16,7 @@ public record Report(Results results) {
 
   private static final Path README = Path.of("README.md");
   private static final String BEGIN = "<!-- benchmarks: written by `publish` -->\n";
-  private static final String LOAD = "generator; other load, %";
+  private static final String LOAD = "% of a core beside us / them";
   private static final String END = "<!-- end of benchmarks -->\n";
 
   /** The rows that were measured, for the console. A row of the libraries has a line for each peer. */
@@ -40,8 +40,9 @@ public record Report(Results results) {
     System.out.println("wrote " + Files.writeString(folder.resolve("_benchmarks.adoc"), page()));
   }
 
+  /** The manual describes this release, so it does not compare it with another. */
   public void publish() throws IOException {
-    write(MANUAL);
+    new Report(results.withoutBaseline()).write(MANUAL);
     System.out.println("wrote " + Files.writeString(README, between(Files.readString(README), headlines())));
   }
 
@@ -77,13 +78,17 @@ public record Report(Results results) {
 
   private static List<String> comparison(Row row) {
     String ours = row.figure(row.ours());
+    if (row.ours().startsWith(Names.ON_JAVA)) {
+      return List.of(row.label() + ", " + row.ours(), ours, row.rival(), row.ratio(), load(row));
+    }
     return List.of(row.label(), row.ours().equals(Contender.OURS) ? ours : ours + ", " + row.ours(), row.rival(),
       row.ratio(), load(row));
   }
 
   private static String load(Row row) {
-    return Stream.of(Metric.GENERATOR, Metric.OTHER_LOAD).map(row::share).map(share -> share.isEmpty() ? "-" : share)
-      .collect(Collectors.joining("; "));
+    return Stream.of(Metric.GENERATOR, Metric.OTHER_LOAD).filter(share -> !row.share(share).isEmpty())
+      .map(share -> (share == Metric.GENERATOR ? "generator " : "others ") + row.share(share))
+      .collect(Collectors.joining(", "));
   }
 
   private List<Row> libraryRows() {
@@ -101,13 +106,15 @@ public record Report(Results results) {
         row.metric() == Metric.PER_SECOND ? load(row) : "")).toList());
   }
 
-  /** Below the figure of each peer is our ratio to it. */
+  /** Beside the figure of each peer is our ratio to it, unless one round is all that it rests on. */
   private static String library(Row row, String name) {
     if (name.equals(row.ours()) || !row.of(name).measured()) {
       return row.figure(name);
     }
-    return row.figure(name) + (row.rivals().contains(name) ? " +\n*" + row.against(name).ratio() + "*"
-      : ", not comparable");
+    if (!row.rivals().contains(name)) {
+      return row.figure(name) + ", not comparable";
+    }
+    return row.figure(name) + (row.of(name).range().isEmpty() ? "" : "; ours is *" + row.against(name).ratio() + "*");
   }
 
   private static List<String> cells(String first, Stream<String> middle, String... last) {

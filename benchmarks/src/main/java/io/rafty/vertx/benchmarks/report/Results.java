@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks.report;
 
+import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.vertx.core.json.JsonArray;
@@ -47,6 +48,15 @@ public final class Results {
   public void note(String sentence) {
     notes.put(sentence, List.of());
     System.out.println(sentence);
+  }
+
+  /** Without the samples and notes of the baseline. */
+  Results withoutBaseline() {
+    Results rest = new Results();
+    all.stream().filter(each -> !each.subject.endsWith(Baseline.NAME)).forEach(rest.all::add);
+    rest.notes.putAll(notes);
+    rest.notes.keySet().removeIf(note -> note.startsWith("The " + Baseline.NAME));
+    return rest;
   }
 
   Map<String, List<String>> notes() {

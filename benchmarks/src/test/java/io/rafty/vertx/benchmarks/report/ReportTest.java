@@ -40,7 +40,7 @@ class ReportTest {
     keep("failover", Names.KILLED, 70, "On Monday.");
     keep("failover", Names.KILLED, 40, "On Tuesday.");
     String page = new Report(Results.read(folder)).page();
-    for (String said : List.of("first write: ms | 900 |", "next commit: ms | 40.0 |  |  | -; 7",
+    for (String said : List.of("first write: ms | 900 |", "next commit: ms | 40.0 |  |  | others 7",
       "* `start`: On Monday.", "* `failover`: On Tuesday.")) {
       assertTrue(page.contains(said), () -> said + " is not in " + page);
     }
@@ -79,10 +79,12 @@ class ReportTest {
   }
 
   @Test
-  void eachPeerHasItsOwnRatio() {
-    Report report = new Report(throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Aeron", 100)));
-    assertHas(report.page(), "| 300 +\n*2.00 x*", "| 100 +\n*6.00 x*");
-    assertHas(report.summary(), "300, jgroups-raft | 2.00 x", "100, Aeron | 6.00 x");
+  void eachPeerWithSeveralRoundsHasItsOwnRatio() {
+    Results results = throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Aeron", 100));
+    results.add("jgroups-raft", Names.durable(1_024), Sample.of(Metric.PER_SECOND, 300));
+    Report report = new Report(results);
+    assertHas(report.page(), "| 300 (300-300); ours is *2.00 x* |", "| 100 |");
+    assertHas(report.summary(), "300 (300-300), jgroups-raft | 2.00 x", "100, Aeron | 6.00 x");
   }
 
   @Test
@@ -115,8 +117,12 @@ class ReportTest {
     results.add(Baseline.NAME, Names.START, Sample.of(Metric.MILLIS, 2_500));
     String page = new Report(results).page();
     assertHas(page, "777, 100 groups | 111, 100 groups of the baseline | 7.00 x", "444 | 888, baseline | 2.00 x",
-      "500, rafty-vertx on Java 25 | 2500, baseline | 5.00 x");
+      "ms, rafty-vertx on Java 25 | 500 | 2500, baseline | 5.00 x");
     assertEquals(List.of(2, 2), List.of(page.split("777").length, page.split("444").length), page);
+
+    String published = new Report(results.withoutBaseline()).page();
+    assertHas(published, "| 777, 100 groups |", "| 444 |");
+    assertFalse(published.contains("baseline"), published);
   }
 
   @Test
