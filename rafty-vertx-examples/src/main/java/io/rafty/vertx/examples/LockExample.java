@@ -6,7 +6,6 @@ import io.vertx.core.Future;
 /** A resource outside the cluster that only one server may change at a time. */
 final class LockExample {
 
-  // tag::resource[]
   /** Stands for any store that can compare two numbers: it refuses writes with an older token. */
   static final class Invoices {
 
@@ -22,7 +21,6 @@ final class LockExample {
       return Future.succeededFuture(written);
     }
   }
-  // end::resource[]
 
   private final RaftSharedData shared;
   private final Invoices invoices;
@@ -39,11 +37,9 @@ final class LockExample {
   }
   // end::lock[]
 
-  // tag::permit[]
   /** At most three servers at a time ask for exchange rates. */
   Future<String> rates() {
     return shared.semaphore("rates", 3).acquire().compose(permit -> Future.succeededFuture("1 EUR = 1 EUR")
       .onComplete(asked -> permit.release()));
   }
-  // end::permit[]
 }

@@ -22,11 +22,9 @@ final class SharedDataExample {
     this.shared = shared;
   }
 
-  // tag::counter[]
   Future<Long> nextNumber() {
     return shared.getCounter("numbers").compose(Counter::incrementAndGet);
   }
-  // end::counter[]
 
   // tag::map[]
   /** A shopping cart that expires after an hour. */

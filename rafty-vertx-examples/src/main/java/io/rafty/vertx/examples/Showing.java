@@ -20,9 +20,7 @@ final class Showing {
 
   /** Everybody may view the page, and local users may change the cluster: do not copy this. */
   static void mount(Vertx vertx, Router router, RaftNode node) {
-    // tag::open[]
     ClusterPage.create(vertx, node).operators(Showing::isLocal).mount(router, "/cluster");
-    // end::open[]
     Routes.reading(router, "/").handler(context -> context.redirect("cluster/"));
   }
 

@@ -73,6 +73,15 @@ class ManualTest {
   }
 
   @Test
+  void onlyThePagesAboutUpgradesNameACommit() throws IOException {
+    TreeMap<String, String> pages = pages();
+    pages.put("README.md", Files.readString(Path.of("..", "README.md")));
+    pages.keySet().removeAll(List.of("upgrades.adoc", "migration.adoc"));
+    pages.forEach((page, text) -> assertEquals(List.of(), all("af37554|2da5714|590f275", text).stream()
+      .map(MatchResult::group).toList(), page + " describes today's product: move this to upgrades.adoc"));
+  }
+
+  @Test
   void everyNamedTestExists() throws IOException {
     TreeSet<String> tests = new TreeSet<>();
     for (String module : List.of("rafty-vertx/core", "rafty-vertx/client", "rafty-vertx/shared", "rafty-vertx/cluster",

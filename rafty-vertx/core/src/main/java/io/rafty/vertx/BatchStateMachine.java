@@ -28,7 +28,7 @@ public interface BatchStateMachine extends StateMachine {
     return apply(index, 0, command);
   }
 
-  /** Applies a batch of one command. The node calls this only for commands that were migrated from af37554. */
+  /** Applies a batch of one command. The node calls this only for commands that went through a migration. */
   @Override
   default Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
     SingleCommand only = new SingleCommand(index, clusterMillis, command, new AtomicReference<>());

@@ -114,7 +114,8 @@ public record Report(Results results) {
     if (!row.rivals().contains(name)) {
       return row.figure(name) + ", not comparable";
     }
-    return row.figure(name) + (row.of(name).range().isEmpty() ? "" : "; ours is *" + row.against(name).ratio() + "*");
+    return row.figure(name) + (row.of(name).range().isEmpty() ? ""
+      : "; ours is *" + row.against(name).ratio() + "* as good");
   }
 
   private static List<String> cells(String first, Stream<String> middle, String... last) {

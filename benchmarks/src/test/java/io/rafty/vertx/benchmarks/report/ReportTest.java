@@ -83,7 +83,7 @@ class ReportTest {
     Results results = throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Aeron", 100));
     results.add("jgroups-raft", Names.durable(1_024), Sample.of(Metric.PER_SECOND, 300));
     Report report = new Report(results);
-    assertHas(report.page(), "| 300 (300-300); ours is *2.00 x* |", "| 100 |");
+    assertHas(report.page(), "| 300 (300-300); ours is *2.00 x* as good |", "| 100 |");
     assertHas(report.summary(), "300 (300-300), jgroups-raft | 2.00 x", "100, Aeron | 6.00 x");
   }
 

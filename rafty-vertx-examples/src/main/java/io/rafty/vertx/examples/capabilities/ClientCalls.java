@@ -46,14 +46,12 @@ final class ClientCalls {
   }
 
   static Future<Void> renew(Vertx vertx, RaftClient client, String folder) {
-    // tag::renew[]
     ClientSSLOptions tls = new ClientSSLOptions()
       .setKeyCertOptions(new PemKeyCertOptions().setKeyPath(folder + "/key.pem").setCertPath(folder + "/cert.pem"))
       .setTrustOptions(new PemTrustOptions().addCertPath(folder + "/ca.pem"));
     return vertx.fileSystem().readFile(folder + "/token")
       .compose(token -> client.updateBearerToken(token.toString().strip()))
       .compose(sent -> client.updateSSLOptions(tls));
-    // end::renew[]
   }
 
   static Future<String> typed(RaftClient client) {

@@ -22,8 +22,6 @@ final class DiscoveryInUse {
   }
 
   static RaftVerticle byFile(Vertx vertx, RaftOptions options, StateMachine machine, String path) {
-    // tag::file[]
     return RaftVerticle.create(options, machine).peers(new FilePeers(vertx, options, path));
-    // end::file[]
   }
 }

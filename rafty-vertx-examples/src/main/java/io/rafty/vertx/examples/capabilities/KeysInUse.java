@@ -11,14 +11,10 @@ final class KeysInUse {
   }
 
   static Future<Buffer> pay(RaftNode node, Buffer command) {
-    // tag::key[]
     return node.request("order-17", command);
-    // end::key[]
   }
 
   static Future<Buffer> payAgain(RaftNode node, long since, Buffer command) {
-    // tag::since[]
     return node.request("order-17", since, command);
-    // end::since[]
   }
 }

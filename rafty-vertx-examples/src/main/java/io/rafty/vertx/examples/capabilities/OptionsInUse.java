@@ -28,9 +28,7 @@ final class OptionsInUse {
   }
 
   static RaftOptions bounded() {
-    // tag::budget[]
     return new RaftOptions().setNodeId("1").setMemoryBudget(64L << 20);
-    // end::budget[]
   }
 
   static Future<String> deployed(Vertx vertx, StateMachine machine, JsonObject config) {

@@ -16,10 +16,8 @@ final class WatchedServer {
   }
 
   static Future<String> telling(Vertx vertx, RaftOptions options, StateMachine machine, Handler<JsonObject> operator) {
-    // tag::events[]
     vertx.eventBus().<JsonObject>consumer("rafty.events", message -> operator.handle(message.body()));
     return vertx.deployVerticle(RaftVerticle.create(options, machine).publishEvents("rafty.events"));
-    // end::events[]
   }
 
   static RaftVerticle showing(Vertx vertx, RaftOptions options, StateMachine machine) {

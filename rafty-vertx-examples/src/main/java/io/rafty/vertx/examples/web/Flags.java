@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-// tag::machine[]
 /** Feature flags by name, each with the user who set it last. All servers have the same state. */
 final class Flags implements StateMachine {
 
@@ -79,4 +78,3 @@ final class Flags implements StateMachine {
     });
   }
 }
-// end::machine[]

@@ -63,7 +63,6 @@ public final class WebApplication extends VerticleBase {
   }
   // end::verticle[]
 
-  // tag::main[]
   /** Reads {@code conf/config.json}, system properties and the environment, as vertx-config does. */
   public static void main(String[] args) {
     Vertx vertx = Vertx.vertx();
@@ -78,5 +77,4 @@ public final class WebApplication extends VerticleBase {
         System.exit(1);
       });
   }
-  // end::main[]
 }
