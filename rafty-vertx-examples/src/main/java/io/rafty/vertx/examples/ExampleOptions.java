@@ -38,8 +38,10 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       --peers A,B,...      host:port of the others; of a running cluster, one is enough
       --client-port PORT   another port for clients; --port is then for servers alone
       --data FOLDER        its data folder (default: data/ID)
+      --zone NAME          what fails together with it; votes are spread over zones
+      --read-replica       it serves reads and forwards commands, but never votes
       Also from the environment: RAFTY_ID, RAFTY_HOST, RAFTY_PORT, RAFTY_ADDRESS, RAFTY_PEERS, RAFTY_CLIENT_PORT,
-      RAFTY_DATA, RAFTY_TLS.
+      RAFTY_DATA, RAFTY_ZONE, RAFTY_TLS.
 
     Either way:
       --tls FOLDER         with key.pem, cert.pem, and ca.pem of who signs: all who connect need a certificate,
@@ -50,8 +52,9 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
 
   private static final Set<String> OF_MANY = Set.of("servers", "base-port", "data", "tls");
   private static final Set<String> OF_ONE = Set.of("id", "host", "port", "address", "peers", "client-port", "data",
-    "tls");
+    "zone", "tls");
   private static final String METRICS = "--metrics";
+  private static final String READ_REPLICA = "--read-replica";
   private static final int DEFAULT_PORT = 8081;
 
   ExampleOptions {
@@ -73,7 +76,8 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       throw new UsageException(e.getMessage());
     }
     boolean metrics = args.contains(METRICS);
-    Map<String, String> given = commandLine(args.stream().filter(arg -> !arg.equals(METRICS)).toList());
+    Map<String, String> given = commandLine(args.stream()
+      .filter(arg -> !arg.equals(METRICS) && !arg.equals(READ_REPLICA)).toList());
     boolean many = given.containsKey("servers") || given.containsKey("base-port");
     if (!many) {
       ExampleVariables.read(OF_ONE, Set.copyOf(given.keySet()), environment).forEach(given::putIfAbsent);
@@ -86,7 +90,11 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
           : "--" + name + " is for a server of its own: give it an --id, too");
       }
     }
-    return new ExampleOptions(false, metrics, one ? List.of(one(given)) : many(given));
+    boolean readReplica = args.contains(READ_REPLICA);
+    if (readReplica && !one) {
+      throw new UsageException(READ_REPLICA + " is for a server of its own: give it an --id, too");
+    }
+    return new ExampleOptions(false, metrics, one ? List.of(one(given).setReadReplica(readReplica)) : many(given));
   }
 
   private static Map<String, String> commandLine(List<String> args) {
@@ -133,6 +141,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       .setPort(number("port", given.getOrDefault("port", "" + DEFAULT_PORT), 1, 65535))
       .setAddress(given.getOrDefault("address", ""))
       .setPeers(peers(given.getOrDefault("peers", "")))
+      .setZone(given.getOrDefault("zone", ""))
       .setSecurity(security(given))
       .setDataFolder(given.getOrDefault("data", "data" + File.separator + id));
     try {

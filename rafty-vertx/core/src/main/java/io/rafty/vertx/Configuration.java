@@ -161,7 +161,16 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
 
   /** True if no learner waits for a vote, in a cluster with this {@link RaftOptions#getMaxVoters()}. */
   public boolean enoughVoters(int maxVoters) {
-    return maxVoters == 0 ? enoughVoters() : voters().size() >= votersAmong(members.size(), maxVoters);
+    int able = (int) members.stream().filter(member -> !member.readReplica()).count();
+    return (maxVoters == 0 ? enoughVoters() : voters().size() >= votersAmong(able, maxVoters)) || isSpread();
+  }
+
+  /** True if voters name zones, and the loss of any one leaves a majority. A voter without a zone is its own. */
+  private boolean isSpread() {
+    int voters = voters().size();
+    Map<String, Long> votes = members.stream().filter(member -> member.role().votes() && !member.zone().isEmpty())
+      .collect(Collectors.groupingBy(Member::zone, Collectors.counting()));
+    return !votes.isEmpty() && votes.values().stream().allMatch(inZone -> 2 * inZone < voters);
   }
 
   /** How many of so many servers vote with a {@link RaftOptions#getMaxVoters()} above 0: two, or an odd number. */

@@ -3,6 +3,7 @@ package io.rafty.vertx;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * A server of a cluster.
@@ -19,11 +20,23 @@ import java.util.Objects;
  * @param since       the index of the entry that added the member, if it joined by itself; 0 for founders and for
  *                    members that an operator added. When there are more servers than votes, those that joined earlier
  *                    vote
+ * @param zone        as {@link RaftOptions#getZone()}; empty if the server names none
+ * @param readReplica as {@link RaftOptions#isReadReplica()}: a learner that never gets a vote
  */
-public record Member(String id, String address, MemberRole role, int priority, long incarnation, long since) {
+public record Member(String id, String address, MemberRole role, int priority, long incarnation, long since,
+                     String zone, boolean readReplica) {
 
   /** The id that names no server, as for a leader that is not known. */
   public static final String NO_ID = "";
+
+  static final String ZONES = "up to 64 ASCII letters, digits and . _ - : /";
+
+  private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._:/-]{1,64}");
+
+  /** A member without a zone that is no read replica. */
+  public Member(String id, String address, MemberRole role, int priority, long incarnation, long since) {
+    this(id, address, role, priority, incarnation, since, "", false);
+  }
 
   /** A member that has not announced itself yet. */
   public Member(String id, String address, MemberRole role, int priority) {
@@ -39,7 +52,7 @@ public record Member(String id, String address, MemberRole role, int priority, l
    * No value may be null.
    *
    * @throws IllegalArgumentException if the id is blank or has more than 255 characters, the address has more than
-   *     1024, or the priority is negative
+   *     1024, the priority is negative, or the zone is not valid
    */
   public Member {
     Objects.requireNonNull(role, "role");
@@ -47,6 +60,22 @@ public record Member(String id, String address, MemberRole role, int priority, l
       throw new IllegalArgumentException("priority " + priority + " of member '" + id + "' must not be negative");
     }
     check(id, address);
+    checkZone(id, zone);
+  }
+
+  /**
+   * Checks the zone of a member, or of a server that may become one.
+   *
+   * @throws IllegalArgumentException unless it is empty, or has up to 64 ASCII letters, digits and {@code . _ - : /}
+   */
+  public static void checkZone(String id, String zone) {
+    if (!isZone(zone)) {
+      throw new IllegalArgumentException("zone '" + zone + "' of member '" + id + "' must have " + ZONES);
+    }
+  }
+
+  static boolean isZone(String name) {
+    return name.isEmpty() || ZONE.matcher(name).matches();
   }
 
   /**
@@ -63,22 +92,27 @@ public record Member(String id, String address, MemberRole role, int priority, l
 
   /** This member with another address. */
   public Member at(String newAddress) {
-    return new Member(id, newAddress, role, priority, incarnation, since);
+    return new Member(id, newAddress, role, priority, incarnation, since, zone, readReplica);
   }
 
   /** This member with another role. */
   public Member as(MemberRole newRole) {
-    return new Member(id, address, newRole, priority, incarnation, since);
+    return new Member(id, address, newRole, priority, incarnation, since, zone, readReplica);
   }
 
   /** This member with its incarnation, once that is known. */
   public Member in(long newIncarnation) {
-    return new Member(id, address, role, priority, newIncarnation, since);
+    return new Member(id, address, role, priority, newIncarnation, since, zone, readReplica);
   }
 
   /** This member, added by the entry with this index. */
   public Member since(long index) {
-    return new Member(id, address, role, priority, incarnation, index);
+    return new Member(id, address, role, priority, incarnation, index, zone, readReplica);
+  }
+
+  /** This member in that zone, as a read replica or not. */
+  public Member placed(String newZone, boolean asReadReplica) {
+    return new Member(id, address, role, priority, incarnation, since, newZone, asReadReplica);
   }
 
   /** The only server that may answer as this member. */
@@ -95,11 +129,18 @@ public record Member(String id, String address, MemberRole role, int priority, l
     if (incarnation != 0) {
       json.put("incarnation", incarnation);
     }
+    if (!zone.isEmpty()) {
+      json.put("zone", zone);
+    }
+    if (readReplica) {
+      json.put("readReplica", true);
+    }
     return since == 0 ? json : json.put("since", since);
   }
 
   static Member fromJson(JsonObject json) {
     return new Member(json.getString("id"), json.getString("address"), MemberRole.valueOf(json.getString("role")),
-      json.getInteger("priority", 0), json.getLong("incarnation", 0L), json.getLong("since", 0L));
+      json.getInteger("priority", 0), json.getLong("incarnation", 0L), json.getLong("since", 0L),
+      json.getString("zone", ""), json.getBoolean("readReplica", false));
   }
 }

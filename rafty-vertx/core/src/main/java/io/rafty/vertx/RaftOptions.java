@@ -44,6 +44,8 @@ public final class RaftOptions {
   /** Of {@link #getPriority()}. */ public static final int DEFAULT_PRIORITY = 0;
   /** Of {@link #getMaxVoters()}. */ public static final int DEFAULT_MAX_VOTERS = 0;
   /** Of {@link #isWitness()}. */ public static final boolean DEFAULT_WITNESS = false;
+  /** Of {@link #isReadReplica()}. */ public static final boolean DEFAULT_READ_REPLICA = false;
+  /** Of {@link #isBalanceLeaders()}. */ public static final boolean DEFAULT_BALANCE_LEADERS = true;
   /** Of {@link #isLeaseReads()}. */ public static final boolean DEFAULT_LEASE_READS = false;
   /** Of {@link #isCompareReplicas()}. */ public static final boolean DEFAULT_COMPARE_REPLICAS = true;
   /** Of {@link #getMaxClockDrift()}. */ public static final double DEFAULT_MAX_CLOCK_DRIFT = 0.1;
@@ -74,6 +76,9 @@ public final class RaftOptions {
   private int priority = DEFAULT_PRIORITY;
   private int maxVoters = DEFAULT_MAX_VOTERS;
   private boolean witness = DEFAULT_WITNESS;
+  private String zone = "";
+  private boolean readReplica = DEFAULT_READ_REPLICA;
+  private boolean balanceLeaders = DEFAULT_BALANCE_LEADERS;
   private boolean leaseReads = DEFAULT_LEASE_READS;
   private boolean compareReplicas = DEFAULT_COMPARE_REPLICAS;
   private double maxClockDrift = DEFAULT_MAX_CLOCK_DRIFT;
@@ -111,6 +116,8 @@ public final class RaftOptions {
     require(maxElectionTimeout * 2 >= minElectionTimeout * 3, "maxElectionTimeout", maxElectionTimeout,
       "at least one and a half times minElectionTimeout, which is " + minElectionTimeout);
     require(maxVoters == 0 || maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, or 0");
+    require(Member.isZone(zone), "zone", "'" + zone + "'", Member.ZONES);
+    require(!(readReplica && witness), "readReplica", readReplica, "false for a witness, which has no state to read");
     snapshots.table().check();
     SecurityRules.check(security, port);
     return this;
@@ -152,6 +159,9 @@ public final class RaftOptions {
     priority = table.integer("priority", from.priority, 0, 1000);
     maxVoters = table.integer("maxVoters", from.maxVoters, 0, 99);
     witness = table.flag("witness", from.witness);
+    zone = table.text("zone", from.zone);
+    readReplica = table.flag("readReplica", from.readReplica);
+    balanceLeaders = table.flag("balanceLeaders", from.balanceLeaders);
     segmentBytes = table.intBytes("segmentBytes", from.segmentBytes, 4096, 1 << 30);
     diskCheckInterval = table.millis("diskCheckInterval", from.diskCheckInterval, 0, 1L << 40);
     selfRepair = table.flag("selfRepair", from.selfRepair);
@@ -435,6 +445,36 @@ public final class RaftOptions {
   /** Sets {@link #isWitness()}. */
   public RaftOptions setWitness(boolean witness) {
     this.witness = witness;
+    return this;
+  }
+
+  /** What fails together with this server, such as a rack or an availability zone. Votes are spread over zones. */
+  public String getZone() {
+    return zone;
+  }
+  /** Sets {@link #getZone()}. */
+  public RaftOptions setZone(String zone) {
+    this.zone = Objects.requireNonNull(zone);
+    return this;
+  }
+
+  /** True if this server never votes or leads. It serves reads, forwards commands, and delays no commit. */
+  public boolean isReadReplica() {
+    return readReplica;
+  }
+  /** Sets {@link #isReadReplica()}. */
+  public RaftOptions setReadReplica(boolean readReplica) {
+    this.readReplica = readReplica;
+    return this;
+  }
+
+  /** True if leaders of {@link RaftGroups} move to servers that lead fewer groups, and have the same priority. */
+  public boolean isBalanceLeaders() {
+    return balanceLeaders;
+  }
+  /** Sets {@link #isBalanceLeaders()}. */
+  public RaftOptions setBalanceLeaders(boolean balanceLeaders) {
+    this.balanceLeaders = balanceLeaders;
     return this;
   }
 

@@ -25,9 +25,18 @@ import java.util.Objects;
  *                   admission was committed. If it was not, the server may be admitted again
  * @param application as {@link StateMachine#application()}
  * @param leaving    true if the server asks to be removed. The leader answers once that is committed
+ * @param zone       as {@link RaftOptions#getZone()}
+ * @param readReplica as {@link RaftOptions#isReadReplica()}
  */
 public record JoinRequest(String clusterId, ServerId server, String address, List<String> peers, int priority,
-                          boolean witness, long process, boolean neverVoted, String application, boolean leaving) {
+                          boolean witness, long process, boolean neverVoted, String application, boolean leaving,
+                          String zone, boolean readReplica) {
+
+  /** The request of a server without a zone that is no read replica. */
+  public JoinRequest(String clusterId, ServerId server, String address, List<String> peers, int priority,
+                     boolean witness, long process, boolean neverVoted, String application, boolean leaving) {
+    this(clusterId, server, address, peers, priority, witness, process, neverVoted, application, leaving, "", false);
+  }
 
   /** The request of a server with priority 0 that is not a witness. */
   public JoinRequest(String clusterId, ServerId server, String address, List<String> peers) {
@@ -37,18 +46,19 @@ public record JoinRequest(String clusterId, ServerId server, String address, Lis
   /** This request, of a server that runs this application. */
   public JoinRequest withApplication(String ownApplication) {
     return new JoinRequest(clusterId, server, address, peers, priority, witness, process, neverVoted, ownApplication,
-      leaving);
+      leaving, zone, readReplica);
   }
 
   /**
    * Copies the peers.
    *
-   * @throws IllegalArgumentException if the id or address is not valid for a member
+   * @throws IllegalArgumentException if the id, address or zone is not valid for a member
    */
   public JoinRequest {
     Objects.requireNonNull(clusterId, "clusterId");
     Objects.requireNonNull(application, "application");
     Member.check(server.name(), address);
+    Member.checkZone(server.name(), zone);
     peers = List.copyOf(peers);
   }
 

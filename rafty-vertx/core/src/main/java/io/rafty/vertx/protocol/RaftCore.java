@@ -96,6 +96,7 @@ public final class RaftCore {
       if (!electionTimer.asksInDoubt()) {
         replica.leaderId(Member.NO_ID);
         members.missLeader();
+        electionTimer.backOff();
       }
       if (replica.mayCampaign()) {
         election = Optional.of(Election.preVote(replica));
@@ -132,6 +133,11 @@ public final class RaftCore {
     }
     if (!obey(request.term(), request.leaderId().name())) {
       replica.reply(new Ready.AppendReply(call, new AppendEntriesResponse(replica.term(), false, 0, 0, 0)));
+      return;
+    }
+    if (!members.follows()) {
+      replica.refuse(call, RejectedException.Reason.NOT_CONFIRMED, "server '" + replica.selfId()
+        + "' is a read replica, and waits for the leader to confirm that");
       return;
     }
     electionTimer.stretch(request.timeoutFactor());
@@ -230,6 +236,19 @@ public final class RaftCore {
     return leadership.map(Leadership::wake).orElseGet(electionTimer::wake);
   }
 
+  /** The server of that member leads fewer groups than this one. */
+  public void lessBusy(long now, String memberId) {
+    replica.now(now);
+    leadership.ifPresent(leader -> handover.toLessBusy(memberId, leader));
+  }
+
+  /** Another server may be back. A group that has had no leader for long tries again at its usual pace. */
+  public void encouraged(long now) {
+    replica.now(now);
+    electionTimer.encouraged();
+    members.encouraged();
+  }
+
   /** The connection from another server is broken. If that is the leader, the others are asked if they miss it, too. */
   public void disconnected(long now, String serverId) {
     replica.now(now);
@@ -246,6 +265,9 @@ public final class RaftCore {
   /** A server introduces itself. */
   public void receive(long now, long call, JoinRequest request) {
     replica.now(now);
+    if (request.clusterId().equals(replica.clusterId())) {
+      electionTimer.encouraged();
+    }
     members.receive(call, request, leadership);
     replica.checkInvariants();
   }
@@ -536,6 +558,7 @@ public final class RaftCore {
     } else {
       election = Optional.empty();
       replica.leaderId(replica.selfId());
+      electionTimer.won();
       leadership = Optional.of(new Leadership(replica));
     }
   }

@@ -22,9 +22,11 @@ import java.util.TreeMap;
  * @param margin   how many more of the servers that are known to work it can lose, whichever they are, and still work.
  *                 Negative if it has lost too many; empty if the health is unknown
  * @param servers  all members and the server that has asked, sorted by id
+ * @param zones    whether the cluster survives the loss of a zone, and if not, why. Empty if no member names a zone, or
+ *                 if the cluster is not known to work
  */
 public record ClusterStatus(String server, Health health, String headline, String next, OptionalInt margin,
-                            List<ServerStatus> servers) {
+                            List<ServerStatus> servers, String zones) {
 
   /** The verdicts. */
   public enum Health {
@@ -39,6 +41,12 @@ public record ClusterStatus(String server, Health health, String headline, Strin
     STOPPED,
     /** This server cannot tell. Another one may. */
     UNKNOWN
+  }
+
+  /** The status of a cluster without zones. */
+  public ClusterStatus(String server, Health health, String headline, String next, OptionalInt margin,
+                       List<ServerStatus> servers) {
+    this(server, health, headline, next, margin, servers, "");
   }
 
   /** Copies the list. */
@@ -65,10 +73,13 @@ public record ClusterStatus(String server, Health health, String headline, Strin
     return new Verdict(new Survey(own, answers)).status();
   }
 
-  /** The status as JSON. {@code margin} and {@code leader} are left out if they are unknown. */
+  /** The status as JSON. {@code margin}, {@code leader} and {@code zones} are left out if they are unknown. */
   public JsonObject toJson() {
     JsonObject json = new JsonObject().put("server", server).put("health", health.name()).put("headline", headline)
       .put("next", next);
+    if (!zones.isEmpty()) {
+      json.put("zones", zones);
+    }
     margin.ifPresent(known -> json.put("margin", known));
     servers.stream().filter(ServerStatus::leads).forEach(leader -> json.put("leader", leader.member().id()));
     return json.put("servers", new JsonArray(servers.stream().map(ServerStatus::toJson).toList()));

@@ -22,9 +22,9 @@ public record ServerStatus(Member member, boolean leads, Condition condition, St
   public enum Condition {
     /** The server does its work. */
     WELL,
-    /** The server has caught up, but has no vote. */
+    /** The server has caught up, but has no vote: it is a spare, or a read replica. */
     STANDBY,
-    /** The server is being added, or is catching up to get its vote. */
+    /** The server is being added, or has no vote and is catching up. */
     JOINING,
     /** The server is being removed, and votes until that is done. */
     LEAVING,
@@ -65,6 +65,12 @@ public record ServerStatus(Member member, boolean leads, Condition condition, St
     JsonObject json = new JsonObject().put("id", member.id()).put("address", member.address())
       .put("role", member.role().name()).put("leads", leads).put("answers", report.isPresent())
       .put("condition", condition.name()).put("summary", summary).put("detail", detail).put("next", next);
+    if (!member.zone().isEmpty()) {
+      json.put("zone", member.zone());
+    }
+    if (member.readReplica()) {
+      json.put("readReplica", true);
+    }
     report.ifPresent(present -> json.put("report", present));
     return json;
   }

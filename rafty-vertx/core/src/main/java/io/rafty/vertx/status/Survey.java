@@ -227,6 +227,10 @@ final class Survey {
     return report.caughtUp() && !lags(id) ? Condition.WELL : Condition.BEHIND;
   }
 
+  private boolean isReadReplica(String id) {
+    return configuration.member(id).filter(Member::readReplica).isPresent();
+  }
+
   private String summary(String id, Condition condition) {
     if (showsDamage(id, condition)) {
       return id + " has damaged files";
@@ -234,8 +238,10 @@ final class Survey {
     return switch (condition) {
       case WELL -> id + (certificateExpired(id) ? " has a certificate that has expired"
         : certificateExpiring(id) ? " has a certificate that expires soon" : " is well");
-      case STANDBY -> id + " is up to date, and has no vote";
-      case JOINING -> id + " is joining, and has no vote yet";
+      case STANDBY -> id + (isReadReplica(id) ? " is a read replica, and up to date"
+        : " is up to date, and has no vote");
+      case JOINING -> id + (isReadReplica(id) ? " is a read replica, and not up to date"
+        : " is joining, and has no vote yet");
       case LEAVING -> id + " is being removed";
       case REMOVED -> id + " was removed from the cluster";
       case LEADERLESS -> id + " runs, but no leader answers";

@@ -36,7 +36,8 @@ final class Verdict {
     this.configuration = survey.configuration();
     this.voters = configuration.everybody().stream().map(Member::id).filter(configuration::isVoter).toList();
     this.servers = survey.servers();
-    this.counts = id -> survey.stores(id) && (survey.leader().isEmpty() || survey.heard(id));
+    this.counts = id -> survey.stores(id) && (survey.leader().isEmpty() || survey.heard(id))
+      && configuration.member(id).filter(Member::readReplica).isEmpty();
     // a fragile server works until its restart, so it cannot make the margin negative
     this.margin = Math.max(Math.min(0, margin(counts)), margin(counts.and(id -> !survey.fragile(id))));
   }
@@ -104,7 +105,8 @@ final class Verdict {
   }
 
   private String growth() {
-    return servers.stream().filter(server -> server.condition() == ServerStatus.Condition.JOINING).findFirst()
+    return servers.stream().filter(server -> server.condition() == ServerStatus.Condition.JOINING)
+      .filter(server -> !server.member().readReplica()).findFirst()
       .map(server -> "Wait until " + server.member().id() + " has joined.")
       .orElse("Add servers: it takes three voters, at most one of them a witness, to survive a loss.");
   }
@@ -228,6 +230,7 @@ final class Verdict {
 
   private ClusterStatus status(Health health, String headline, String next) {
     return new ClusterStatus(self, health, headline, next.strip(),
-      health == Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(margin), servers);
+      health == Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(margin), servers,
+      health == Health.WELL || health == Health.AT_RISK ? ZoneLoss.describe(configuration, counts) : "");
   }
 }

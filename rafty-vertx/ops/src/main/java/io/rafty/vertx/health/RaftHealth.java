@@ -89,8 +89,8 @@ public final class RaftHealth {
       reasons.add("it belongs to no cluster yet");
     } else if (state.configuration().member(state.id()).isEmpty()) {
       reasons.add("it is not a member of its cluster: it was removed, or has not been added yet");
-    } else if (state.configuration().member(state.id()).filter(self -> !self.role().votes()).isPresent()
-      && !state.configuration().enoughVoters(vitals.maxVoters())) {
+    } else if (state.configuration().member(state.id()).filter(self -> !self.role().votes() && !self.readReplica())
+      .isPresent() && !state.configuration().enoughVoters(vitals.maxVoters())) {
       reasons.add("it is a learner: it becomes a voter when it has caught up");
     }
     if (vitals.leaderlessMillis() > vitals.maxElectionTimeout()) {

@@ -104,7 +104,7 @@ final class ProtocolFields {
     out.number(message.snapshot().lastIncludedIndex());
     out.number(message.snapshot().lastIncludedTerm());
     out.number(message.snapshot().configurationIndex());
-    ServiceFields.write(out, message.snapshot().configuration());
+    ServiceFields.write(out, message.snapshot().configuration(), message.term());
     out.number(message.offset());
     out.flag(message.done());
     out.bytes(message.data());
@@ -121,7 +121,7 @@ final class ProtocolFields {
     long lastIncludedIndex = in.number("lastIncludedIndex");
     long lastIncludedTerm = in.number("lastIncludedTerm");
     long configurationIndex = in.number("configurationIndex");
-    Configuration members = ServiceFields.configuration(in);
+    Configuration members = Placements.restored(ServiceFields.configuration(in), term);
     long offset = in.number("offset");
     boolean done = in.flag("done");
     Buffer data = in.bytes("data");

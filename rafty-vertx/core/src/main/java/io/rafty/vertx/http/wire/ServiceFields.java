@@ -63,7 +63,7 @@ final class ServiceFields {
     out.text(message.clusterId());
     out.server(message.server());
     out.text(message.address());
-    out.list(message.peers(), WireWriter::text);
+    out.list(Placements.peersWithPlacement(message), WireWriter::text);
     out.count(message.priority());
     out.flag(message.witness());
     out.number(message.process());
@@ -80,29 +80,35 @@ final class ServiceFields {
     boolean witness = in.flag("witness");
     long process = in.number("process");
     int flags = in.choice("flags", JOIN_FLAGS);
-    return new JoinRequest(clusterId, server, address, peers, priority, witness, process, (flags & NEVER_VOTED) != 0,
-      in.text("application"), (flags & LEAVING) != 0);
+    Placements.Placement placement = Placements.among(peers);
+    return new JoinRequest(clusterId, server, address, Placements.peersAmong(peers), priority, witness, process,
+      (flags & NEVER_VOTED) != 0, in.text("application"), (flags & LEAVING) != 0, placement.zone(),
+      placement.readReplica());
   }
 
   static void write(WireWriter out, JoinResponse message) {
     out.server(message.server());
     out.choice(message.standing());
-    write(out, message.configuration());
+    write(out, message.configuration(), message.term());
     out.number(message.term());
     out.text(message.leaderAddress());
     out.list(message.peers(), WireWriter::text);
   }
 
   static JoinResponse joinResponse(WireReader in) {
-    return new JoinResponse(in.server("server"), in.choice("standing", STANDINGS), configuration(in),
-      in.number("term"), in.text("leaderAddress"), peers(in));
+    ServerId server = in.server("server");
+    JoinResponse.Standing standing = in.choice("standing", STANDINGS);
+    Configuration members = configuration(in);
+    long term = in.number("term");
+    return new JoinResponse(server, standing, Placements.restored(members, term), term, in.text("leaderAddress"),
+      peers(in));
   }
 
-  static void write(WireWriter out, Configuration configuration) {
+  static void write(WireWriter out, Configuration configuration, long term) {
     out.text(configuration.clusterId());
     out.list(configuration.members(), ServiceFields::write);
     out.list(configuration.outgoing(), ServiceFields::write);
-    out.list(configuration.removed(), WireWriter::server);
+    out.list(Placements.removedWithPlacements(configuration, term), WireWriter::server);
   }
 
   static Configuration configuration(WireReader in) {

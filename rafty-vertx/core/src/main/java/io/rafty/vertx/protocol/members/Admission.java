@@ -28,10 +28,12 @@ final class Admission {
   private final Replica replica;
   private final ChangeRules rules;
   private final CopyCheck copyCheck;
+  private final Founding founding;
   private final AddressCheck addressCheck;
   private final Map<String, Applicant> applicants = new TreeMap<>();
 
-  Admission(Replica replica, ChangeRules rules, Probes probes, CopyCheck copyCheck) {
+  Admission(Replica replica, ChangeRules rules, Probes probes, CopyCheck copyCheck, Founding founding) {
+    this.founding = founding;
     this.replica = replica;
     this.rules = rules;
     this.copyCheck = copyCheck;
@@ -98,7 +100,8 @@ final class Admission {
   Ready.JoinReply reply(long call, Standing standing, List<String> peers) {
     // After a recovery, the log may still list the members of the cluster from which this one was recovered.
     return new Ready.JoinReply(call, new JoinResponse(replica.self(), standing,
-      replica.configuration().of(replica.clusterId()), replica.term(), replica.leaderAddress(), peers));
+      standing == Standing.FRESH ? founding.offer() : replica.configuration().of(replica.clusterId()), replica.term(),
+      replica.leaderAddress(), peers));
   }
 
   private Standing standing(JoinRequest request, Optional<Leadership> leadership) {
@@ -177,7 +180,8 @@ final class Admission {
     Optional<Member> known = replica.configuration().member(request.server().name());
     Member next;
     if (replica.member(request.server()).isPresent()) {
-      next = described(known.get(), request.address(), request.priority(), request.witness());
+      next = described(known.get(), request.address(), request.priority(), request.witness())
+        .placed(request.zone(), request.readReplica());
     } else if (replica.configuration().removed().contains(request.server())
       || (!request.fresh() && !request.neverVoted())) {
       return Standing.FOREIGN;
@@ -211,7 +215,8 @@ final class Admission {
    */
   private static Member newcomer(JoinRequest request, long since) {
     return new Member(request.server().name(), request.address(), MemberRole.of(false, request.witness()),
-      request.priority()).in(request.server().incarnation()).since(since);
+      request.priority()).in(request.server().incarnation()).since(since)
+      .placed(request.zone(), request.readReplica());
   }
 
   /** True if others can use the address. Members that all use localhost may move away from it, but not back. */
@@ -240,14 +245,21 @@ final class Admission {
   /** True unless the member would become a witness without a voter beside it: witnesses alone are useless. */
   private boolean mayBecome(Member member) {
     return member.role() != MemberRole.WITNESS || replica.configuration().members().stream()
-      .anyMatch(other -> other.role() == MemberRole.VOTER && !other.id().equals(member.id()));
+      .anyMatch(other -> other.role() == MemberRole.VOTER && !other.readReplica() && !other.id().equals(member.id()));
   }
 
-  /** This server as a member, if its own address, priority or part differs from the log; otherwise empty. */
+  /** This server as a member, if its own address, priority, part or zone differs from the log; otherwise empty. */
   static Optional<Member> moved(Replica replica) {
     RaftOptions options = replica.options();
-    return replica.member(replica.self()).flatMap(self -> Optional.of(
-      described(self, options.getAddress(), replica.priority(), options.isWitness())).filter(now -> !now.equals(self)));
+    // asked in every turn of a server without a leader, so it allocates little
+    Member self = replica.member(replica.self()).orElse(null);
+    if (self == null || self.address().equals(options.getAddress()) && self.priority() == replica.priority()
+      && self.role().witnesses() == options.isWitness() && self.zone().equals(options.getZone())
+      && self.readReplica() == options.isReadReplica()) {
+      return Optional.empty();
+    }
+    return Optional.of(described(self, options.getAddress(), replica.priority(), options.isWitness())
+      .placed(options.getZone(), options.isReadReplica()));
   }
 
   /** The configuration with this leader as it is now, if that differs from the log and may be recorded. */

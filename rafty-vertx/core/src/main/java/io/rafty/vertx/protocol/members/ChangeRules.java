@@ -41,7 +41,13 @@ final class ChangeRules {
    */
   void check(List<Member> target, boolean force, Collection<String> expected, Leadership leadership) {
     Configuration after = new Configuration(replica.clusterId(), target);
-    if (target.stream().noneMatch(member -> member.role() == MemberRole.VOTER)) {
+    for (Member member : target) {
+      if (member.readReplica() && member.role().votes() && !replica.configuration().isVoter(member.id())) {
+        throw replica.invalid("server '" + member.id() + "' is a read replica, and never votes: it has joined by"
+          + " itself. To give it a vote, restart it without readReplica");
+      }
+    }
+    if (target.stream().noneMatch(member -> member.role() == MemberRole.VOTER && !member.readReplica())) {
       throw replica.invalid("the change would remove the last voter of the cluster");
     }
     FollowerHealth health = leadership.health();

@@ -45,7 +45,8 @@ final class CopyCheck {
   /** The introduction of this server, with the number of its process. */
   JoinRequest introduction(List<String> peers) {
     return new JoinRequest(replica.clusterId(), replica.self(), replica.options().getAddress(), peers,
-      replica.priority(), replica.options().isWitness(), process, onProbation(), "", leaving.wanted());
+      replica.priority(), replica.options().isWitness(), process, onProbation(), "", leaving.wanted(),
+      replica.options().getZone(), replica.options().isReadReplica());
   }
 
   /** True if the admission of this server may have been truncated. Any other server that is not listed was removed. */

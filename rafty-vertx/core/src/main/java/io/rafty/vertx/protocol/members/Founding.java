@@ -3,11 +3,13 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
@@ -26,16 +28,46 @@ import java.util.function.Predicate;
  * it has founded this cluster with this very server, and all were given the same addresses. So a server that has lost
  * its disk can never found a running cluster again: another server would answer that it exists. The server is not a
  * founder any more either, since founders are listed with their incarnations. A leader must add it again.
+ *
+ * <p>A group need not wait for a minority, if a majority can <em>vouch</em> that it is new: see {@link #vouch}. The
+ * absent servers are then voters of no incarnation. So a leader needs a majority of all servers, each of which begins
+ * with only one first entry, and at most one of several attempts ever gets a leader.
  */
 final class Founding {
 
   /** The term of the first entry. The first leader is elected in the next term. */
   static final long FIRST_TERM = 1;
 
+  private static final String NO_VOTER = "read replicas cannot found a cluster: add a server that votes to the peers";
+
+  /** Servers that start together should all be founders, so a majority waits for so many election timeouts. */
+  private static final int PATIENCE = 2;
+
   private final Replica replica;
+  private final long began;
+
+  /** The ids of the other servers by address, while this server vouches. */
+  private Map<String, String> known = Map.of();
 
   Founding(Replica replica) {
     this.replica = replica;
+    this.began = replica.now();
+  }
+
+  /**
+   * The owner of this server knows that no earlier life of it can have been in a cluster at these addresses.
+   *
+   * @param others the ids of the other servers by address; empty if it does not know that
+   */
+  void vouch(Map<String, String> others) {
+    known = others;
+  }
+
+  /** What this fresh server tells a founder, if anything: itself as a member, and as a voter only if it vouches. */
+  Configuration offer() {
+    Member self = self();
+    return known.isEmpty() && self.zone().isEmpty() && !self.readReplica() ? Configuration.NONE
+      : new Configuration(Configuration.NO_CLUSTER, List.of(known.isEmpty() ? self.as(MemberRole.LEARNER) : self));
   }
 
   /**
@@ -55,6 +87,9 @@ final class Founding {
   /** Founds a cluster of this server alone. Returns why it must wait; empty if it has founded one. */
   String withoutPeers(LoneStart lone) {
     String objection = lone.objection();
+    if (replica.options().isReadReplica()) {
+      return NO_VOTER;
+    }
     if (objection.isEmpty()) {
       begin(new Configuration(replica.randomId(), List.of(self())));
     }
@@ -73,10 +108,16 @@ final class Founding {
     List<Configuration> founded = answers.values().stream().filter(answer -> answer.standing() == Standing.FOUNDED)
       .map(JoinResponse::configuration).distinct().toList();
     Optional<Configuration> own = founded.stream().filter(this::isMember).findFirst();
-    if (own.isPresent() && founded.size() == 1) {
+    if (own.isPresent() && (founded.size() == 1 || founded.stream().anyMatch(Founding::isOfMajority))) {
       // This server's vote may be the one that is missing: it does not wait for servers that are silent now.
       begin(own.get());
       return "";
+    }
+    if (isForMajority(peers, answers, recent)) {
+      Map<String, JoinResponse> present = new TreeMap<>(answers);
+      present.keySet().removeIf(recent.negate());
+      return draw(present, peers.stream().filter(peer -> known.containsKey(peer) && !present.containsKey(peer))
+        .map(absent -> new Member(known.getOrDefault(absent, ""), absent, MemberRole.VOTER)).toList());
     }
     for (String name : peers) {
       JoinResponse answer = answers.get(name);
@@ -103,7 +144,38 @@ final class Founding {
       return "waiting for " + peers.get(0) + " to found the cluster";
     }
     Optional<String> silent = answers.keySet().stream().filter(recent.negate()).findFirst();
-    return silent.isPresent() ? "waiting for another answer from " + silent.get() : draw(answers);
+    return silent.isPresent() ? "waiting for another answer from " + silent.get() : draw(answers, List.of());
+  }
+
+  /** True if a majority has founded this cluster without the other servers. */
+  private static boolean isOfMajority(Configuration founded) {
+    return founded.members().stream().anyMatch(member -> member.incarnation() == 0);
+  }
+
+  /** True if some servers are absent, all others are fresh, a majority vouches, and this server is its first. */
+  private boolean isForMajority(List<String> peers, Map<String, JoinResponse> answers, Predicate<String> recent) {
+    String self = replica.options().getAddress();
+    if (known.isEmpty() || replica.options().isReadReplica()
+      || replica.now() - began < PATIENCE * replica.options().getMaxElectionTimeout()
+      || !peers.stream().allMatch(peer -> peer.equals(self) || known.containsKey(peer))
+      || !answers.values().stream().allMatch(answer -> answer.standing() == Standing.FRESH
+        && normal(answer.peers()).equals(normal(peers)))) {
+      return false;
+    }
+    Map<String, Member> present = new TreeMap<>(Map.of(self, self()));
+    answers.forEach((address, answer) -> {
+      if (recent.test(address)) {
+        present.put(address, offered(answer).orElse(founder(answer.server(), address).as(MemberRole.LEARNER)));
+      }
+    });
+    List<String> vouching = peers.stream()
+      .filter(peer -> Optional.ofNullable(present.get(peer)).filter(each -> each.role().votes()).isPresent()).toList();
+    int voters = peers.size() - (int) present.values().stream().filter(Member::readReplica).count();
+    return present.size() < peers.size() && vouching.size() >= Quorum.majority(voters) && vouching.get(0).equals(self);
+  }
+
+  private static Optional<Member> offered(JoinResponse answer) {
+    return answer.configuration().member(answer.server());
   }
 
   private static List<String> normal(List<String> peers) {
@@ -114,7 +186,7 @@ final class Founding {
     return founded.member(replica.selfId()).filter(member -> member.serverId().equals(replica.self())).isPresent();
   }
 
-  private String draw(Map<String, JoinResponse> answers) {
+  private String draw(Map<String, JoinResponse> answers, List<Member> absent) {
     Map<String, Member> members = new TreeMap<>();
     members.put(replica.selfId(), self());
     for (Map.Entry<String, JoinResponse> answer : new TreeMap<>(answers).entrySet()) {
@@ -123,16 +195,35 @@ final class Founding {
       // as the server spells its address, or it would seem to have moved
       String address = answer.getValue().peers().stream().filter(peer -> Addresses.same(peer, answer.getKey()))
         .findFirst().orElse(answer.getKey());
-      if (members.put(id, founder(server, address)) != null) {
-        return "two servers have the id '" + id + "': give each its own";
+      Member founder = founder(server, address);
+      if (members.put(id, offered(answer.getValue()).map(own -> placed(founder, own.zone(), own.readReplica()))
+        .orElse(founder)) != null) {
+        return twice(id);
       }
+    }
+    for (Member member : absent) {
+      if (members.put(member.id(), member) != null) {
+        return twice(member.id());
+      }
+    }
+    if (members.values().stream().allMatch(Member::readReplica)) {
+      return NO_VOTER;
     }
     begin(new Configuration(replica.randomId(), new ArrayList<>(members.values())));
     return "";
   }
 
+  private static String twice(String id) {
+    return "two servers have the id '" + id + "': give each its own";
+  }
+
   private Member self() {
-    return founder(replica.self(), replica.options().getAddress());
+    RaftOptions options = replica.options();
+    return placed(founder(replica.self(), options.getAddress()), options.getZone(), options.isReadReplica());
+  }
+
+  private static Member placed(Member founder, String zone, boolean readReplica) {
+    return founder.placed(zone, readReplica).as(readReplica ? MemberRole.LEARNER : MemberRole.VOTER);
   }
 
   private static Member founder(ServerId server, String address) {

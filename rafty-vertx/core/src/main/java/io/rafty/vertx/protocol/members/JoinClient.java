@@ -1,6 +1,7 @@
 package io.rafty.vertx.protocol.members;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
@@ -9,8 +10,10 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.members.Probes.Probe;
 import io.rafty.vertx.protocol.members.Probes.Question;
+import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.protocol.raft.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -55,13 +58,20 @@ final class JoinClient {
   private List<String> namedVoters = List.of();
   private int othersTurn;
   private long termAskedToLeave;
+
+  /** The last term in which a leader has called this read replica, and the last whose leader knows that it is one. */
+  private long calledInTerm;
+  private long knownInTerm;
+
+  /** The milliseconds between the last two rounds of a group that asks in vain; 0 after a sign of life. */
+  private long pause;
   /** The server at which the admission is under way, until it is asked again; otherwise empty. */
   private String admitting = "";
 
-  JoinClient(Replica replica, Probes probes, LoneStart lone, CopyCheck copyCheck, Leaving leaving) {
+  JoinClient(Replica replica, Probes probes, Founding founding, LoneStart lone, CopyCheck copyCheck, Leaving leaving) {
     this.replica = replica;
     this.probes = probes;
-    this.founding = new Founding(replica);
+    this.founding = founding;
     this.lone = lone;
     this.copyCheck = copyCheck;
     this.leaving = leaving;
@@ -97,6 +107,11 @@ final class JoinClient {
   void describe(Conditions conditions) {
     String waiting = !needed() ? ""
       : replica.recent(notedAt) || asked.isEmpty() ? note : "waiting for an answer from " + String.join(", ", asked);
+    if (replica.options().isReadReplica() && replica.configuration().isVoter(replica.selfId())
+      && replica.leaderId().isEmpty() && !waiting.equals(REMOVED)) {
+      waiting = "this server is a read replica, and withholds the vote that it still has: if the others elect no"
+        + " leader, restart it without readReplica";
+    }
     conditions.set(ConditionKind.COPY_OF_ANOTHER_SERVER, copyCheck.isCopy() ? copied() : "");
     conditions.set(ConditionKind.REFUSED_AS_MEMBER, waiting.equals(REMOVED) ? waiting : "");
     conditions.set(ConditionKind.JOINING, waiting.equals(REMOVED) ? "" : waiting);
@@ -122,7 +137,29 @@ final class JoinClient {
 
   /** True while this server must introduce itself. Without entries, its admission may still be truncated. */
   boolean needed() {
-    return replica.fresh() || replica.log().lastIndex() == 0 || lonely || moved() || leaves();
+    return replica.fresh() || replica.log().lastIndex() == 0 || lonely || moved() || leaves()
+      || calledInTerm > knownInTerm;
+  }
+
+  /**
+   * True once the leader has said that this server is a read replica. Until then it takes no entries: a leader that
+   * does not know, as one of an earlier release, would give it a vote when it has caught up.
+   */
+  boolean isKnownAsReadReplica() {
+    if (calledInTerm < replica.term()) {
+      calledInTerm = replica.term();
+      nextRound = replica.now();
+      pause = 0;
+    }
+    return knownInTerm == calledInTerm;
+  }
+
+  /** Another server has shown a sign of life, so questions are worth their usual pace again. */
+  void encouraged() {
+    if (pause > replica.options().getHeartbeatInterval()) {
+      nextRound = Math.min(nextRound, replica.now() + replica.options().getHeartbeatInterval());
+    }
+    pause = 0;
   }
 
   private boolean leaves() {
@@ -187,6 +224,7 @@ final class JoinClient {
    */
   void tick(boolean nowLonely) {
     lonely = nowLonely;
+    pause = needed() ? pause : 0;
     if (!knowsItself()) {
       return;
     }
@@ -209,7 +247,15 @@ final class JoinClient {
   private long interval() {
     boolean patient = replica.log().lastIndex() > 0 && !replica.configuration().isVoter(replica.selfId()) && !moved()
       && !leaves();
-    return patient ? replica.options().getMinElectionTimeout() : replica.options().getHeartbeatInterval();
+    long usual = patient ? replica.options().getMinElectionTimeout() : replica.options().getHeartbeatInterval();
+    if (!Beat.of(replica.options()).shared() || leaves()) {
+      return usual;
+    }
+    // a server may have thousands of groups that all ask; a founder needs answers that are recent
+    long longest = replica.fresh() ? replica.options().getMinElectionTimeout()
+      : Threshold.PROBE_PAUSE.millis(replica.options());
+    pause = Math.max(usual, Math.min(2 * pause, longest));
+    return pause;
   }
 
   private void introduce() {
@@ -271,6 +317,11 @@ final class JoinClient {
       return;
     }
     leaderAddress = response.leaderAddress();
+    if (response.server().name().equals(replica.leaderId()) && response.term() == replica.term()
+      && response.configuration().member(replica.self()).filter(Member::readReplica).isPresent()) {
+      knownInTerm = replica.term();
+      calledInTerm = knownInTerm;
+    }
     if (replica.fresh()) {
       answeredFresh(address, response);
     } else if (response.configuration().clusterId().equals(replica.clusterId())) {
@@ -282,9 +333,20 @@ final class JoinClient {
         case ID_IN_USE -> elsewhere(response);
         case ADDRESS_IN_USE -> advised(addressInUse());
         case UNREACHABLE -> advised(unreachable());
-        default -> waiting(moved() ? "telling the others the new address " + self() : "looking for a leader");
+        default -> waiting(purpose());
       }
     }
+  }
+
+  private String purpose() {
+    Member logged = replica.member(replica.self()).orElse(null);
+    RaftOptions options = replica.options();
+    if (calledInTerm > knownInTerm && !replica.leaderId().isEmpty()) {
+      return "waiting for the leader to accept a read replica: if this lasts, upgrade the leader";
+    } else if (logged != null && logged.address().equals(self()) && !logged.zone().equals(options.getZone())) {
+      return "telling the leader the zone '" + options.getZone() + "': if this lasts, upgrade the leader";
+    }
+    return moved() ? "telling the others the new address " + self() : "looking for a leader";
   }
 
   /** The leader knows a live server with this identity elsewhere: this one at its old address, or a copy. */

@@ -65,6 +65,6 @@ final class Leaving {
   private boolean isLast() {
     return replica.leaderId().equals(replica.selfId()) && replica.membership().index() <= replica.commitIndex()
       && !replica.configuration().joint()
-      && replica.membership().others().stream().allMatch(member -> member.role().witnesses());
+      && replica.membership().others().stream().allMatch(member -> member.role().witnesses() || member.readReplica());
   }
 }

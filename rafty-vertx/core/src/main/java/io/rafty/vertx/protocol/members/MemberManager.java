@@ -18,6 +18,7 @@ import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ public final class MemberManager {
   private final Leaving leaving;
   private final CopyCheck copyCheck;
   private final LoneStart lone;
+  private final Founding founding;
   private final JoinClient joinClient;
   private final Greetings greetings;
   private final Seats seats;
@@ -61,11 +63,12 @@ public final class MemberManager {
     this.probes = new Probes(replica);
     this.copyCheck = new CopyCheck(replica, probes, leaving, process);
     this.lone = new LoneStart(replica, probes);
-    this.joinClient = new JoinClient(replica, probes, lone, copyCheck, leaving);
+    this.founding = new Founding(replica);
+    this.joinClient = new JoinClient(replica, probes, founding, lone, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
     this.rules = new ChangeRules(replica);
-    this.admission = new Admission(replica, rules, probes, copyCheck);
+    this.admission = new Admission(replica, rules, probes, copyCheck, founding);
     this.departures = new Departures(replica, rules, seats, leaving);
     this.reconfiguration = new Reconfiguration(replica, rules, seats);
     this.skipping = new Skipping(replica, rules, reconfiguration);
@@ -121,6 +124,25 @@ public final class MemberManager {
   /** Another cluster may know this server; {@code idleLeaders} is true while an idle one may have yet to call. */
   public void listen(boolean idleLeaders) {
     lone.listen(idleLeaders);
+  }
+
+  /** See {@link Founding#vouch}. */
+  public void vouch(Map<String, String> others) {
+    founding.vouch(others);
+  }
+
+  /** The leader calls. True if this server takes its entries, which a read replica does only if it is known as one. */
+  public boolean follows() {
+    if (!replica.options().isReadReplica() || joinClient.isKnownAsReadReplica()) {
+      return true;
+    }
+    restingIn = null;
+    return false;
+  }
+
+  /** Another server has shown a sign of life. */
+  public void encouraged() {
+    joinClient.encouraged();
   }
 
   /** A leader or candidate of another cluster has sent a message for the member {@code to}. */

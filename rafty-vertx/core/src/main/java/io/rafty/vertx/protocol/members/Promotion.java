@@ -16,6 +16,9 @@ import java.util.function.Predicate;
  */
 final class Promotion {
 
+  /** As {@link Configuration#enoughVoters()}. */
+  private static final int ENOUGH = 5;
+
   private final Configuration now;
   private final String selfId;
   private final FollowerHealth health;
@@ -36,13 +39,55 @@ final class Promotion {
    * later, so that servers that are restarted do not lose their votes to temporary ones.
    */
   Optional<List<Member>> next() {
-    return now.members().stream().filter(member -> !member.role().votes() && health.isCaughtUp(member.id()))
+    if (any(member -> member.readReplica() && member.role().votes())) {
+      return Optional.of(withVotesFor(member -> member.role().votes() && !member.readReplica()).members());
+    }
+    Optional<List<Member>> spread = spread();
+    if (spread.isPresent()) {
+      // as without zones, a voter keeps its vote until it is gone; meanwhile, nothing moves
+      return spread.filter(voters -> voters.stream().allMatch(voter -> health.isHealthy(voter.id())))
+        .map(voters -> withVotesFor(voters::contains)).filter(this::canStillLead).map(Configuration::members);
+    }
+    return now.members().stream().filter(this::isReady)
       .sorted(Comparator.comparing(Member::since))
       .flatMap(learner -> voter(other -> health.isGone(other.id())).flatMap(gone -> inPlaceOf(gone, learner))
         .or(() -> enlarged(learner))
         .or(() -> voter(other -> other.since() > learner.since()).flatMap(later -> inPlaceOf(later, learner))
           .filter(next -> survivesLossOf(learner, next))).stream())
       .findFirst().or(this::withGoneVotersDemoted).map(Configuration::members);
+  }
+
+  /** Asked at every tick, so it allocates nothing. */
+  private boolean any(Predicate<Member> like) {
+    for (int i = 0; i < now.members().size(); i++) {
+      if (like.test(now.members().get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isReady(Member learner) {
+    return !learner.role().votes() && !learner.readReplica() && health.isCaughtUp(learner.id());
+  }
+
+  /** The voters that survive the loss of a zone, if there are any. As few votes move as possible. */
+  private Optional<List<Member>> spread() {
+    if (!any(member -> !member.zone().isEmpty())) {
+      return Optional.empty();
+    }
+    List<Member> able = now.members().stream()
+      .filter(member -> member.role().votes() ? !health.isGone(member.id()) : isReady(member))
+      .sorted(Comparator.comparing((Member member) -> !member.id().equals(selfId))
+        .thenComparing(member -> !member.role().votes()).thenComparing(member -> !health.isAlive(member.id()))
+        .thenComparing(member -> member.role().witnesses())
+        .thenComparingInt(member -> -member.priority()).thenComparingLong(Member::since)).toList();
+    return Zones.spread(able, Math.min(able.size(), Math.max(ENOUGH, now.voters().size())));
+  }
+
+  private Configuration withVotesFor(Predicate<Member> votes) {
+    return new Configuration(now.clusterId(), now.members().stream()
+      .map(member -> member.as(MemberRole.of(votes.test(member), member.role().witnesses()))).toList());
   }
 
   /** Of the other voters that satisfy the condition, a silent one if there is one, and the one that joined last. */

@@ -63,8 +63,13 @@ final class Seats {
   private Optional<List<Member>> seat(List<Member> members, Predicate<Claim> eligible, FollowerHealth health) {
     List<Candidate> candidates = members.stream().map(member -> new Candidate(member, claim(member, health)))
       .filter(each -> eligible.test(each.claim())).sorted(BEST_FIRST).toList();
-    List<Candidate> chosen = Stream.concat(candidates.stream().filter(Candidate::canLead).limit(1), candidates.stream())
-      .distinct().limit(count(candidates)).toList();
+    List<Candidate> ranked = Stream.concat(candidates.stream().filter(Candidate::canLead).limit(1), candidates.stream())
+      .distinct().toList();
+    int count = count(candidates);
+    List<Candidate> chosen = Zones.spread(ranked.stream().filter(each -> each.claim() != Claim.SILENT_VOTER)
+        .map(Candidate::member).toList(), count)
+      .map(spread -> ranked.stream().filter(each -> spread.contains(each.member())).toList())
+      .orElseGet(() -> ranked.stream().limit(count).toList());
     if (chosen.stream().noneMatch(Candidate::canLead)
       || chosen.stream().filter(each -> each.claim().present()).count() < Quorum.majority(chosen.size())) {
       return Optional.empty();
@@ -88,6 +93,9 @@ final class Seats {
     String id = member.id();
     if (id.equals(replica.selfId())) {
       return Claim.LEADER;
+    }
+    if (member.readReplica()) {
+      return Claim.NONE;
     }
     if (!member.role().votes()) {
       return health.isCaughtUp(id) ? Claim.READY_LEARNER : health.isNew(id) ? Claim.NEW_LEARNER : Claim.NONE;

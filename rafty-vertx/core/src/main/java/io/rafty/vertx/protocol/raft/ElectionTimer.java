@@ -30,6 +30,9 @@ public final class ElectionTimer {
   /** After this fraction of a turn, the others have probably noticed the loss; after half a turn, almost surely. */
   private static final int EARLY = 10;
 
+  /** A group doubles its timeout at most so often. */
+  private static final int DOUBLINGS = 3;
+
   private final Replica replica;
   private final Beat beat;
   private long heardFromLeader;
@@ -38,6 +41,10 @@ public final class ElectionTimer {
   private boolean doubtful;
   private int questions;
   private long readyUntil;
+
+  /** How often in a row the timeout has passed without a leader, and by when it would pass without backing off. */
+  private int misses;
+  private long usualDeadline;
 
   public ElectionTimer(Replica replica) {
     this.replica = replica;
@@ -72,6 +79,7 @@ public final class ElectionTimer {
   public void heard() {
     heardFromLeader = replica.now();
     doubtful = false;
+    misses = 0;
     renew();
     if (replica.now() >= readyUntil) {
       getReady();
@@ -155,6 +163,30 @@ public final class ElectionTimer {
     times = 1;
     questions = 0;
     electionDeadline = replica.now() + replica.electionTimeout();
+  }
+
+  /**
+   * The timeout has passed, and was renewed. From the second time on, a group waits longer and longer: a server may
+   * have thousands, whose questions would keep it from reading the answers. This also spreads their elections.
+   */
+  public void backOff() {
+    if (beat.shared()) {
+      usualDeadline = electionDeadline;
+      electionDeadline = replica.now() + ((electionDeadline - replica.now()) << Math.min(misses++, DOUBLINGS));
+    }
+  }
+
+  /** Another server may be back: returns to the usual timeout, from now on if that has passed already. */
+  public void encouraged() {
+    if (misses > 1) {
+      electionDeadline = Math.min(electionDeadline,
+        usualDeadline > replica.now() ? usualDeadline : replica.now() + replica.electionTimeout());
+    }
+  }
+
+  /** This server has won, so the next miss is the first. */
+  public void won() {
+    misses = 0;
   }
 
   /** Lets all others campaign first, twice. */

@@ -44,8 +44,9 @@ public final class Handover {
   private String named(String id, Leadership leader) {
     Member member = replica.configuration().member(id)
       .orElseThrow(() -> replica.invalid("'" + id + "' is not a member of the cluster"));
-    if (member.role() != MemberRole.VOTER) {
-      throw replica.invalid("'" + id + "' is a " + member.role() + " and cannot lead");
+    if (member.role() != MemberRole.VOTER || member.readReplica()) {
+      throw replica.invalid("'" + id + "' is a " + (member.readReplica() ? "read replica" : member.role())
+        + " and cannot lead");
     }
     if (!leader.health().isAlive(id)) {
       throw replica.invalid("'" + id + "' has not been heard from recently and cannot take over");
@@ -64,6 +65,13 @@ public final class Handover {
     if (quiet && !leader.transferring()) {
       leader.preference().nextOffer().ifPresent(next -> leader.transfer(new Transfer(replica, next)));
     }
+  }
+
+  /** Hands leadership over to a server that leads fewer groups, if nothing speaks against it. */
+  public void toLessBusy(String id, Leadership leader) {
+    leader.preference().lessBusy(id);
+    toPreferred(leader);
+    leader.preference().lessBusy(Member.NO_ID);
   }
 
   /**

@@ -38,11 +38,13 @@ public final class LeaderPreference {
     /** The leader is far behind in applying, and the voter would answer much sooner. */
     SLOW_APPLY,
     /** The voter is as fit as the leader, and has the higher priority. */
-    PRIORITY
+    PRIORITY,
+    /** The voter is as fit as the leader and has its priority, and its server leads fewer groups. */
+    BALANCE
   }
 
   private static final List<Reason> WHILE_SERVING = List.of(Reason.UNCALLABLE, Reason.DIVERGED, Reason.UNREADABLE,
-    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY);
+    Reason.SLOW_DISK, Reason.SLOW_APPLY, Reason.PRIORITY, Reason.BALANCE);
 
   private record Offer(Member to, Reason reason) {
   }
@@ -54,11 +56,18 @@ public final class LeaderPreference {
   /** When each offer may be made: after its wait, or after the pause that follows an attempt. */
   private final Map<Offer, Long> notBefore = new HashMap<>();
 
+  private String lessBusy = Member.NO_ID;
+
   LeaderPreference(Replica replica, Leadership leader, FollowerHealth health) {
     this.replica = replica;
     this.options = replica.options();
     this.leader = leader;
     this.health = health;
+  }
+
+  /** Names the voter to which this server has a group to spare, or none. */
+  void lessBusy(String id) {
+    lessBusy = id;
   }
 
   /** The live voter that can take over best, whether it outranks the leader or not. */
@@ -81,7 +90,7 @@ public final class LeaderPreference {
   }
 
   private boolean canLead(Member voter) {
-    return voter.role() == MemberRole.VOTER
+    return voter.role() == MemberRole.VOTER && !voter.readReplica()
       && (!replica.configuration().joint() || replica.configuration().members().contains(voter));
   }
 
@@ -141,16 +150,22 @@ public final class LeaderPreference {
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
       case SLOW_APPLY -> own.farBehind() && health.isHealthy(id) && health.applyDelay(id) < own.delay() / MUCH_SOONER
         && !own.hasDiverged(id);
-      case PRIORITY -> voter.priority() > ownPriority() && health.lag(id) < options.getHeartbeatInterval()
-        && health.applyDelay(id) <= options.getMinElectionTimeout() && !own.hasDiverged(id);
+      case PRIORITY -> voter.priority() > ownPriority() && isAsFit(id);
+      case BALANCE -> id.equals(lessBusy) && voter.priority() == ownPriority() && isAsFit(id)
+        && !health.isUnreachable(id);
     };
+  }
+
+  private boolean isAsFit(String id) {
+    return health.lag(id) < options.getHeartbeatInterval() && health.applyDelay(id) <= options.getMinElectionTimeout()
+      && !replica.applied().hasDiverged(id);
   }
 
   /** A voter that cannot be called would hand back to a leader that is only slower, or of lower priority. */
   private boolean wouldStay(Member voter, Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, UNCALLABLE, DIVERGED -> true;
-      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PRIORITY -> canBeCalled(voter.id());
+      case UNREADABLE, SLOW_DISK, SLOW_APPLY, PRIORITY, BALANCE -> canBeCalled(voter.id());
     };
   }
 
@@ -172,7 +187,7 @@ public final class LeaderPreference {
   /** For how many milliseconds a voter must outrank the leader. A burst, for instance, reaches the leader first. */
   private long waitFor(Reason reason) {
     return switch (reason) {
-      case WITNESS, UNAVAILABLE, DIVERGED -> 0;
+      case WITNESS, UNAVAILABLE, DIVERGED, BALANCE -> 0;
       case UNCALLABLE -> Threshold.UNCALLABLE.millis(options);
       case SLOW_DISK -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
@@ -189,7 +204,7 @@ public final class LeaderPreference {
         + options.getMinElectionTimeout();
       // behind a full link, the voter catches up only while no commands are added
       case SLOW_DISK, SLOW_APPLY -> 0;
-      case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY -> Threshold.OFFER_PAUSE.millis(options);
+      case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY, BALANCE -> Threshold.OFFER_PAUSE.millis(options);
     };
   }
 

@@ -85,6 +85,7 @@ public final class Leadership {
     for (int i = 0; i < entries.runCount(); i++) {
       replica.append(entries.run(i));
     }
+    quiescence.requested();
     appending();
     return entries.firstIndex();
   }
@@ -99,6 +100,7 @@ public final class Leadership {
    * that was committed under earlier leaders (dissertation, section 6.4, step 1). The answer waits for its commit.
    */
   public void readIndex(long call) {
+    quiescence.requested();
     confirm(new Ready.ReadReply(call, Math.max(replica.commitIndex(), firstIndexOfTerm)));
   }
 
@@ -141,7 +143,7 @@ public final class Leadership {
 
   /** Another server misses this leader. True if the leader was idle. */
   public boolean wake() {
-    return quiescence.end();
+    return quiescence.wake();
   }
 
   /** True while leadership is being handed over. */

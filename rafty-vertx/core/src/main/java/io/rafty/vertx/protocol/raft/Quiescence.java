@@ -13,11 +13,14 @@ final class Quiescence {
   /** With one beat in an interval, a heartbeat could closely follow the entries of a busy group. */
   private static final int BEATS = 2;
 
+  private static final int BRIEF_HEARTBEATS = 2;
+
   private final Replica replica;
   private final Followers followers;
   private final int slowdown;
   private final Beat beat;
   private long lastBusy;
+  private long lastRequest = Progress.NEVER;
   private boolean slow;
   private long slowSince;
   /** When the last idle time ended, and by how many milliseconds answers could be late then. */
@@ -54,6 +57,19 @@ final class Quiescence {
     return follower.matchIndex() == replica.log().lastIndex() && !follower.probing();
   }
 
+  /** A caller has brought work, so more is likely to follow. */
+  void requested() {
+    lastRequest = replica.now();
+  }
+
+  /** Somebody is missed. In a group, the followers must agree anew to a slowdown, and so show that they are there. */
+  boolean wake() {
+    if (beat.shared() && slow) {
+      followers.all().forEach(each -> each.timeoutFactor(1));
+    }
+    return end();
+  }
+
   /** There is work. True if the leader was idle. */
   boolean end() {
     boolean rested = slow;
@@ -77,9 +93,14 @@ final class Quiescence {
     return replica.now() - Math.max(time, expectedFrom);
   }
 
-  /** How many times longer than usual followers should wait for the next message. */
+  /**
+   * How many times longer than usual followers should wait for the next message. A group without requests rests soon
+   * after an election or a suspicion, since these come to all groups of a server at once.
+   */
   int timeoutFactor() {
-    return replica.now() - lastBusy >= Threshold.IDLE.millis(replica.options()) ? slowdown : 1;
+    long idle = Threshold.IDLE.millis(replica.options());
+    long brief = beat.shared() ? BRIEF_HEARTBEATS * replica.options().getHeartbeatInterval() : idle;
+    return replica.now() - lastBusy >= brief && replica.now() - lastRequest >= idle ? slowdown : 1;
   }
 
   /** Milliseconds between heartbeats. */

@@ -227,7 +227,7 @@ public final class Replica {
   }
 
   boolean mayVote() {
-    return belongs() && !mayBeACopy();
+    return belongs() && !mayBeACopy() && !options.isReadReplica();
   }
 
   /** True if this server has just started at a new address, so that it may still turn out to be a copy. */

@@ -145,8 +145,8 @@ class JoinClientTest {
 
   private JoinClient newClient() {
     Leaving leaving = new Leaving(replica, true);
-    return new JoinClient(replica, probes, new LoneStart(replica, probes), new CopyCheck(replica, probes, leaving, 1),
-      leaving);
+    return new JoinClient(replica, probes, new Founding(replica), new LoneStart(replica, probes),
+      new CopyCheck(replica, probes, leaving, 1), leaving);
   }
 
   private static String noteOf(JoinClient client) {

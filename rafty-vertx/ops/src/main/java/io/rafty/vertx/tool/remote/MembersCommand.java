@@ -1,6 +1,7 @@
 package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.Table;
@@ -39,10 +40,18 @@ public final class MembersCommand implements Callable<Integer> {
   }
 
   static Table table(Configuration members) {
-    Table table = new Table("SERVER", "ADDRESS", "ROLE", "PRIORITY");
-    members.everybody().forEach(member -> table.add(member.id(), member.address(),
-      members.members().contains(member) ? member.role().name().toLowerCase(Locale.ROOT) : "leaving",
-      member.priority()));
+    boolean zoned = members.everybody().stream().anyMatch(member -> !member.zone().isEmpty());
+    Table table = zoned ? new Table("SERVER", "ADDRESS", "ROLE", "PRIORITY", "ZONE")
+      : new Table("SERVER", "ADDRESS", "ROLE", "PRIORITY");
+    for (Member member : members.everybody()) {
+      String role = !members.members().contains(member) ? "leaving"
+        : member.readReplica() ? "replica" : member.role().name().toLowerCase(Locale.ROOT);
+      if (zoned) {
+        table.add(member.id(), member.address(), role, member.priority(), member.zone());
+      } else {
+        table.add(member.id(), member.address(), role, member.priority());
+      }
+    }
     return table;
   }
 }

@@ -87,8 +87,12 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   /** True if there is nothing to wait for. A learner that is not a spare is about to get its vote. */
   private static boolean settled(List<JsonObject> servers, Configuration members) {
     return !members.joint() && servers.stream().allMatch(server -> is(server, ServerStatus.Condition.WELL)
-      || is(server, ServerStatus.Condition.STANDBY)
-        && members.enoughVoters(part(server, "report").getInteger("maxVoters", 0)));
+      || is(server, ServerStatus.Condition.STANDBY) && (isReadReplica(server)
+        || members.enoughVoters(part(server, "report").getInteger("maxVoters", 0))));
+  }
+
+  private static boolean isReadReplica(JsonObject server) {
+    return server.getBoolean("readReplica", false);
   }
 
   private static boolean is(JsonObject server, ServerStatus.Condition condition) {
@@ -129,6 +133,8 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   private static String role(JsonObject server, JsonObject state) {
     if (server.getBoolean("leads")) {
       return "leader";
+    } else if (isReadReplica(server)) {
+      return "replica";
     }
     String role = (server.getString("role").equals(MemberRole.VOTER.name()) ? state : server).getString("role");
     return role.equals(Role.LEADER.name()) ? "deposed" : role.toLowerCase(Locale.ROOT);
@@ -167,6 +173,9 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     out.print(red ? "\033[0m" : "");
     if (!next.isEmpty()) {
       out.println(next);
+    }
+    if (json.getValue("zones") instanceof String zones) {
+      out.println(zones);
     }
     out.println();
     table.print(out);

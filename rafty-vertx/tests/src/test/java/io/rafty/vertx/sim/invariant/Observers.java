@@ -25,7 +25,7 @@ public final class Observers implements Observer {
       new LeaderAppendOnly(), completeness, new CommittedEntries(cluster, completeness),
       new StateMachineSafety(), new Monotonic(), new OneVote(), new Promises(), new Durability(),
       new FailStop(cluster), new RoleLegality(), new MemoryBounds(), new OneChangeAtATime(), new ExactlyOnce(cluster),
-      new TrueEvents(), new TrueRemovals(), new QuickSuccession(cluster)));
+      new TrueEvents(), new TrueRemovals(), new QuickSuccession(cluster), new ReplicasNeverVote()));
   }
 
   /** Combines two observers. */

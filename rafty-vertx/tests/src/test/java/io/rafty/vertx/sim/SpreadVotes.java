@@ -1,0 +1,34 @@
+package io.rafty.vertx.sim;
+
+import io.rafty.vertx.Configuration;
+import java.util.List;
+import java.util.Optional;
+
+/** At rest, no zone has half of the votes or more, if the members allow that. Judged by the servers' own options. */
+public final class SpreadVotes {
+
+  private SpreadVotes() {
+  }
+
+  /** Throws a {@link Violation} if the votes are not spread. All members must run, and be up to date. */
+  public static void check(SimCluster cluster) {
+    objection(cluster).ifPresent(why -> {
+      throw new Violation("spread votes", why);
+    });
+  }
+
+  /** Servers in three zones allow it: one of each. */
+  static Optional<String> objection(SimCluster cluster) {
+    Configuration members = cluster.leader().orElseThrow().state().configuration();
+    List<SimServer> able = members.members().stream().map(cluster::server)
+      .filter(server -> !server.options().isReadReplica()).toList();
+    List<String> zones = able.stream().map(server -> server.options().getZone()).distinct().toList();
+    if (zones.contains("") || zones.size() < 3 || able.stream().anyMatch(SimServer::witness)) {
+      return Optional.empty();
+    }
+    return zones.stream().filter(zone -> 2 * able.stream()
+        .filter(server -> server.options().getZone().equals(zone) && members.isVoter(server.name())).count()
+        >= members.voters().size())
+      .findFirst().map(zone -> "the loss of zone " + zone + " leaves no majority of " + members);
+  }
+}
