@@ -160,6 +160,7 @@
                     <include>rafty/vertx/message/*.java</include>
                     <include>rafty/vertx/metrics/*.java</include>
                     <include>rafty/vertx/page/*.java</include>
+                    <include>rafty/vertx/service/*.java</include>
                     <include>rafty/vertx/shared/*.java</include>
                     <include>rafty/vertx/spi/*.java</include>
                     <include>rafty/vertx/status/*.java</include>

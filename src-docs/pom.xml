@@ -133,6 +133,7 @@
                 <include>io/rafty/vertx/message/*.java</include>
                 <include>io/rafty/vertx/metrics/*.java</include>
                 <include>io/rafty/vertx/page/*.java</include>
+                <include>io/rafty/vertx/service/*.java</include>
                 <include>io/rafty/vertx/shared/*.java</include>
                 <include>io/rafty/vertx/spi/*.java</include>
                 <include>io/rafty/vertx/status/*.java</include>
@@ -141,7 +142,7 @@
               <groups>
                 <group>
                   <title>Core</title>
-                  <packages>io.rafty.vertx:io.rafty.vertx.http:io.rafty.vertx.log:io.rafty.vertx.kv</packages>
+                  <packages>io.rafty.vertx:io.rafty.vertx.service:io.rafty.vertx.http:io.rafty.vertx.log:io.rafty.vertx.kv</packages>
                 </group>
                 <group>
                   <title>Client and shared data</title>

@@ -25,6 +25,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.kv;
   exports io.rafty.vertx.log;
   exports io.rafty.vertx.message;
+  exports io.rafty.vertx.service;
   exports io.rafty.vertx.spi;
   exports io.rafty.vertx.status;
   // for Env alone, which a released overload of RaftSharedData.create takes

@@ -10,6 +10,9 @@ package io.rafty.vertx;
  */
 public final class CommandFailedException extends RaftException {
 
+  private static final int MAX_CODE = 64;
+
+  private final String code;
   private final boolean unreadable;
 
   /** The message goes to the caller. It is part of the replicated state, so it must be the same on every server. */
@@ -17,9 +20,27 @@ public final class CommandFailedException extends RaftException {
     this(message, false);
   }
 
+  /**
+   * A refusal with a code for programs, such as {@code SOLD_OUT}. The caller gets its first 64 characters.
+   */
+  public CommandFailedException(String code, String message) {
+    this(code, message, false);
+  }
+
   CommandFailedException(String message, boolean unreadable) {
+    this("", message, unreadable);
+  }
+
+  private CommandFailedException(String code, String message, boolean unreadable) {
     super(message);
+    String shown = Printable.of(code);
+    this.code = shown.substring(0, Math.min(shown.length(), MAX_CODE));
     this.unreadable = unreadable;
+  }
+
+  /** The code of the refusal, over HTTP the field {@code code}; empty if it has none. */
+  public String code() {
+    return code;
   }
 
   /** True if {@link Codec#command} has thrown this very exception. The copy that a caller gets does not tell. */

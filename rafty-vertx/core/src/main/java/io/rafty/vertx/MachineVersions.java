@@ -12,7 +12,7 @@ final class MachineVersions {
   }
 
   /** Takes the members from the leader, because a server that is behind may not know them all. */
-  static Future<Integer> lowest(RaftNode node, String machine) {
+  static Future<Integer> lowest(RaftNode node, String machine, int reached) {
     return node.state().leaderId().map(node::inspect)
       .orElseGet(() -> Future.failedFuture(new RejectedException(Reason.NO_LEADER,
         "no leader is known at the moment: retry a little later")))
@@ -20,9 +20,10 @@ final class MachineVersions {
       .compose(configuration -> {
         List<Future<Integer>> versions = configuration.everybody().stream()
           .filter(member -> !member.role().witnesses())
-          .map(member -> node.inspect(member.id()).map(report -> version(report, machine))).toList();
+          .map(member -> node.inspect(member.id()).map(report -> version(report, machine)).otherwise(reached))
+          .toList();
         return Future.all(versions).map(all -> versions.stream().mapToInt(Future::result).min().orElse(0));
-      });
+      }).otherwise(reached);
   }
 
   private static int version(JsonObject report, String machine) {

@@ -2,6 +2,7 @@ package io.rafty.vertx;
 
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 
 /**
  * The requests to a replicated state machine: to that of a {@link RaftNode}, or to another one in the same log, see
@@ -80,11 +81,35 @@ public interface ReplicatedMachine {
    * Asks all members, except witnesses, for the {@link StateMachine#machineVersion()} of this state machine. A member
    * that names none, or lacks the state machine, counts as 0.
    *
-   * @return the lowest version. Fails with a {@link RejectedException} if a member does not answer, since it may return
-   *     with an old version
+   * @return the lowest version. A member that does not answer counts with the {@link #reachedVersion()}, and so do all
+   *     while no leader is known
    */
   default Future<Integer> lowestVersion() {
-    return MachineVersions.lowest(node(), name());
+    return reachedVersion().compose(reached -> MachineVersions.lowest(node(), name(), reached));
+  }
+
+  /**
+   * The version that all members have reached, as {@link StateMachine#versionReached} was told on this server. It is a
+   * part of the replicated state, so no other server is asked.
+   */
+  default Future<Integer> reachedVersion() {
+    return Future.succeededFuture(0);
+  }
+
+  /**
+   * Streams the events that commands have emitted, in order and each once, as this server applies them: see {@link
+   * StateMachine#changesAfter}. A reader that continues with the number of its last event misses none, on any server.
+   *
+   * <p>The stream begins when it gets a handler, and is released by {@code handler(null)}. Handlers run on the caller's
+   * context, or without one on the node's. A paused stream holds one page of events at most. It never ends, but fails:
+   * with {@link ChangesLostException} if the reader is too far behind, with {@link RejectedException} if this server
+   * stops or has no state, and with what the codec or the handler throws.
+   *
+   * @param after the number of the last event that the reader has; 0 for none
+   * @throws IllegalArgumentException if that number is negative
+   */
+  default <E> ReadStream<NumberedChange<E>> changes(long after, Codec<E> events) {
+    throw new UnsupportedOperationException(getClass().getName() + " streams no changes");
   }
 
   /** The same state machine, with typed commands and results. */

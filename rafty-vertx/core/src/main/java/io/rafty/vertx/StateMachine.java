@@ -18,7 +18,8 @@ import java.util.OptionalLong;
  * others continue. If it happens on all servers, the cluster stops at that command until a version is deployed that can
  * apply it, or until an operator skips it with {@link RaftNode#skip}.
  *
- * <p>For work on another thread, see {@link BatchStateMachine}. For a state in a database, see {@link
+ * <p>For a state in memory, {@code io.rafty.vertx.service.Service} implements all of this from records and functions.
+ * For work on another thread, see {@link BatchStateMachine}. For a state in a database, see {@link
  * DiskStateMachine}, whose {@link DiskStateMachine#open()} and {@code close()} the node calls.
  */
 public interface StateMachine {
@@ -62,12 +63,44 @@ public interface StateMachine {
   }
 
   /**
-   * The version of this state machine's commands. The status shows it for each server, and {@link
-   * ReplicatedMachine#lowestVersion()} tells when a new kind of command may be sent. Raise it with each new kind. By
-   * default it is 0.
+   * The version of this state machine's code. Raise it whenever a command, its effect or its result changes, or a new
+   * one is added: the results of servers with different versions are not compared, and {@link #versionReached} tells
+   * when all have the new one. The status shows it for each server. By default it is 0.
    */
   default int machineVersion() {
     return 0;
+  }
+
+  /**
+   * All members have had this {@link #machineVersion()} or a higher one, so commands may do what is new in it from now
+   * on. The leader notes that in the log: every server is told between the same two commands, in every replay, and
+   * after a restore. Until the first call, the version is 0. Called on the node's context.
+   *
+   * <p>A server that was downgraded gets a version above its own. If it would apply commands differently, it must
+   * throw: it then stops before the next command, until it is upgraded.
+   */
+  default void versionReached(int version) {
+  }
+
+  /**
+   * When this state machine next needs the cluster time, to let something expire. The leader sends the alarm's command
+   * when that time has come, one at a time, and again only if the state still names an alarm that is due. Called on the
+   * leader's context after it has applied commands, so it must be quick. By default there is none.
+   */
+  default Optional<Alarm> nextAlarm() {
+    return Optional.empty();
+  }
+
+  /**
+   * The events after a number, for {@link ReplicatedMachine#changes}. They must be a part of the state and of its
+   * snapshots, so that they have the same numbers on all servers. Called as {@link #query(Buffer)} is.
+   *
+   * @return a page of bounded size, which begins with event {@code number + 1} or, if that is no longer kept, with a
+   *     later one. By default it fails with an {@link UnsupportedOperationException}
+   */
+  default Future<ChangePage> changesAfter(long number) {
+    return Future.failedFuture(new UnsupportedOperationException(getClass().getName()
+      + " emits no events: implement StateMachine.changesAfter"));
   }
 
   /**
@@ -113,6 +146,17 @@ public interface StateMachine {
   default Future<Buffer> query(Buffer query) {
     return Future.failedFuture(new UnsupportedOperationException(getClass().getName()
       + " answers no queries: implement StateMachine.query, or read with a command"));
+  }
+
+  /**
+   * The same with the cluster time. The node calls this method; a state machine that wraps another one must pass the
+   * call on. By default it ignores the time.
+   *
+   * @param clusterMillis this server's estimate: the time of the last command that it has applied, and what has passed
+   *                      since while it knew a leader
+   */
+  default Future<Buffer> query(long clusterMillis, Buffer query) {
+    return query(query);
   }
 
   /**

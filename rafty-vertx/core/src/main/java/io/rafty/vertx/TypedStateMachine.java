@@ -9,7 +9,7 @@ import java.util.function.Function;
 /**
  * A {@link StateMachine} in memory, with commands of type {@code C} and results of type {@code R}. It refuses bytes
  * that are not a command with a {@link CommandFailedException}. It takes no snapshots, so the log grows without limit
- * and there are no backups: for those, implement {@link StateMachine}.
+ * and there are no backups: for those, use {@code io.rafty.vertx.service.Service}.
  */
 public final class TypedStateMachine<C, R> implements StateMachine {
 

@@ -63,7 +63,7 @@ final class HttpResponses {
     if (head.status() == 422) {
       JsonObject json = parse(body);
       if (text(json, "error").equals(Statuses.COMMAND_FAILED)) {
-        return new Refused(new CommandFailedException(text(json, "reason")), head.index());
+        return new Refused(new CommandFailedException(text(json, "code"), text(json, "reason")), head.index());
       }
     }
     if (head.status() != 200) {

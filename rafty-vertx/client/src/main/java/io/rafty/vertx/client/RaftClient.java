@@ -5,12 +5,14 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.service.Service;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.ClientSSLOptions;
 import java.security.SecureRandom;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -175,6 +177,11 @@ public final class RaftClient {
   /** This client with codecs for commands and results. */
   public <C, R> TypedClient<C, R> typed(Codec<C> commands, Codec<R> results) {
     return new TypedClient<>(this, commands, results);
+  }
+
+  /** This client for the commands and queries of a service, which the cluster must run. */
+  public ServiceClient service(Service<?, ?> service) {
+    return new ServiceClient(this, Objects.requireNonNull(service, "service"));
   }
 
   /**

@@ -12,12 +12,15 @@ import java.util.stream.LongStream;
 /**
  * What one server tells of its state, for a {@link Comparison}.
  *
- * @param digests recent digests of its state machines
+ * @param digests  recent digests of its state machines
+ * @param versions stands for the versions of all of them; 0 if none has one. Other versions may give other results
  */
-public record Fingerprint(Sums sums, Refusals refusals, Branch branch, Map<DigestKey, Long> digests) {
+public record Fingerprint(Sums sums, Refusals refusals, Branch branch, Map<DigestKey, Long> digests, long versions) {
 
   /** The field of a report that has the fingerprint. */
   public static final String FIELD = "fingerprint";
+
+  private static final String VERSIONS = "versions";
 
   /** Two digests must be equal if their keys are. Another version may compute its digest in another way. */
   public record DigestKey(long index, String machine, int version) {
@@ -46,10 +49,17 @@ public record Fingerprint(Sums sums, Refusals refusals, Branch branch, Map<Diges
       Branch branch = new Branch(json.getLong("branchIndex"), Long.parseUnsignedLong(json.getString("branch"), 16));
       Refusals refusals = new Refusals(json.getLong("refusedAfter"), entries(json.getJsonArray("refused")),
         entries(json.getJsonArray("unreadable")));
-      return Optional.of(new Fingerprint(Sums.read(json.getBinary("sums")), refusals, branch, digests));
+      long versions = Long.parseUnsignedLong(json.getString(VERSIONS, "0"), 16);
+      Sums sums = Sums.read(json.getBinary(sumsField(versions)));
+      return Optional.of(new Fingerprint(sums, refusals, branch, digests, versions));
     } catch (RuntimeException e) {
       return Optional.empty();
     }
+  }
+
+  /** A release that would compare the sums of different versions does not find them, and leaves this server out. */
+  private static String sumsField(long versions) {
+    return versions == 0 ? "sums" : "sumsOfVersions";
   }
 
   private static List<Long> entries(JsonArray json) {
@@ -61,7 +71,8 @@ public record Fingerprint(Sums sums, Refusals refusals, Branch branch, Map<Diges
     JsonArray recent = new JsonArray();
     digests.forEach((key, digest) -> recent.add(new JsonObject().put("index", key.index())
       .put("machine", key.machine()).put("version", key.version()).put("digest", Long.toHexString(digest))));
-    return new JsonObject().put("sums", sums.toBytes()).put("refusedAfter", refusals.after())
+    JsonObject json = versions == 0 ? new JsonObject() : new JsonObject().put(VERSIONS, Long.toHexString(versions));
+    return json.put(sumsField(versions), sums.toBytes()).put("refusedAfter", refusals.after())
       .put("refused", new JsonArray(refusals.entries())).put("unreadable", new JsonArray(refusals.unreadable()))
       .put("branchIndex", branch.index()).put("branch", Long.toHexString(branch.id())).put("digests", recent);
   }
@@ -73,13 +84,16 @@ public record Fingerprint(Sums sums, Refusals refusals, Branch branch, Map<Diges
 
   /** The first entry after which the two states are known to differ; empty if nothing shows a difference. */
   OptionalLong differsAt(Fingerprint other) {
-    OptionalLong found = LongStream.concat(sums.differAt(other.sums).stream(), digestsDifferAt(other)).min();
+    boolean comparable = versions == other.versions;
+    LongStream outcomes = comparable ? sums.differAt(other.sums).stream()
+      : LongStream.concat(outdatedAt(other).stream(), other.outdatedAt(this).stream());
+    OptionalLong found = LongStream.concat(outcomes, digestsDifferAt(other)).min();
     long labelled = Math.max(branch.index(), other.branch.index());
     if (branch.equals(other.branch) || labelled > Math.min(index(), other.index())) {
       return found;
     }
     // Sums with one origin say more than labels: one server may have lost its label by replaying its log correctly.
-    boolean cleared = found.isEmpty() && sums.origin() == other.sums.origin();
+    boolean cleared = comparable && found.isEmpty() && sums.origin() == other.sums.origin();
     return cleared ? found : OptionalLong.of(labelled);
   }
 
@@ -94,7 +108,8 @@ public record Fingerprint(Sums sums, Refusals refusals, Branch branch, Map<Diges
    * states were not known to differ before it.
    */
   OptionalLong outdatedAt(Fingerprint other) {
-    long last = branch.equals(other.branch) ? sums.differAt(other.sums).orElse(0) : 0;
+    long agreed = versions == other.versions ? sums.differAt(other.sums).orElse(0) : Math.min(index(), other.index());
+    long last = branch.equals(other.branch) ? agreed : 0;
     return refusals.unreadable().stream().mapToLong(Long::longValue)
       .filter(entry -> other.refusals.after() < entry && entry <= last && !other.refusals.entries().contains(entry))
       .min();

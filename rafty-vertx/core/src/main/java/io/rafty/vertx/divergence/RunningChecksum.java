@@ -48,6 +48,16 @@ public final class RunningChecksum {
   private final Deque<Long> unreadable = new ArrayDeque<>();
   private int unreadableSinceFingerprint;
   private Branch branch = Branch.NONE;
+  private long versions;
+
+  /** Sets the {@link Fingerprint#versions()} of the state machines that give the results. */
+  public void ofVersions(long hash) {
+    versions = hash;
+  }
+
+  public long versions() {
+    return versions;
+  }
 
   /** The command at {@code entry} had this result. */
   public void result(long entry, byte[] result) {
@@ -170,7 +180,7 @@ public final class RunningChecksum {
     advanceTo(lastApplied);
     unreadableSinceFingerprint = 0;
     return new Fingerprint(sums(), new Fingerprint.Refusals(listedAfter, List.copyOf(refusals),
-      List.copyOf(unreadable)), branch, digests);
+      List.copyOf(unreadable)), branch, digests, versions);
   }
 
   /** Fills an array from its end. Each level adds only the marks that are older than those of the finer ones. */

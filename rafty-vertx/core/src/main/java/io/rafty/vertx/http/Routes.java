@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 /** What RFC 9110 and RFC 3986 ask of routes, and Vert.x Web leaves to them. An application can use it in its own. */
 public final class Routes {
 
+  private static final Pattern ALTERED = Pattern.compile("./$|//|/(\\.|%2[eE]){1,2}(/|$)");
+
   private Routes() {
   }
 
@@ -33,6 +35,19 @@ public final class Routes {
   public static void requireUtf8(RoutingContext context) {
     if (hasUtf8Path(context)) {
       context.next();
+    }
+  }
+
+  /**
+   * As {@link #requireUtf8}, and also answers 400 if the path ends with a slash, or has a part that is empty or only
+   * dots. The router drops and resolves those, so that {@code users/} would be the key {@code users}.
+   */
+  public static void requirePlainPath(RoutingContext context) {
+    if (ALTERED.matcher(context.request().path()).find()) {
+      Statuses.fail(context, new MalformedMessageException("the path ends with a slash, or has a part that is empty,"
+        + " '.' or '..': write a slash in a name as %2F, and let no proxy decode it"));
+    } else {
+      requireUtf8(context);
     }
   }
 

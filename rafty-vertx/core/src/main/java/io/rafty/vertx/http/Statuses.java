@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.ChangesLostException;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeFailedException;
@@ -27,7 +28,8 @@ import java.util.Optional;
  * <li>403: the request is for another cluster, or access is denied
  * <li>404: this server has no such group or state machine
  * <li>409: the change of members or leader is not valid
- * <li>410: the {@code Idempotency-Key} may have been used since {@code Idempotency-Since}, and forgotten
+ * <li>410: the {@code Idempotency-Key} may have been used since {@code Idempotency-Since}, and forgotten; or the
+ * changes that a reader needs are lost
  * <li>413: the request is too large
  * <li>421: the message is for another server, or for this one before it lost its data
  * <li>422: the state machine has refused the command; or the {@code Idempotency-Key} was used for another command
@@ -38,9 +40,9 @@ import java.util.Optional;
  * <li>504: the outcome is unknown: the command may have been applied, or may still be
  * </ul>
  *
- * <p>The body is JSON: {@code error} for programs, {@code reason} for people, and {@code leader} and {@code
- * leaderAddress} if they are known. If large requests are rejected as {@code OVERLOADED} faster than the server can
- * afford to receive them, the status is sent at once, and this body follows within 30 seconds.
+ * <p>The body is JSON: {@code error} for programs, {@code reason} for people, and {@code code}, {@code leader} and
+ * {@code leaderAddress} if they are known. If large requests are rejected as {@code OVERLOADED} faster than the server
+ * can afford to receive them, the status is sent at once, and this body follows within 30 seconds.
  */
 public final class Statuses {
 
@@ -85,6 +87,9 @@ public final class Statuses {
       }
       if (failure instanceof CommandFailedException) {
         return new Answer(422, COMMAND_FAILED);
+      }
+      if (failure instanceof ChangesLostException) {
+        return new Answer(410, "CHANGES_LOST");
       }
       if (failure instanceof MalformedMessageException) {
         return new Answer(400, Reason.MALFORMED.name());
@@ -174,6 +179,9 @@ public final class Statuses {
 
   static Buffer body(Throwable failure, Optional<NodeState> state) {
     JsonObject body = new JsonObject().put("error", Answer.to(failure).error).put("reason", reason(failure));
+    if (failure instanceof CommandFailedException refusal && !refusal.code().isEmpty()) {
+      body.put("code", refusal.code());
+    }
     leader(failure, state).ifPresent(leader -> {
       body.put("leader", leader);
       state.flatMap(now -> now.configuration().member(leader)).map(Member::address)

@@ -35,6 +35,11 @@ public interface Env {
     return now();
   }
 
+  /** The milliseconds that a test has skipped. They count for the cluster time, but for no timeout. */
+  default long skipped() {
+    return 0;
+  }
+
   /** The bytes of the heap that default limits must fit. A simulation has no limit, so it is the same everywhere. */
   default long heap() {
     return Long.MAX_VALUE;

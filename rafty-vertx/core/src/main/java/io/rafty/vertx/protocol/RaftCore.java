@@ -362,6 +362,12 @@ public final class RaftCore {
     leadership.ifPresent(Leadership::appendNoOp);
   }
 
+  /** Appends an entry without a command that was just admitted, and returns its index. */
+  public long note(long now, Buffer data) {
+    replica.now(now);
+    return leader().appendNote(data);
+  }
+
   /** The last entry of earlier terms, in the log of this leader. */
   public long lastIndexBeforeTerm() {
     return leader().firstIndexOfTerm() - 1;

@@ -28,6 +28,9 @@ public final class Answer {
   /** The longest reason for a rejection that is stored, in characters. */
   private static final int MAX_REASON = 500;
 
+  /** No reason contains it, since messages are printable. A release without codes shows it as a part of the reason. */
+  private static final char BEFORE_CODE = 0;
+
   private static final Kind[] KINDS = Kind.values();
 
   /** Replaces an answer that is not known, or no longer known. */
@@ -66,7 +69,8 @@ public final class Answer {
 
   static Answer failed(CommandFailedException failure) {
     String why = Objects.requireNonNullElse(failure.getMessage(), "");
-    return read(of(Kind.FAILED).toBuffer().appendString(why.substring(0, Math.min(why.length(), MAX_REASON))));
+    return read(of(Kind.FAILED).toBuffer().appendString(why.substring(0, Math.min(why.length(), MAX_REASON)))
+      .appendString(failure.code().isEmpty() ? "" : BEFORE_CODE + failure.code()));
   }
 
   /** Stands in for a result that its caller does not get. Servers of earlier releases ignore the reason. */
@@ -111,7 +115,10 @@ public final class Answer {
 
   /** For {@link Kind#FAILED}, the exception with which the state machine has rejected the command. */
   public CommandFailedException failure() {
-    return new CommandFailedException(result().toString());
+    String text = result().toString();
+    int end = text.indexOf(BEFORE_CODE);
+    return end < 0 ? new CommandFailedException(text)
+      : new CommandFailedException(text.substring(end + 1), text.substring(0, end));
   }
 
   /** For {@link Kind#EXPIRED}, the index of that entry. Everything that was forgotten was applied before it. */

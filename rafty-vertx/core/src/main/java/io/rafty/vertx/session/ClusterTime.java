@@ -39,6 +39,11 @@ public final class ClusterTime {
     return countsSince == STOPPED ? counted : counted + now - countsSince;
   }
 
+  /** The time by this server's count, for queries. Takes the arguments of {@link #follow}, and changes nothing. */
+  public long estimate(long now, long appliedCommands, long applied) {
+    return appliedCommands != commands ? applied : Math.max(applied, count(now));
+  }
+
   /** True if {@link #lead} was called for that term. */
   public boolean leads(long currentTerm) {
     return term == currentTerm;

@@ -13,11 +13,12 @@ import java.util.function.Supplier;
 /**
  * Keeps commands that cannot be decoded out of the log. The first entry of a term names the state machines for which
  * its leader does so. From that entry, every server knows whether a command that it cannot decode is garbage, or comes
- * from a newer version.
+ * from a newer version. A later entry of the same kind names the versions that all members have reached.
  */
 public final class CommandCheck {
 
   private static final String CHECKED = "checked";
+  private static final String REACHED = "reached";
 
   private final Machines machines;
   private final Supplier<SessionTable> sessions;
@@ -38,20 +39,28 @@ public final class CommandCheck {
     return checked.isEmpty() ? Buffer.buffer() : new JsonObject().put(CHECKED, new JsonArray(checked)).toBuffer();
   }
 
-  /** The first entry of a term is being applied. */
+  /** The data for an entry which says that all members have these versions, by name. Older releases ignore that. */
+  public Buffer reaching(JsonObject versions) {
+    return read(opening()).put(REACHED, versions).toBuffer();
+  }
+
+  /** The first entry of a term is being applied, or another one without a command. */
   public void opened(LogEntry first) {
     openedTerm = first.term();
     openedIndex = first.index();
-    JsonArray byLeader = checkedIn(first.data());
+    JsonObject said = read(first.data());
+    JsonArray byLeader = said.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
     machines.names().forEach(name -> machines.get(name).checked(byLeader.contains(name)));
+    if (said.getValue(REACHED) instanceof JsonObject versions) {
+      machines.reach(versions);
+    }
   }
 
-  private static JsonArray checkedIn(Buffer opening) {
+  private static JsonObject read(Buffer opening) {
     try {
-      return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json
-        && json.getValue(CHECKED) instanceof JsonArray names ? names : new JsonArray();
+      return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json ? json : new JsonObject();
     } catch (DecodeException e) {
-      return new JsonArray();
+      return new JsonObject();
     }
   }
 

@@ -69,6 +69,7 @@ public final class MachineBatch {
     if (items.isEmpty()) {
       return Future.succeededFuture();
     }
+    slot.requireVersion();
     return slot.call("apply()", () -> machine.apply(CommandBatch.of(items)))
       .map(done -> items.stream().map(Item::answer).toList()).mapEmpty();
   }

@@ -7,6 +7,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
 public final class Machines {
@@ -86,6 +89,32 @@ public final class Machines {
   /** Whether a command for the state machine of that name can be applied here, or this server would stop at it. */
   public boolean canApply(String name) {
     return stateless || has(name);
+  }
+
+  /** The version of the code of the state machine with that name. */
+  public int version(String name) {
+    return get(name).version();
+  }
+
+  /** The version of it that all members have reached. */
+  public int reached(String name) {
+    return get(name).reached();
+  }
+
+  /** One number for the versions of all state machines; 0 if none has one. */
+  long versions() {
+    String all = byName.entrySet().stream().filter(each -> each.getValue().version() != 0)
+      .map(each -> each.getKey() + "=" + each.getValue().version()).collect(Collectors.joining(" "));
+    return all.isEmpty() ? 0 : SessionId.digest(all.getBytes(StandardCharsets.UTF_8)).getLong(0) | 1;
+  }
+
+  /** An entry of the log says that all members have these versions, by name. */
+  void reach(JsonObject versions) {
+    byName.forEach((name, slot) -> {
+      if (versions.getValue(name) instanceof Integer version && version > slot.reached()) {
+        slot.reach(version);
+      }
+    });
   }
 
   /** Whether any state machine takes batches. */

@@ -5,7 +5,6 @@ import io.rafty.vertx.divergence.RunningChecksum;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -22,6 +21,9 @@ record Notes(long index, Map<Long, Long> byKey) {
   static final String CHECKED = "checked/";
   /** With the name of a state machine: its state is not in the snapshot, but durable in its database up to there. */
   static final String SYNCED = "synced/";
+
+  /** With the name of a state machine: the version that all members have reached, unless that is 0. */
+  static final String REACHED = "reached/";
 
   /** With the index of an entry: the state will pass over it, by a decision that is committed up to this entry. */
   static final String SKIPS = "skips/";
@@ -48,18 +50,26 @@ record Notes(long index, Map<Long, Long> byKey) {
     return value == null ? OptionalLong.empty() : OptionalLong.of(value);
   }
 
-  void putChecksum(RunningChecksum.Saved saved) {
-    put(ORIGIN, saved.origin());
-    put(SUM, saved.sum());
+  /** The names of a sum depend on the versions that have added it up, so that no other version continues it. */
+  private static String ofVersions(String name, long versions) {
+    return versions == 0 ? name : name + "/" + versions;
+  }
+
+  void putChecksum(RunningChecksum.Saved saved, long versions) {
+    put(ofVersions(ORIGIN, versions), saved.origin());
+    put(ofVersions(SUM, versions), saved.sum());
     if (!saved.branch().equals(Branch.NONE)) {
       put(BRANCH_INDEX, saved.branch().index());
       put(BRANCH, saved.branch().id());
     }
   }
 
-  Optional<RunningChecksum.Saved> checksum() {
-    return get(ORIGIN).isEmpty() || get(SUM).isEmpty() ? Optional.empty()
-      : Optional.of(new RunningChecksum.Saved(get(ORIGIN).getAsLong(), get(SUM).getAsLong(),
-        new Branch(get(BRANCH_INDEX).orElse(0), get(BRANCH).orElse(0))));
+  /** The sum of these versions; one that begins after the snapshot if there is none. */
+  RunningChecksum.Saved checksum(long versions) {
+    OptionalLong origin = get(ofVersions(ORIGIN, versions));
+    OptionalLong sum = get(ofVersions(SUM, versions));
+    Branch branch = new Branch(get(BRANCH_INDEX).orElse(0), get(BRANCH).orElse(0));
+    return origin.isEmpty() || sum.isEmpty() ? new RunningChecksum.Saved(index, 0, branch)
+      : new RunningChecksum.Saved(origin.getAsLong(), sum.getAsLong(), branch);
   }
 }

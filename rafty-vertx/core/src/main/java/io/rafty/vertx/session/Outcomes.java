@@ -1,6 +1,5 @@
 package io.rafty.vertx.session;
 
-import io.rafty.vertx.divergence.Branch;
 import io.rafty.vertx.divergence.RunningChecksum;
 import java.util.Optional;
 
@@ -13,7 +12,8 @@ final class Outcomes {
   private final RunningChecksum checksum = new RunningChecksum();
   private boolean compared;
 
-  void compare(boolean on) {
+  void compare(boolean on, long versions) {
+    checksum.ofVersions(versions);
     compared = on;
   }
 
@@ -50,12 +50,11 @@ final class Outcomes {
 
   void note(Notes notes) {
     if (compared) {
-      notes.putChecksum(checksum.save());
+      notes.putChecksum(checksum.save(), checksum.versions());
     }
   }
 
   void restored(Notes notes) {
-    Optional<RunningChecksum.Saved> saved = notes.checksum();
-    checksum.restore(notes.index(), saved.orElseGet(() -> new RunningChecksum.Saved(notes.index(), 0, Branch.NONE)));
+    checksum.restore(notes.index(), notes.checksum(checksum.versions()));
   }
 }

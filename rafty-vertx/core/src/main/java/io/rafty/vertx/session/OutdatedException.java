@@ -1,11 +1,9 @@
 package io.rafty.vertx.session;
 
-import io.rafty.vertx.CommandFailedException;
-
-/** This server cannot decode a command that a newer version has accepted, and may have applied and acknowledged. */
+/** This server cannot apply a command that a newer version has accepted, and may have applied and acknowledged. */
 public final class OutdatedException extends IllegalStateException {
 
-  OutdatedException(String message, CommandFailedException cause) {
+  OutdatedException(String message, Throwable cause) {
     super(message, cause);
   }
 

@@ -130,7 +130,7 @@ public final class SessionMachine implements StateMachine {
 
   /** Sets whether a checksum of all outcomes is computed. Called before the node starts. */
   public SessionMachine compared(boolean on) {
-    outcomes.compare(on);
+    outcomes.compare(on, machines.versions());
     return this;
   }
 

@@ -23,6 +23,7 @@ final class Slot {
   private final Optional<Codec<?>> codec;
   private final Consumer<Buffer> decode;
   private final boolean borrows;
+  private final int version;
   /** Empty unless the state machine has a database. */
   private final Optional<DatabaseCalls> database;
   /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
@@ -39,6 +40,10 @@ final class Slot {
   private boolean stale;
   /** True from the beginning of a restore until its success. */
   private boolean torn;
+  /** The version that all members have reached. */
+  private int reached;
+  /** Why the state machine has not accepted that version, and must get no more commands. */
+  private Optional<IllegalStateException> objection = Optional.empty();
 
   Slot(String name, StateMachine machine, Consumer<Runnable> onContext) {
     this.name = name;
@@ -46,6 +51,7 @@ final class Slot {
     this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
     this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
     this.borrows = machine.borrowsCommands();
+    this.version = Guard.value(machine::machineVersion, 0);
     this.database = machine instanceof DiskStateMachine disk ? Optional.of(new DatabaseCalls(disk, onContext))
       : Optional.empty();
   }
@@ -62,8 +68,33 @@ final class Slot {
 
   /** Applies one command. May throw, because a guarded call would cost an object for each command. */
   Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+    requireVersion();
     return database.isEmpty() ? machine.apply(index, clusterMillis, command)
       : call("apply()", () -> machine.apply(index, clusterMillis, command));
+  }
+
+  int version() {
+    return version;
+  }
+
+  int reached() {
+    return reached;
+  }
+
+  /** Tells the state machine which version all members have reached. */
+  void reach(int all) {
+    reached = all;
+    objection = Guard.run(() -> machine.versionReached(all)).map(thrown -> all > version
+      ? new OutdatedException("this server needs a newer version: all members have had version " + all + " of "
+        + describe() + ", but this one has " + version, thrown)
+      : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
+  }
+
+  /** Called before each command, at which the failure is then reported. */
+  void requireVersion() {
+    if (objection.isPresent()) {
+      throw objection.get();
+    }
   }
 
   Future<Long> open() {
@@ -168,12 +199,19 @@ final class Slot {
     if (checked) {
       notes.put(Notes.CHECKED + name, 1);
     }
+    if (reached > 0) {
+      notes.put(Notes.REACHED + name, reached);
+    }
   }
 
   /** Adopts what a restored snapshot tells. */
   void restored(Notes notes) {
     lastChange = notes.get(Notes.LAST_CHANGE + name).orElse(notes.index());
     checked = notes.get(Notes.CHECKED + name).isPresent();
+    int noted = (int) notes.get(Notes.REACHED + name).orElse(0);
+    if (noted > 0 || reached > 0) {
+      reach(noted);
+    }
   }
 
   /** Makes the state durable, and returns its index. Without that index, a restart would apply commands twice. */

@@ -149,7 +149,10 @@ public final class SharedDataOptions {
     return this;
   }
 
-  /** How often to check for expired leases and entries while there are no other commands, in milliseconds. */
+  /**
+   * Once in five times these milliseconds, a server measures the state, and removes what has expired if the leader has
+   * not, because it runs an older release.
+   */
   public long getTickMillis() {
     return tickMillis;
   }

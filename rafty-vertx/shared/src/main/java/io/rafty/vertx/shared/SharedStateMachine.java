@@ -1,5 +1,6 @@
 package io.rafty.vertx.shared;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.log.InMemorySnapshots;
@@ -30,7 +31,8 @@ import java.util.Optional;
  * SharedDataOptions}.
  *
  * <p>Leases and map entries expire by the cluster's time, which is part of the log: at the same command on every
- * server, and only when a command is applied. A command that cannot be decoded changes nothing, and its answer says so.
+ * server, which the leader sends if no other comes. A command that cannot be decoded changes nothing, and its answer
+ * says so.
  *
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
@@ -45,6 +47,10 @@ public final class SharedStateMachine implements StateMachine {
    * is cut only when the snapshot is complete, so it must not grow as fast.
    */
   private static final int SNAPSHOT_SPEED = 16;
+
+  /** What expires within so many milliseconds of the last command shares the next one. */
+  private static final long LEAST_ALARM_MILLIS = 10;
+  private static final Buffer TICK = new Command.Tick().encode();
 
   private final LongPolls polls = new LongPolls();
   private final Pages pages = new Pages();
@@ -90,6 +96,11 @@ public final class SharedStateMachine implements StateMachine {
         peakBytes = Math.max(peakBytes, state.common().heapBytes());
         return answerPolls().map(reply.encode());
       });
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return state.nextDue().map(due -> new Alarm(Math.max(due, state.common().time() + LEAST_ALARM_MILLIS), TICK));
   }
 
   private Future<Void> answerPolls() {

@@ -4,17 +4,23 @@ import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.CommandFailedException;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A command while one state machine applies it, and the outcome that it is given. */
 final class Applying implements CommandBatch.Command {
 
+  /** The moments within a batch at which the state machine calls the kit, and so stands still. */
+  enum Call { INDEX, OUTCOME }
+
   private final Command command;
   private final Buffer bytes;
+  private final Consumer<Call> watcher;
   private Optional<Answer> answer = Optional.empty();
   private Optional<CommandFailedException> refusal = Optional.empty();
 
-  Applying(Command command) {
+  Applying(Command command, Consumer<Call> watcher) {
+    this.watcher = watcher;
     this.command = command;
     this.bytes = command.input().bytes().copy();
   }
@@ -38,6 +44,7 @@ final class Applying implements CommandBatch.Command {
 
   @Override
   public long index() {
+    watcher.accept(Call.INDEX);
     return command.index();
   }
 
@@ -53,13 +60,14 @@ final class Applying implements CommandBatch.Command {
 
   @Override
   public void succeed(@Nullable Buffer result) {
+    watcher.accept(Call.OUTCOME);
     answer = Optional.of(Answer.of(result));
     refusal = Optional.empty();
   }
 
   @Override
   public void refuse(CommandFailedException why) {
-    answer = Optional.of(Answer.refusal(why.getMessage()));
+    answer = Optional.of(Answer.refusal(why.getMessage() + (why.code().isEmpty() ? "" : " (" + why.code() + ")")));
     refusal = Optional.of(why);
   }
 }

@@ -4,7 +4,7 @@ package io.rafty.vertx.testkit;
 enum Cause {
 
   NOT_DETERMINISTIC("the state machine is not deterministic",
-    "Look for a clock (use the clusterMillis of apply), a random number or UUID (put it into the command), the order of"
+    "Look for a clock (use the clusterMillis of apply), a random number or UUID (use the index as an id), the order of"
       + " a HashSet or HashMap (use a TreeSet or TreeMap), a static field, or anything that depends on the server."),
   BATCHES("the outcome depends on where a batch ends",
     "Each command must see the changes of those before it in its batch: read through the open transaction, not from the"

@@ -1,7 +1,7 @@
 package io.rafty.vertx.testkit;
 
-/** A command at its place in the log. */
-record Command(long index, long clusterMillis, Input input) {
+/** A command at its place in the log, and the version that all members had reached there. */
+record Command(long index, long clusterMillis, int reached, Input input) {
 
   @Override
   public String toString() {

@@ -8,13 +8,17 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The commands that were applied in a run, with the first answer to each. Every later answer must be the same. */
+/** The commands that were applied in a run, with the first answers. Later ones of that version must be the same. */
 final class History {
 
-  private record Applied(Command command, Answer answer, String server, String origin) {
+  private record Applied(Command command, Answer answer, String server, int version, String origin) {
+  }
+
+  private record Key(long index, int version) {
   }
 
   private final SortedMap<Long, Applied> applied = new TreeMap<>();
+  private final Map<Key, Applied> byVersion = new HashMap<>();
   private final Map<Input, Input> labelled = new HashMap<>();
   private final List<Long> resumptions = new ArrayList<>();
   private final Map<String, Long> synced = new HashMap<>();
@@ -24,19 +28,25 @@ final class History {
     labelled.put(Input.of(command.machine(), command.bytes()), command);
   }
 
-  Command command(String machine, long index, long clusterMillis, Buffer bytes) {
+  Command command(String machine, long index, long clusterMillis, int reached, Buffer bytes) {
     Input plain = Input.of(machine, bytes);
-    return new Command(index, clusterMillis, labelled.getOrDefault(plain, plain));
+    return new Command(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
   }
 
   /** Takes a server's answers; {@code origin} says how that server came by its state. */
-  void applied(List<Applying> batch, String server, String origin) {
-    batch.forEach(each -> applied(each.command(), each.answer(), server, origin));
+  void applied(List<Applying> batch, String server, int version, String origin) {
+    batch.forEach(each -> applied(new Applied(each.command(), each.answer(), server, version, origin)));
   }
 
-  private void applied(Command command, Answer answer, String server, String origin) {
-    Applied first = applied.putIfAbsent(command.index(), new Applied(command, answer, server, origin));
-    if (first != null && !first.answer.equals(answer)) {
+  /** Another version may give another result, but must refuse the same commands. */
+  private void applied(Applied now) {
+    Applied any = applied.computeIfAbsent(now.command.index(), index -> now);
+    Applied same = byVersion.computeIfAbsent(new Key(now.command.index(), now.version), key -> now);
+    compare(any.answer.refused() == now.answer.refused() ? same : any, now.command, now.answer, now.server, now.origin);
+  }
+
+  private static void compare(Applied first, Command command, Answer answer, String server, String origin) {
+    if (!first.answer.equals(answer)) {
       String second = server.equals(first.server) ? server + " after its restart" : server;
       throw Finding.difference(command.input().machine(), "Replicas differ in the result of " + command
         + first.answer.beside(first.server, answer, second)

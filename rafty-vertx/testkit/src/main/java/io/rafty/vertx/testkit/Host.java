@@ -13,7 +13,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -29,18 +31,23 @@ import java.util.function.Supplier;
 final class Host implements AutoCloseable {
 
   static final String NO_FUTURE = "null was returned instead of a Future";
+  private static final String REPLAY = "replay";
 
   private final TestOptions options;
-  private final Function<TestServer, StateMachines> factory;
+  private final Function<TestServer, StateMachines> first;
+  private final Map<String, Function<TestServer, StateMachines>> upgraded = new HashMap<>();
   private final Path folders;
   private final Vertx vertx;
   private final Set<StateMachine> used = Collections.newSetFromMap(new IdentityHashMap<>());
+  /** Replays use it, since it knows all commands. */
+  private Function<TestServer, StateMachines> newest;
   private int replays;
   private boolean stuck;
 
   Host(TestOptions options, Function<TestServer, StateMachines> factory) {
     this.options = options;
-    this.factory = factory;
+    this.first = factory;
+    this.newest = factory;
     try {
       this.folders = Files.createTempDirectory("rafty-test-");
     } catch (IOException e) {
@@ -55,6 +62,7 @@ final class Host implements AutoCloseable {
 
   /** Creates the state machines of a server, on the folder that it had before, if any. They are not open yet. */
   Instance create(String id) {
+    Function<TestServer, StateMachines> factory = upgraded.getOrDefault(id, id.startsWith(REPLAY) ? newest : first);
     Path folder = folders.resolve(id);
     try {
       Files.createDirectories(folder);
@@ -80,9 +88,15 @@ final class Host implements AutoCloseable {
     return new Instance(this, id, folder, context.future().result(), machines);
   }
 
+  /** Sets the factory for the next starts of a server. */
+  void upgrade(String id, Function<TestServer, StateMachines> factory) {
+    upgraded.put(id, factory);
+    newest = factory;
+  }
+
   /** An id that no instance has had. */
   String nextReplay() {
-    return "replay" + ++replays;
+    return REPLAY + ++replays;
   }
 
   /** Makes a call on a context, and waits for its Future. */

@@ -45,12 +45,30 @@ final class Instance implements AutoCloseable {
 
   /** Ends the process as {@code kill -9} does: resources are released, but what that writes to the folder is lost. */
   void crash() {
-    Path image = folder.resolveSibling(folder.getFileName() + "-at-crash");
+    keepImage();
+    crashToImage();
+  }
+
+  private Path image() {
+    return folder.resolveSibling(folder.getFileName() + "-at-crash");
+  }
+
+  /** Copies the folder as a crash would leave it now. */
+  void keepImage() {
     try {
-      Folders.copy(folder, image);
+      Folders.delete(image());
+      Folders.copy(folder, image());
+    } catch (IOException e) {
+      throw new UncheckedIOException("the test kit cannot copy " + folder, e);
+    }
+  }
+
+  /** Ends the process as if that had happened when the last image was made. */
+  void crashToImage() {
+    try {
       close();
       Folders.delete(folder);
-      Files.move(image, folder);
+      Files.move(image(), folder);
     } catch (IOException e) {
       throw new UncheckedIOException("the test kit cannot keep " + folder + " as it was at the crash", e);
     }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -32,6 +33,7 @@ final class Machine {
   private final StateMachine machine;
   private Optional<Buffer> lastChunk = Optional.empty();
   private int repeats;
+  private int reached;
   private boolean open;
   private boolean closed;
 
@@ -89,6 +91,21 @@ final class Machine {
     return index;
   }
 
+  /** Tells it the version that all members have reached, unless it knows that. */
+  void reach(int version) {
+    if (version != reached) {
+      reached = version;
+      get("versionReached()", own -> {
+        own.versionReached(version);
+        return true;
+      });
+    }
+  }
+
+  int reached() {
+    return reached;
+  }
+
   long sync() {
     return call("sync()", own -> ((DiskStateMachine) own).sync());
   }
@@ -111,7 +128,13 @@ final class Machine {
 
   /** Applies commands as one batch; exactly one command unless it {@link #takesBatches()}. */
   List<Applying> apply(List<Command> commands) {
-    List<Applying> all = commands.stream().map(Applying::new).toList();
+    return apply(commands, call -> { });
+  }
+
+  /** The same; {@code watcher} runs on the state machine's thread whenever that calls the batch. */
+  List<Applying> apply(List<Command> commands, Consumer<Applying.Call> watcher) {
+    reach(commands.get(0).reached());
+    List<Applying> all = commands.stream().map(command -> new Applying(command, watcher)).toList();
     Supplier<String> what = () -> "On " + server + ", apply() of " + all.stream().filter(each -> !each.hasOutcome())
       .findFirst().map(each -> each.command() + ",").orElse("the batch that begins with " + commands.get(0) + ",");
     AsyncResult<Void> end = host.await(context, what, () -> machine instanceof BatchStateMachine batches
@@ -176,6 +199,7 @@ final class Machine {
   void restore(long index, Buffer snapshot, RandomGenerator random) {
     int size = 1 + random.nextInt(1 + snapshot.length()) / (1 + random.nextInt(8)) + snapshot.length() / 64;
     int[] read = {0};
+    reached = 0;
     ChunkSource chunks = () -> {
       int from = read[0];
       read[0] = Math.min(snapshot.length(), from + size);

@@ -1,23 +1,34 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.spi.SnapshotStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** One seed of a check: sends commands while servers crash, are isolated, and take and restore snapshots. */
 final class RandomRun {
 
   private static final int COMMANDS_PER_FAULT = 12;
+  private static final int COMMANDS_PER_SKIP = 25;
+  /** A skip has 2 to the power of so many milliseconds: from a second to a year. */
+  private static final double LEAST_SKIP = 10;
+  private static final double MOST_SKIP = 35;
   private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
 
   private final Simulation simulation;
   private final RandomGenerator random;
+  private final RandomGenerator times;
+  private final Optional<Function<TestServer, StateMachines>> upgrade;
+  private int upgraded;
   private Optional<Throwable> lastFailure = Optional.empty();
 
-  RandomRun(Simulation simulation) {
+  RandomRun(Simulation simulation, Optional<Function<TestServer, StateMachines>> upgrade) {
+    this.upgrade = upgrade;
+    this.times = simulation.world().split("times");
     this.simulation = simulation;
     this.random = simulation.world().split("faults");
   }
@@ -28,7 +39,12 @@ final class RandomRun {
     List<String> names = simulation.servers().get(0).machines().stream().map(each -> each.machine().name()).toList();
     commands.forEach(command -> exists(command, names));
     queries.forEach(query -> exists(query, names));
-    for (Input command : commands) {
+    for (int sent = 0; sent < commands.size(); sent++) {
+      Input command = commands.get(sent);
+      upgrade(2.0 * sent / commands.size() - 0.5);
+      if (times.nextInt(COMMANDS_PER_SKIP) == 0) {
+        simulation.skip((long) Math.pow(2, times.nextDouble(LEAST_SKIP, MOST_SKIP)));
+      }
       if (random.nextInt(COMMANDS_PER_FAULT) == 0) {
         fault();
       }
@@ -36,10 +52,24 @@ final class RandomRun {
       // bursts, so that commands meet in batches
       pass(random.nextBoolean() ? 0 : random.nextInt(20));
     }
+    upgrade(1);
     repair();
     pass(simulation.host().options().getRaftOptions().getMaxElectionTimeout());
     simulation.compare();
     commands.stream().map(Input::machine).distinct().forEach(name -> simulation.act(() -> probe(name, queries)));
+  }
+
+  /** Upgrades servers until that share of them has the new version. */
+  private void upgrade(double share) {
+    List<SimulatedServer> servers = simulation.servers();
+    while (upgrade.isPresent() && upgraded < Math.min(1, share) * servers.size()) {
+      SimulatedServer server = servers.get(upgraded++);
+      repair();
+      simulation.host().upgrade(server.id(), upgrade.get());
+      simulation.act(server::crash);
+      repair();
+      simulation.awaitVersions();
+    }
   }
 
   private static void exists(Input input, List<String> names) {

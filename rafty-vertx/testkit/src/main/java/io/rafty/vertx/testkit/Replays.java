@@ -37,6 +37,7 @@ final class Replays {
   private final List<Answer> answers = new ArrayList<>();
   private final Map<Integer, State> states = new HashMap<>();
   private final Map<Integer, Buffer> snapshots = new HashMap<>();
+  private boolean batchesWithFiles;
 
   Replays(Host host, List<Command> commands, List<Input> queries, RandomGenerator random) {
     this.host = host;
@@ -90,7 +91,7 @@ final class Replays {
     Optional<String> found = repeated().or(this::batched);
     for (int i = 0; found.isEmpty() && i < cuts.size(); i++) {
       int cut = cuts.get(i);
-      found = withSnapshot(cut).or(() -> crashed(cut, false));
+      found = withSnapshot(cut).or(() -> crashed(cut, false)).or(() -> crashedWithin(cut));
     }
     return found;
   }
@@ -124,6 +125,9 @@ final class Replays {
       int from = machine.takesBatches() ? 0 : commands.size();
       while (difference.isEmpty() && from < commands.size()) {
         int to = Math.min(commands.size(), from + 2 + random.nextInt(MOST_IN_BATCH));
+        while (commands.get(to - 1).reached() != commands.get(from).reached()) {
+          to--;
+        }
         difference = step(machine, from, to);
         from = to;
       }
@@ -179,14 +183,50 @@ final class Replays {
       if (!instance.hasFiles()) {
         return Optional.empty();
       }
+      batchesWithFiles = machine.takesBatches();
       instance.crash();
     }
+    return resumed(id, "after " + (afterRestore ? "restoring the snapshot at " : "") + "entry " + index(cut));
+  }
+
+  /**
+   * Crashes in the middle of a batch, which must have a command that changes something: when the state machine last
+   * asks for an index, as it does before a second transaction, and when it gives the last outcome.
+   */
+  private Optional<String> crashedWithin(int cut) {
+    int from = cut - 1;
+    while (from > Math.max(0, cut - MOST_IN_BATCH)
+      && commands.get(from - 1).reached() == commands.get(cut - 1).reached()) {
+      from--;
+    }
+    int begin = from;
+    return !batchesWithFiles ? Optional.empty() : Stream.of(Applying.Call.values())
+      .flatMap(call -> crashedAt(call, begin, cut).stream()).findFirst();
+  }
+
+  private Optional<String> crashedAt(Applying.Call moment, int from, int to) {
+    String id = host.nextReplay();
+    try (Instance instance = host.create(id)) {
+      Machine machine = own(instance);
+      machine.open();
+      apply(machine, 0, from);
+      instance.keepImage();
+      machine.apply(commands.subList(from, to), call -> {
+        if (call == moment) {
+          instance.keepImage();
+        }
+      });
+      instance.crashToImage();
+    }
+    return resumed(id, "in the middle of the batch that ends with entry " + index(to));
+  }
+
+  private Optional<String> resumed(String id, String when) {
     try (Instance instance = host.create(id)) {
       Machine machine = own(instance);
       long last = machine.open();
       return follow(machine, position(last)).map(difference -> Cause.FOLDER.shownBy("The first instance applied every"
-        + " command; a second one crashed after " + (afterRestore ? "restoring the snapshot at " : "") + "entry "
-        + index(cut) + ", and then said that it had entry " + last, difference));
+        + " command; a second one crashed " + when + ", and then said that it had entry " + last, difference));
     }
   }
 

@@ -19,6 +19,11 @@ final class ServerEnv extends SimEnv {
     this.id = id;
   }
 
+  @Override
+  public long skipped() {
+    return simulation.skipped();
+  }
+
   /** Not for a state machine, which runs on another thread while the node's waits for it. */
   @Override
   public boolean inContext() {

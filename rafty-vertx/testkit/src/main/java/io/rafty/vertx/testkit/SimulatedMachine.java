@@ -1,5 +1,7 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
@@ -31,6 +33,8 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   private final RandomGenerator random;
   private final List<ChunkSource> snapshots = new ArrayList<>();
   private String origin = "had applied every command itself";
+  private Optional<Alarm> alarm = Optional.empty();
+  private int version;
   private int openCalls;
   private boolean takesNoSnapshots;
 
@@ -94,19 +98,54 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   }
 
   Command command(long index, long clusterMillis, Buffer bytes) {
-    return history().command(machine.name(), index, clusterMillis, bytes);
+    simulation.saw(clusterMillis);
+    return history().command(machine.name(), index, clusterMillis, machine.reached(), bytes);
   }
 
   /** Applies commands, and compares their outcomes with those on other servers. */
   List<Applying> record(List<Command> commands) {
     List<Applying> all = machine.apply(commands);
-    history().applied(all, machine.server(), origin);
+    history().applied(all, machine.server(), version, origin);
     return all;
   }
 
   @Override
   public int machineVersion() {
-    return simulation.watching(() -> machine.get("machineVersion()", StateMachine::machineVersion));
+    version = simulation.watching(() -> machine.get("machineVersion()", StateMachine::machineVersion));
+    return version;
+  }
+
+  int version() {
+    return version;
+  }
+
+  @Override
+  public void versionReached(int reached) {
+    simulation.watching(() -> {
+      machine.reach(reached);
+      return true;
+    });
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    alarm = simulation.watching(() -> machine.get("nextAlarm()", StateMachine::nextAlarm));
+    return alarm;
+  }
+
+  /** The alarm that it has last named, as a leader. */
+  Optional<Alarm> alarm() {
+    return alarm;
+  }
+
+  @Override
+  public Future<ChangePage> changesAfter(long number) {
+    return later(CALL_MICROS, () -> machine.attempt("changesAfter()", own -> own.changesAfter(number)));
+  }
+
+  @Override
+  public Future<Buffer> query(long clusterMillis, Buffer query) {
+    return later(CALL_MICROS, () -> machine.attempt("query()", own -> own.query(clusterMillis, query)));
   }
 
   @Override

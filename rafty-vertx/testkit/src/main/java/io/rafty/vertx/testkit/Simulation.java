@@ -1,5 +1,6 @@
 package io.rafty.vertx.testkit;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.sim.Network;
@@ -24,6 +25,9 @@ final class Simulation implements AutoCloseable {
   /** How long the cluster may take for what a test waits for, in request timeouts. */
   private static final int PATIENCE = 12;
 
+  /** So much of a long time passes in full, for timeouts and elections. The rest is skipped. */
+  private static final long FULL_MILLIS = 60_000;
+
   private final Host host;
   private final World world;
   private final Network network;
@@ -35,6 +39,10 @@ final class Simulation implements AutoCloseable {
   private List<Input> queries = List.of();
   private Optional<Finding> finding = Optional.empty();
   private Optional<StateMachineError> error = Optional.empty();
+  private long skipped;
+  /** The latest cluster time of a command, and how much time had passed in the simulation when it was first applied. */
+  private long latestTime;
+  private long latestAt;
   private boolean closed;
 
   /** Takes over the host; {@code replay} tells the reader of a failure how to get the same run again. */
@@ -81,6 +89,59 @@ final class Simulation implements AutoCloseable {
   void start() {
     act(() -> servers.forEach(SimulatedServer::start));
     settle();
+    awaitVersions();
+  }
+
+  /** If all servers are there, waits until each knows the lowest version among them. */
+  void awaitVersions() {
+    if (isolated.isEmpty() && servers.stream().allMatch(SimulatedServer::running)) {
+      demand("the servers do not agree on their version", () -> servers.stream()
+        .flatMap(server -> server.machines().stream())
+        .allMatch(each -> each.machine().reached() >= lowestVersion(each.machine().name())));
+    }
+  }
+
+  private int lowestVersion(String name) {
+    return servers.stream().mapToInt(server -> server.machines().stream()
+      .filter(each -> each.machine().name().equals(name)).mapToInt(SimulatedMachine::version).sum()).min().orElse(0);
+  }
+
+  long skipped() {
+    return skipped;
+  }
+
+  /** A state machine has got a command with that cluster time. */
+  void saw(long clusterMillis) {
+    if (clusterMillis > latestTime) {
+      latestTime = clusterMillis;
+      latestAt = world.millis() + skipped;
+    }
+  }
+
+  /** Lets cluster time pass in an instant. */
+  void skip(long millis) {
+    tell("", millis + " ms of cluster time pass");
+    skipped += millis;
+  }
+
+  /** Lets any time pass. What is skipped ends at each alarm, so that its command comes when it is due. */
+  void advance(long millis) {
+    long end = world.millis() + skipped + millis;
+    long step = 2 * host.options().getRaftOptions().getHeartbeatInterval();
+    if (millis <= FULL_MILLIS) {
+      runUntil(() -> false, millis);
+      return;
+    }
+    runUntil(() -> false, FULL_MILLIS / 2);
+    while (end - world.millis() - skipped > FULL_MILLIS / 2) {
+      long alarm = leader().stream().flatMap(leader -> leader.machines().stream())
+        .flatMap(machine -> machine.alarm().stream()).mapToLong(Alarm::clusterMillis).min().orElse(Long.MAX_VALUE);
+      long now = world.millis() + skipped;
+      long untilAlarm = alarm - (latestTime + now - latestAt);
+      skipped += Math.max(0, Math.min(untilAlarm, end - now - FULL_MILLIS / 2));
+      runUntil(() -> false, step);
+    }
+    runUntil(() -> false, Math.max(0, end - world.millis() - skipped));
   }
 
   void isolate(SimulatedServer server) {

@@ -7,6 +7,7 @@ import io.rafty.vertx.StateMachines;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
 
 /**
  * Looks for mistakes that make the replicas of a state machine differ. For each seed, it sends random commands to a
- * simulated cluster whose servers crash, are isolated, and take and restore snapshots. It compares every result, and at
- * the end all states, as {@link TestCluster#assertSameState} does. Then it replays the commands outside the cluster,
- * with one kind of disturbance at a time.
+ * simulated cluster whose servers crash, are isolated, and take and restore snapshots, while seconds to years pass. It
+ * compares every result, and at the end all states, as {@link TestCluster#assertSameState} does. Then it replays the
+ * commands outside the cluster, with one kind of disturbance at a time.
  *
  * <pre>{@code
  * StateMachineCheck.create(server -> new Counter())
@@ -38,6 +39,7 @@ public final class StateMachineCheck {
   private final Function<TestServer, StateMachines> factory;
   private final List<Function<RandomGenerator, Input>> commands = new ArrayList<>();
   private final List<Function<RandomGenerator, Input>> queries = new ArrayList<>();
+  private Optional<Function<TestServer, StateMachines>> upgrade = Optional.empty();
   private TestOptions options = new TestOptions();
   private int seeds = 10;
   private int commandsPerSeed = 200;
@@ -93,6 +95,20 @@ public final class StateMachineCheck {
   private static <T> Function<RandomGenerator, Input> typed(String machine, Codec<T> codec,
                                                             Function<RandomGenerator, T> generator) {
     return generator.andThen(value -> new Input(machine, codec.encode(value).copy(), Shown.object(value)));
+  }
+
+  /**
+   * Replaces the servers one by one with another version during each run, among the other faults. The generators may
+   * then give its new commands, too. Results are compared between servers of one version, and at the end all states.
+   */
+  public StateMachineCheck upgradeTo(Function<TestServer, StateMachine> next) {
+    return upgradeToMachines(next.andThen(StateMachines::of));
+  }
+
+  /** The same for several state machines in one node. */
+  public StateMachineCheck upgradeToMachines(Function<TestServer, StateMachines> next) {
+    this.upgrade = Optional.of(next);
+    return this;
   }
 
   /** Sets the options of the cluster, and the first seed. */
@@ -165,7 +181,7 @@ public final class StateMachineCheck {
       .setLogBytes(random.nextInt(3, 20) * (meanBytes + ENTRY_BYTES)));
     try (Simulation simulation = new Simulation(new Host(own, factory),
       "To replay it, call run(" + seed + "), or run the test with -D" + SEED + "=" + seed)) {
-      new RandomRun(simulation).play(sent, asked);
+      new RandomRun(simulation, upgrade).play(sent, asked);
     }
   }
 }

@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  */
 public final class TestCluster implements AutoCloseable {
 
+  private static final Duration LONGEST = Duration.ofDays(36_525);
+
   private final Simulation simulation;
 
   private TestCluster(Simulation simulation) {
@@ -127,6 +129,22 @@ public final class TestCluster implements AutoCloseable {
     result(simulation.complete(server::start));
   }
 
+  /**
+   * Restarts a server with another version of the application, which it keeps at later restarts. If all servers are
+   * there, this returns when each knows the version that all have reached. For a rolling upgrade, call it for one
+   * server after the other.
+   */
+  public void upgrade(String id, Function<TestServer, StateMachine> factory) {
+    upgradeWithMachines(id, factory.andThen(StateMachines::of));
+  }
+
+  /** The same for several state machines in one node. */
+  public void upgradeWithMachines(String id, Function<TestServer, StateMachines> factory) {
+    simulation.host().upgrade(server(id).id(), factory);
+    restart(id);
+    simulation.awaitVersions();
+  }
+
   /** Cuts a server off from all others, in both directions, until {@link #heal()}. */
   public void isolate(String id) {
     simulation.act(() -> simulation.isolate(server(id)));
@@ -142,12 +160,15 @@ public final class TestCluster implements AutoCloseable {
     result(node(id).snapshot()).close();
   }
 
-  /** Lets simulated time pass: the cluster time that later commands get, but not the real clock. */
+  /**
+   * Lets simulated time pass: the cluster time, but not the real clock. Alarms and scheduled commands come when they
+   * are due. Beyond a minute, the time between them is skipped, so a year takes no longer than an hour.
+   */
   public void advance(Duration time) {
-    if (time.isNegative()) {
-      throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more");
+    if (time.isNegative() || time.compareTo(LONGEST) > 0) {
+      throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more, up to 100 years");
     }
-    simulation.runUntil(() -> false, time.toMillis());
+    simulation.advance(time.toMillis());
   }
 
   /**

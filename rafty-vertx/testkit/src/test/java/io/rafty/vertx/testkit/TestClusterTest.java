@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -266,6 +268,39 @@ class TestClusterTest {
     })) {
       says(CommandFailedException.class, () -> cluster.request(buffer("a 1")), "cannot be read");
       assertEquals(4, cluster.node("s1").lowestVersion().await());
+    }
+  }
+
+  @Test
+  void aYearPassesAndEachAlarmComesAtItsTime() {
+    long month = Duration.ofDays(30).toMillis();
+    try (TestCluster cluster = TestCluster.create(3, server -> new StateMachine() {
+      private final List<Long> delays = new ArrayList<>();
+
+      @Override
+      public Future<Buffer> apply(long index, Buffer command) {
+        throw new UnsupportedOperationException();
+      }
+
+      @Override
+      public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+        delays.add(clusterMillis - nextAlarm().orElseThrow().clusterMillis());
+        return Future.succeededFuture();
+      }
+
+      @Override
+      public Optional<Alarm> nextAlarm() {
+        return Optional.of(new Alarm(month * (delays.size() + 1), buffer("bill")));
+      }
+
+      @Override
+      public Future<Buffer> query(Buffer query) {
+        return Future.succeededFuture(buffer(delays.size() + " bills, "
+          + delays.stream().filter(delay -> delay >= 0 && delay < 1000).count() + " on time"));
+      }
+    })) {
+      cluster.advance(Duration.ofDays(365));
+      assertEquals("12 bills, 12 on time", cluster.read(buffer("")).toString());
     }
   }
 

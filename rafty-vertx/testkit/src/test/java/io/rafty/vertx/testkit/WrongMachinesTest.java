@@ -16,6 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -179,6 +180,33 @@ class WrongMachinesTest {
         super.store(index - 1);
       }
     }), "Cause: after a crash, the state in the folder does not match its stored index");
+  }
+
+  @Test
+  void anIndexThatIsWrittenInASecondTransaction() {
+    finds(check(server -> new DiskTally(server) {
+      @Override
+      void write(CommandBatch batch) throws Exception {
+        super.write(batch);
+        flush();
+      }
+
+      @Override
+      public Future<Void> apply(CommandBatch batch) {
+        return super.apply(batch).compose(written -> sync()).mapEmpty();
+      }
+    }), "Cause: after a crash, the state in the folder does not match its stored index", "in the middle of the batch");
+  }
+
+  @Test
+  void aMistakeThatShowsOnlyAfterAWeek() {
+    finds(check(server -> new Tally() {
+      @Override
+      public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+        return clusterMillis < Duration.ofDays(7).toMillis() ? apply(index, command)
+          : Future.succeededFuture(Buffer.buffer(UUID.randomUUID().toString()));
+      }
+    }), "Cause: the state machine is not deterministic");
   }
 
   @Test

@@ -22,6 +22,9 @@ final class Effects {
   /** Vert.x demands that the maps of a cluster manager take objects of any class. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 
+  /** They read the types that an application has declared. */
+  private static final String RECORDS = ".service.json.(Shapes|Composite) .service.Service";
+
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))
     .should().accessTargetWhere(member("java.lang.System.(nanoTime|currentTimeMillis).*|java.time.\\w+.now\\(.*"
       + "|java.time.Clock.system.*"))
@@ -52,7 +55,7 @@ final class Effects {
     .orShould(use("java.lang.System$Logger *..LoggerFactory java.util.logging.. org.slf4j.. org.apache.log*.."))
     .as("nothing bypasses the log lines of a node");
 
-  static final ArchRule REFLECTION = noClasses().that(not(named(ANY_OBJECT)))
+  static final ArchRule REFLECTION = noClasses().that(not(named(ANY_OBJECT + " " + RECORDS)))
     .should().accessTargetWhere(member("java.lang.Class.forName\\(.*")).orShould(use("java.lang.reflect.."))
     .as("the library uses no reflection");
 

@@ -64,9 +64,12 @@ final class Layers {
     new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits"),
+    new Row(".service.*", BASE + WEB + ".service.json.* .http.* com.fasterxml.jackson.core.*"),
+    new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
-    new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .(Codec|CommandFailedException"
-      + "|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines|UnknownOutcomeException)"),
+    new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* .(Codec"
+      + "|CommandFailedException|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines"
+      + "|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
     new Row(".cluster.internal.group.*", CLUSTER + ".node.repair.DataFolder"),
     new Row(".cluster.internal.directory.*", CLUSTER),

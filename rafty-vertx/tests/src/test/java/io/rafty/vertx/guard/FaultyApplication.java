@@ -90,6 +90,17 @@ final class FaultyApplication implements Plant, Nodes {
     }
   }
 
+  /** Only a state machine with a version is told that all have reached it. */
+  private StateMachine versioned(StateMachine machine) {
+    if (!method.equals("versionReached")) {
+      return machine;
+    }
+    Class<? extends StateMachine> kind = machine instanceof DiskStateMachine ? DiskStateMachine.class
+      : StateMachine.class;
+    return Forwarders.of(kind, (proxy, called, arguments) ->
+      called.getName().equals("machineVersion") ? 1 : called.invoke(machine, arguments));
+  }
+
   @Override
   public boolean excuses(SimServer server) {
     return server.id().equals(SERVER) && calls > 0;
@@ -104,10 +115,10 @@ final class FaultyApplication implements Plant, Nodes {
   public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                        PeersProvider peers) {
     if (!options.getNodeId().equals(SERVER)) {
-      return PLAIN.node(env, options, log, snapshots, machine, peers);
+      return PLAIN.node(env, options, log, snapshots, versioned(machine), peers);
     }
-    RaftNode node = PLAIN.node(env, options, wrapped(log), wrapped(snapshots), wrapped(machine), wrapped(peers))
-      .onChange(wrapped(state -> { })).onEvent(wrapped(event -> { }));
+    RaftNode node = PLAIN.node(env, options, wrapped(log), wrapped(snapshots), wrapped(versioned(machine)),
+      wrapped(peers)).onChange(wrapped(state -> { })).onEvent(wrapped(event -> { }));
     node.measure(wrapped(RaftMeasurements.NONE));
     return node;
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.BatchStateMachine;
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.SnapshotOptions;
@@ -96,6 +97,7 @@ class FaultyApplicationTest {
     assertAllEnd(tooMany);
     assertAllEnd(List.of(faulty.node().request(Buffer.buffer(FaultyApplication.GARBAGE)),
       faulty.node().read(Buffer.buffer()), faulty.node().vitals(), ClusterStatus.of(faulty.node())));
+    faulty.node().changes(0, Codec.text()).exceptionHandler(failure -> { }).handler(change -> { });
     faulty.node().snapshot().onSuccess(SnapshotStore.Reader::close);
     cluster.run(12_000);
   }

@@ -187,8 +187,7 @@ class NewCommandTest {
     assertEquals(1, cluster.await(cluster.server("b").node().lowestVersion()));
 
     cluster.server("c").kill();
-    Throwable unknown = failure(cluster.server("b").node().lowestVersion());
-    assertTrue(unknown.getMessage().contains("server 'c'"), unknown::getMessage);
+    assertEquals(2, cluster.await(cluster.server("b").node().lowestVersion()), "c counts with what all had reached");
 
     run("c", new Tally(3));
     assertEquals(2, cluster.await(cluster.server("b").node().lowestVersion()));

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandBatch;
@@ -196,6 +197,16 @@ final class DatabaseMachine implements DiskStateMachine {
   @Override
   public int machineVersion() {
     return state.machineVersion();
+  }
+
+  @Override
+  public void versionReached(int version) {
+    state.versionReached(version);
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return state.nextAlarm();
   }
 
   @Override

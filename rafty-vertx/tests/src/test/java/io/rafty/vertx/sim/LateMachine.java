@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.StateMachine;
@@ -90,6 +91,16 @@ final class LateMachine implements StateMachine {
   @Override
   public int machineVersion() {
     return machine.machineVersion();
+  }
+
+  @Override
+  public void versionReached(int version) {
+    machine.versionReached(version);
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return machine.nextAlarm();
   }
 
   @Override

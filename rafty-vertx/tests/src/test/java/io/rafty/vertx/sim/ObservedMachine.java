@@ -1,5 +1,7 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
@@ -51,6 +53,11 @@ final class ObservedMachine implements StateMachine {
   }
 
   @Override
+  public Future<Buffer> query(long clusterMillis, Buffer query) {
+    return machine.query(clusterMillis, query);
+  }
+
+  @Override
   public Future<Optional<ChunkSource>> snapshot() {
     return machine.snapshot();
   }
@@ -68,6 +75,21 @@ final class ObservedMachine implements StateMachine {
   @Override
   public int machineVersion() {
     return machine.machineVersion();
+  }
+
+  @Override
+  public void versionReached(int version) {
+    machine.versionReached(version);
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return machine.nextAlarm();
+  }
+
+  @Override
+  public Future<ChangePage> changesAfter(long number) {
+    return machine.changesAfter(number);
   }
 
   @Override

@@ -20,7 +20,7 @@ final class SharedLimits {
 
   void begin(SharedProcess process) {
     int limit = LARGEST_LIMIT - process.draw(40);
-    // rare ticks, which would otherwise cover up for the ticker under test
+    // rare ticks, which could otherwise cover up for the leader's alarms
     process.sharing(new SharedDataOptions().setMaxItems(limit).setTickMillis(60_000)).binaryMap("tight")
       .onSuccess(map -> next(process, map, limit));
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
@@ -156,6 +157,11 @@ public final class SharedRun {
       if (compared) {
         cluster.judges().observe(cluster.servers().iterator().next(), observation);
       }
+    }
+
+    @Override
+    public Optional<Alarm> nextAlarm() {
+      return machine.nextAlarm();
     }
 
     @Override

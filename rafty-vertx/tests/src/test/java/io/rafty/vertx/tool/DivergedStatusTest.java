@@ -37,7 +37,7 @@ class DivergedStatusTest {
 
   @Test
   void theMeterAndTheStatusNameTheServerItsVersionAndTheCure(@TempDir Path folder) throws IOException {
-    Iterator<Answering> machines = List.of(new Answering("yes", 1), new Answering("yes", 1), new Answering("no", 2))
+    Iterator<Answering> machines = List.of(new Answering("yes", 2), new Answering("yes", 2), new Answering("no", 2))
       .iterator();
     try (Servers servers = new Servers(folder, machines::next, "a", "b", "c")) {
       servers.startTogether("a", "b", "c");

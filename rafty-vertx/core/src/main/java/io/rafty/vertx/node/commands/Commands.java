@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Commands, from their caller to the protocol and back to their answer. The {@link RequestTable} of a state machine
@@ -57,6 +58,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   private final RequestTable operations;
   /** Requests for the read index. A table takes memory for all requests after its oldest, so they have their own. */
   private final RequestTable readIndexes;
+  private BooleanSupplier postponed = () -> false;
   private long termOfLeader;
   private boolean armed;
 
@@ -233,12 +235,24 @@ public final class Commands implements Feature, RequestTable.Performer {
     rejections.forEach(Runnable::run);
   }
 
-  private long timeForEntries(long now) {
+  /** The cluster time that this leader gives to a command now. */
+  public long timeForEntries(long now) {
+    long clock = now + context.env().skipped();
     if (!clusterTime.leads(core.term())) {
-      clusterTime.follow(now, true, machine.commands(), machine.time());
-      clusterTime.lead(core.term(), now, core.appliedState().hasCommandsToApply());
+      clusterTime.follow(clock, true, machine.commands(), machine.time());
+      clusterTime.lead(core.term(), clock, core.appliedState().hasCommandsToApply());
     }
-    return clusterTime.of(now, machine.time());
+    return clusterTime.of(clock, machine.time());
+  }
+
+  /** The cluster time for a query on this server. */
+  public long timeForQueries() {
+    return clusterTime.estimate(context.now() + context.env().skipped(), machine.commands(), machine.time());
+  }
+
+  /** Sets when this leader cannot take commands yet, because a new cluster does not know its versions. */
+  public void postponeWhile(BooleanSupplier starting) {
+    postponed = starting;
   }
 
   /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
@@ -278,6 +292,10 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   /** An earlier leader with a newer version may have accepted the same command, unless all its entries are applied. */
   private Optional<Answer> refusal(Envelope envelope) {
+    if (postponed.getAsBoolean()) {
+      throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
+        + " a little later");
+    }
     Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
     if (refusal.isPresent() && core.appliedState().failedAt() > 0) {
       throw core.appliedState().refusal();
@@ -323,7 +341,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     }
     boolean hasLeader = !core.leaderId().isEmpty();
     if (clusterTime.isBehind(hasLeader, machine.commands())) {
-      clusterTime.follow(context.now(), hasLeader, machine.commands(), machine.time());
+      clusterTime.follow(context.now() + context.env().skipped(), hasLeader, machine.commands(), machine.time());
     }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();

@@ -1,11 +1,13 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.Codec;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
@@ -41,6 +43,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -347,7 +350,17 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public ReplicatedMachine machine(String name) {
-    return new MachineRequests(Objects.requireNonNull(name, "name"), this, inbox);
+    return new MachineRequests(Objects.requireNonNull(name, "name"), this, inbox, env);
+  }
+
+  @Override
+  public Future<Integer> reachedVersion() {
+    return requests.reachedVersion();
+  }
+
+  @Override
+  public <E> ReadStream<NumberedChange<E>> changes(long after, Codec<E> events) {
+    return requests.changes(after, events);
   }
 
   @Override

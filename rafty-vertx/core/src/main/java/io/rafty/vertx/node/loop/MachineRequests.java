@@ -1,16 +1,21 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.changes.ChangeStream;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.spi.RaftMeasurements.RequestKind;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.streams.ReadStream;
 import java.util.Objects;
 import java.util.function.Function;
 
 /** The application's requests to one of the node's state machines. */
-record MachineRequests(String name, LocalNode node, Inbox inbox) implements ReplicatedMachine {
+record MachineRequests(String name, LocalNode node, Inbox inbox, Env env) implements ReplicatedMachine {
 
   @Override
   public Future<Buffer> request(Buffer command) {
@@ -58,6 +63,19 @@ record MachineRequests(String name, LocalNode node, Inbox inbox) implements Repl
   public Future<Buffer> readLocal(Buffer query) {
     return inbox.requestWithCopy(RequestKind.LOCAL_READ, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().local(name, own).onComplete(caller));
+  }
+
+  @Override
+  public Future<Integer> reachedVersion() {
+    return inbox.call(() -> Future.succeededFuture(node.loop().reachedVersion(name)));
+  }
+
+  @Override
+  public <E> ReadStream<NumberedChange<E>> changes(long after, Codec<E> events) {
+    return new ChangeStream<>(env, task -> inbox.call(() -> {
+      task.accept(node.loop().applier().feed());
+      return Future.succeededFuture();
+    }), name, after, events);
   }
 
   /** The most frequent request. A lambda would cost a call into the JVM until it is fully compiled. */

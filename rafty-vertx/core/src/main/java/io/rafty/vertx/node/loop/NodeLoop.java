@@ -247,6 +247,10 @@ final class NodeLoop {
     return Map.of("rafty.term", Long.toString(core.term()), "rafty.index", Long.toString(applier.appliedTo()));
   }
 
+  int reachedVersion(String machine) {
+    return context.machines().has(machine) ? context.machines().reached(machine) : 0;
+  }
+
   NodeVitals vitals() {
     return events.vitals(limits, applier.appliedEntries(), snapshots.transfers());
   }

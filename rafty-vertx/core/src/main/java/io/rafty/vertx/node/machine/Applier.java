@@ -6,6 +6,7 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.changes.Feed;
 import io.rafty.vertx.node.commands.Commands;
 import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Events;
@@ -54,6 +55,9 @@ public final class Applier implements Feature {
   private final FailedMachine failedMachine;
   private final Digests digests;
   private final ReplicaCheck check;
+  private final Alarms alarms;
+  private final VersionSurvey survey;
+  private final Feed feed;
   private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
   private final Guard.ForEntry<EntryRun, Answer> applyOne;
@@ -84,9 +88,13 @@ public final class Applier implements Feature {
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
     this.digests = new Digests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots);
+    this.alarms = new Alarms(context, core, commands);
+    this.survey = new VersionSurvey(context, core, inspection);
+    this.feed = new Feed(context, core, commands, reads);
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
+    commands.postponeWhile(survey::isStarting);
     context.machine().onPassedOver(core.appliedState().skipped()::passedOver);
   }
 
@@ -103,6 +111,9 @@ public final class Applier implements Feature {
     failedMachine.settle();
     reads.settle();
     core.appliedState().delay(stopwatch.delay(core.appliedState().committedBacklog()));
+    if (!busy) {
+      feed.serve();
+    }
     advance();
     // otherwise these get their turn at the end of the current batch
     if (!busy && (snapshots.wanted() || digests.wanted())) {
@@ -112,12 +123,24 @@ public final class Applier implements Feature {
 
   @Override
   public long deadline() {
-    return check.deadline();
+    return Math.min(check.deadline(), Math.min(alarms.deadline(), survey.deadline()));
   }
 
   @Override
   public void tick(long now) {
     check.tick(now);
+    alarms.tick(now);
+    survey.tick(now);
+  }
+
+  @Override
+  public void abandon(String why) {
+    feed.abandon(why);
+  }
+
+  /** The readers of the state machines' events. */
+  public Feed feed() {
+    return feed;
   }
 
   /** Answers the leader, which compares the replicas. */
@@ -131,6 +154,7 @@ public final class Applier implements Feature {
     events.machineFailed(core.appliedState().failedAt(), cause);
     proposals.abandon(why);
     reads.abandon(why);
+    feed.abandon(why);
     snapshots.failRequests(core.appliedState().refusal());
     context.wake();
   }
@@ -211,6 +235,7 @@ public final class Applier implements Feature {
     reads.applied(appliedTo);
     if (ahead == 0) {
       busy = false;
+      feed.serve();
       advance();
     }
   }
@@ -367,6 +392,8 @@ public final class Applier implements Feature {
       return;
     }
     busy = false;
+    alarms.look();
+    feed.serve();
     endBatch();
     if (appliedTo < core.applicable()) {
       context.later(this::advance);

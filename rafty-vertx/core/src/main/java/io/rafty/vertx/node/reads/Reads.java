@@ -84,7 +84,8 @@ public final class Reads implements Feature {
     this.calls = new Calls(context.options().getRequestTimeout());
   }
 
-  private void refuseWithoutState(String name) {
+  /** Rejects a read, unless this server has a state for it. */
+  public void refuseWithoutState(String name) {
     if (context.options().isWitness()) {
       throw new RejectedException(Reason.NOT_CONFIRMED, "server '" + context.options().getNodeId()
         + "' is a witness and keeps no state: ask another server", core.leaderId());
@@ -136,7 +137,8 @@ public final class Reads implements Feature {
   private Read admit(String name, Buffer query) {
     refuseWithoutState(name);
     limits.admit(query);
-    return begin(query, () -> context.machines().read(name, "query()", machine -> machine.query(query)));
+    return begin(query, () -> context.machines().read(name, "query()",
+      machine -> machine.query(commands.timeForQueries(), query)));
   }
 
   private Read begin(Buffer query, Supplier<Future<Buffer>> answer) {

@@ -55,7 +55,12 @@ public final class Leadership {
 
   /** Appends an entry without a command, and returns its index. */
   public long appendNoOp() {
-    return append(EntryType.NO_OP, replica.applied().opening());
+    return appendNote(replica.applied().opening());
+  }
+
+  /** The same with other data than that with which this server opens its terms. */
+  public long appendNote(Buffer data) {
+    return append(EntryType.NO_OP, data);
   }
 
   /** The entry with which this leader has opened its term. */

@@ -96,8 +96,8 @@ final class SharedMutations {
         "byExpiry.add(entry);", "", "time to live"),
       seen("An entry goes after half its time", "Time to live", "state/Maps",
         "common.time() + put.ttl();", "common.time() + put.ttl() / 2;", "time to live"),
-      seen("Time is counted from when somebody has looked", "Found here", "access/Ticker",
-        "since = looked;", "since = now;", "time to live"));
+      seen("The leader brings the time too late", "Time to live", "SharedStateMachine",
+        "new Alarm(Math.max(due,", "new Alarm(Math.max(due + 400,", "time to live"));
   }
 
   private static List<Mutation> watches() {

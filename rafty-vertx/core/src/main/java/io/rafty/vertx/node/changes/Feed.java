@@ -1,0 +1,142 @@
+package io.rafty.vertx.node.changes;
+
+import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.ChangesLostException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.protocol.RaftCore;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Readers that wait for the next events of a state machine. The state keeps the events, and a reader only its number,
+ * so a stalled one costs nothing here. All readers at one number share a call of the state machine, and its page.
+ */
+public final class Feed {
+
+  private record Place(String machine, long after) {
+  }
+
+  /** The readers at one place. */
+  private static final class Group {
+
+    private final Set<Promise<ChangePage>> readers = new LinkedHashSet<>();
+    /** The count of commands at which the state machine was last asked. */
+    private long askedAt = -1;
+    private boolean asking;
+    /** True if the readers have events that this server lacks. */
+    private boolean ahead;
+    /** For those, an entry with all that was committed when they came. */
+    private long confirmedBy = Long.MAX_VALUE;
+  }
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Commands commands;
+  private final Reads reads;
+  private final Map<Place, Group> groups = new LinkedHashMap<>();
+  private boolean confirming;
+
+  public Feed(NodeContext context, RaftCore core, Commands commands, Reads reads) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.reads = reads;
+  }
+
+  /** Completes {@code reader} with the page that begins after that number, as soon as there is one. */
+  public void await(String machine, long after, Promise<ChangePage> reader) {
+    reads.refuseWithoutState(machine);
+    groups.computeIfAbsent(new Place(machine, after), place -> new Group()).readers.add(reader);
+    context.wake();
+  }
+
+  /** A reader waits no longer. */
+  public void cancel(String machine, long after, Promise<ChangePage> reader) {
+    groups.computeIfPresent(new Place(machine, after), (place, group) -> {
+      group.readers.remove(reader);
+      return group.readers.isEmpty() ? null : group;
+    });
+  }
+
+  /** Called between two commands. */
+  public void serve() {
+    if (groups.isEmpty()) {
+      return;
+    }
+    long applied = context.machine().commands();
+    new LinkedHashMap<>(groups).forEach((place, group) -> {
+      boolean confirmed = group.confirmedBy <= core.lastApplied();
+      if (!group.asking && (group.askedAt != applied || confirmed)) {
+        group.asking = true;
+        group.askedAt = applied;
+        context.ask(() -> context.machines().read(place.machine(), "changesAfter()",
+            machine -> machine.changesAfter(place.after())).map(Objects::requireNonNull),
+          page -> found(place, group, page, confirmed), failure -> end(place, group, Future.failedFuture(failure)));
+      }
+    });
+  }
+
+  private void found(Place place, Group group, ChangePage page, boolean confirmed) {
+    group.asking = false;
+    group.ahead = place.after() > page.last();
+    if (group.ahead ? confirmed : place.after() < page.last() && page.first() - 1 != place.after()) {
+      end(place, group, Future.failedFuture(new ChangesLostException(place.after(), page.last())));
+    } else if (!group.ahead && !page.events().isEmpty()) {
+      end(place, group, Future.succeededFuture(page));
+    } else if (group.ahead) {
+      confirm();
+    } else {
+      group.confirmedBy = Long.MAX_VALUE;
+    }
+    if (group.askedAt != context.machine().commands()) {
+      context.wake();
+    }
+  }
+
+  /** Either this server is behind the one that its readers come from, or they have the events of another history. */
+  private void confirm() {
+    if (confirming || groups.values().stream().noneMatch(Feed::isInDoubt)) {
+      return;
+    }
+    List<Group> doubted = groups.values().stream().filter(Feed::isInDoubt).toList();
+    confirming = true;
+    Promise<Buffer> answer = Promise.promise();
+    commands.readIndexes().readIndex(context.now(), true, answer);
+    context.back(answer.future().map(index -> index.getLong(0)), (index, failure) -> {
+      if (failure == null) {
+        doubted.forEach(group -> group.confirmedBy = index);
+        context.wake();
+      }
+      context.after(context.options().getHeartbeatInterval(), () -> {
+        confirming = false;
+        confirm();
+      });
+    });
+  }
+
+  private static boolean isInDoubt(Group group) {
+    return group.ahead && group.confirmedBy == Long.MAX_VALUE;
+  }
+
+  private void end(Place place, Group group, Future<ChangePage> outcome) {
+    groups.remove(place, group);
+    List.copyOf(group.readers).forEach(reader -> reader.handle(outcome));
+    group.readers.clear();
+  }
+
+  /** The node stops, or its state machine has failed. */
+  public void abandon(String why) {
+    new LinkedHashMap<>(groups).forEach((place, group) ->
+      end(place, group, Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED, why))));
+  }
+}

@@ -1,0 +1,2 @@
+/** The events of state machines, on their way to readers. */
+package io.rafty.vertx.node.changes;

@@ -1,0 +1,124 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Brings the cluster time to state machines that have named an {@link Alarm}. A leader asks for alarms only once it has
+ * applied all that it inherits, so it does not repeat the command that an earlier leader has sent.
+ */
+final class Alarms {
+
+  /** A timer for a longer time is set again after this one, so that no sum overflows. */
+  private static final long LONGEST_WAIT = 3_600_000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Commands commands;
+  private final Bell[] bells;
+  /** The term in which this server, as the leader, has last asked for the alarms. */
+  private long term;
+
+  Alarms(NodeContext context, RaftCore core, Commands commands) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.bells = context.machines().names().stream().map(Bell::new).toArray(Bell[]::new);
+  }
+
+  /** Called between two commands, after entries were applied. */
+  void look() {
+    if (core.isLeader() && context.machine().commandCheck().hasOpened(core.term())) {
+      boolean first = term != core.term();
+      term = core.term();
+      for (Bell bell : bells) {
+        bell.look(first);
+      }
+    }
+  }
+
+  /** When {@link #tick} must be called next. */
+  long deadline() {
+    long deadline = Long.MAX_VALUE;
+    for (Bell bell : bells) {
+      if (bell.isSet()) {
+        deadline = Math.min(deadline, bell.due(context.now()));
+      }
+    }
+    return deadline;
+  }
+
+  void tick(long now) {
+    for (Bell bell : bells) {
+      if (bell.isSet() && bell.due(now) <= now) {
+        bell.ring(now);
+      }
+    }
+  }
+
+  /** The alarm of one state machine. */
+  private final class Bell {
+
+    private final Envelope.Writer writer;
+    private final Runnable ask;
+    private Optional<Alarm> alarm = Optional.empty();
+    private boolean underway;
+    private boolean warned;
+    /** The time of the alarm that was last sent, and when it may be sent again. */
+    private long sentFor;
+    private long againAt = Long.MIN_VALUE;
+
+    private Bell(String name) {
+      StateMachine machine = context.machines().named(name);
+      this.writer = new Envelope.Writer(name);
+      this.ask = () -> alarm = Objects.requireNonNull(machine.nextAlarm(), "it has returned null");
+    }
+
+    private void look(boolean first) {
+      long before = alarm.isEmpty() || first ? Long.MAX_VALUE : alarm.get().clusterMillis();
+      alarm = Optional.empty();
+      Optional<Throwable> thrown = Guard.run(ask);
+      if (thrown.isPresent() && !warned) {
+        warned = true;
+        context.lines().trouble("nextAlarm() has failed, so only other commands bring the time", thrown.get());
+      }
+      if (alarm.isPresent() && alarm.get().clusterMillis() < before) {
+        context.wake();
+      }
+    }
+
+    private boolean isSet() {
+      return alarm.isPresent() && !underway && core.isLeader() && term == core.term()
+        && core.appliedState().failedAt() == 0;
+    }
+
+    /** An alarm that its command has not moved, or whose command was rejected, must not flood the log. */
+    private long due(long now) {
+      long wanted = alarm.orElseThrow().clusterMillis();
+      long due = now + Math.min(LONGEST_WAIT, Math.max(0, wanted) - commands.timeForEntries(now));
+      return wanted == sentFor ? Math.max(due, againAt) : due;
+    }
+
+    private void ring(long now) {
+      underway = true;
+      sentFor = alarm.orElseThrow().clusterMillis();
+      commands.perform(now, writer.plain(alarm.orElseThrow().command()), (answer, failure) -> {
+        underway = false;
+        againAt = context.now() + context.options().getHeartbeatInterval();
+        if (failure == null && answer.kind() == Answer.Kind.RESULT) {
+          // the state machine is asked again at the end of this batch
+          alarm = Optional.empty();
+        }
+        context.wake();
+      });
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Machines;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/**
+ * Finds out when all members have a new version of a state machine, and notes that in the log. The leader asks only
+ * while its own version is above the noted one: during an upgrade, and when a cluster is new.
+ */
+final class VersionSurvey {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Machines machines;
+  private final Inspection inspection;
+  /** The state machines that have a version on this server. */
+  private final List<String> names;
+  private boolean asking;
+  private long next;
+  /** The last term in which a survey has ended, and the entry with its result. */
+  private long surveyedTerm;
+  private long notedAt;
+
+  VersionSurvey(NodeContext context, RaftCore core, Inspection inspection) {
+    this.context = context;
+    this.core = core;
+    this.machines = context.machines();
+    this.inspection = inspection;
+    this.names = machines.names().stream().filter(name -> machines.version(name) > 0).toList();
+  }
+
+  private boolean isAhead() {
+    for (int i = 0; i < names.size(); i++) {
+      if (machines.version(names.get(i)) > machines.reached(names.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean awaitsNote() {
+    return surveyedTerm == core.term() && core.lastApplied() < notedAt;
+  }
+
+  /** True while the first commands of a cluster should wait for the first survey: they would meet version 0. */
+  boolean isStarting() {
+    return isAhead() && context.machine().commands() == 0 && (surveyedTerm != core.term() || awaitsNote())
+      && !core.appliedState().hasCommandsToApply();
+  }
+
+  /** When {@link #tick} must be called next. */
+  long deadline() {
+    if (!isAhead() || asking || !core.isLeader() || awaitsNote() || core.appliedState().failedAt() > 0) {
+      return Long.MAX_VALUE;
+    }
+    return surveyedTerm == core.term() ? next : context.now();
+  }
+
+  void tick(long now) {
+    if (deadline() <= context.now()) {
+      List<Member> members = replicas();
+      List<Future<JsonObject>> reports = members.stream()
+        .filter(member -> !member.id().equals(context.options().getNodeId()))
+        .map(member -> inspection.of(member, core.clusterId()).otherwise(new JsonObject())).toList();
+      long term = core.term();
+      asking = true;
+      next = now + context.options().getMaxElectionTimeout();
+      context.back(Future.all(reports), (all, never) -> heard(term, members, reports));
+    }
+  }
+
+  private List<Member> replicas() {
+    return core.state().configuration().everybody().stream().filter(member -> !member.role().witnesses()).toList();
+  }
+
+  private void heard(long term, List<Member> asked, List<Future<JsonObject>> reports) {
+    asking = false;
+    context.wake();
+    if (!core.isLeader() || core.term() != term || !asked.equals(replicas())) {
+      return;
+    }
+    surveyedTerm = term;
+    notedAt = 0;
+    JsonObject reached = new JsonObject();
+    for (String name : names) {
+      int lowest = reports.stream().mapToInt(report -> version(report.result(), name))
+        .reduce(machines.version(name), Math::min);
+      if (lowest > machines.reached(name)) {
+        reached.put(name, lowest);
+      }
+    }
+    if (!reached.isEmpty() && Guard.run(core::admit).isEmpty()) {
+      notedAt = core.note(context.now(), context.machine().commandCheck().reaching(reached));
+    }
+  }
+
+  private static int version(JsonObject report, String name) {
+    return report.getValue("machineVersions") instanceof JsonObject all && all.getValue(name) instanceof Integer version
+      ? version : 0;
+  }
+}

@@ -1,0 +1,9 @@
+package io.rafty.vertx.service;
+
+/**
+ * A record that reads the state of a {@link Service}. None of its fields may be null.
+ *
+ * @param <A> the type of its answer
+ */
+public interface Query<A> {
+}

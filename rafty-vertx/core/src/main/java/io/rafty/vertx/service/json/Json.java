@@ -1,0 +1,106 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.vertx.core.buffer.Buffer;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Whole documents. */
+public final class Json {
+
+  private static final int CHUNK_BYTES = 64 << 10;
+
+  /** Whatever was written must be readable, and the keys of a large map are not worth remembering. */
+  private static final JsonFactory FACTORY = JsonFactory.builder()
+    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+    .streamReadConstraints(StreamReadConstraints.builder().maxNameLength(Integer.MAX_VALUE)
+      .maxStringLength(Integer.MAX_VALUE).build()).build();
+
+  private Json() {
+  }
+
+  /** Writes a value as one line. */
+  public static Buffer encode(Shape shape, @Nullable Object value, Shape.Rules rules) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    write(bytes, out -> shape.write(out, value, rules));
+    return Buffer.buffer(bytes.toByteArray());
+  }
+
+  /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that shape. */
+  public static @Nullable Object decode(Shape shape, Buffer bytes, Shape.Rules rules) {
+    return read(List.of(bytes.getBytes()), in -> next(in, shape, rules));
+  }
+
+  /** Reads values. */
+  public interface Reading {
+    @Nullable Object from(JsonParser in) throws IOException;
+  }
+
+  /** Writes values. */
+  public interface Writing {
+    void to(JsonGenerator out) throws IOException;
+  }
+
+  /** Writes a document of any size, without an array that holds it all. */
+  public static Deque<Buffer> chunks(Writing writing) {
+    Deque<Buffer> chunks = new ArrayDeque<>(List.of(Buffer.buffer()));
+    write(new OutputStream() {
+      @Override
+      public void write(int one) {
+        write(new byte[] {(byte) one}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) {
+        if (chunks.getLast().length() + length > CHUNK_BYTES) {
+          chunks.add(Buffer.buffer(CHUNK_BYTES));
+        }
+        chunks.getLast().appendBytes(bytes, from, length);
+      }
+    }, writing);
+    return chunks;
+  }
+
+  private static void write(OutputStream bytes, Writing writing) {
+    try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+      writing.to(out);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the value cannot be written: " + e.getMessage(), e);
+    }
+  }
+
+  /** Reads the next value of a document. */
+  public static @Nullable Object next(JsonParser in, Shape shape, Shape.Rules rules) throws IOException {
+    if (in.nextToken() == null) {
+      throw Shape.wrong(in, "JSON, but is empty");
+    }
+    return shape.read(in, rules);
+  }
+
+  /** Reads a document to its end. */
+  public static @Nullable Object read(List<byte[]> chunks, Reading reading) {
+    try (JsonParser in = chunks.size() == 1 ? FACTORY.createParser(chunks.get(0)) : FACTORY.createParser(
+      new SequenceInputStream(Collections.enumeration(chunks.stream().map(ByteArrayInputStream::new).toList())))) {
+      Object value = reading.from(in);
+      if (in.nextToken() != null) {
+        throw Shape.wrong(in, "the end of the text");
+      }
+      return value;
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e instanceof JsonProcessingException json ? json.getOriginalMessage()
+        : e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** How the values of one declared type are written, read and copied. Equal values have equal bytes. */
+public interface Shape {
+
+  /**
+   * The rules of one reading or writing.
+   *
+   * @param version what is newer than this is left out, as an older server would
+   * @param strict  whether null is refused, as it is in commands and queries
+   */
+  record Rules(int version, boolean strict) {
+
+    public static final Rules LENIENT = new Rules(Integer.MAX_VALUE, false);
+    public static final Rules STRICT = new Rules(Integer.MAX_VALUE, true);
+  }
+
+  void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException;
+
+  /** Reads from the current token, which is not null, to the last one of the value. */
+  @Nullable Object readValue(JsonParser in, Rules rules) throws IOException;
+
+  /** What a missing field of this type is; null if the type has no such value. */
+  default @Nullable Object empty() {
+    return null;
+  }
+
+  /** False if no part of a value can change. */
+  default boolean isMutable() {
+    return true;
+  }
+
+  /** A value that shares nothing with this one that can change. */
+  Object copyValue(Object value);
+
+  default void write(JsonGenerator out, @Nullable Object value, Rules rules) throws IOException {
+    if (value != null) {
+      writeValue(out, value, rules);
+    } else if (rules.strict()) {
+      throw new IllegalArgumentException("'" + out.getOutputContext().pathAsPointer() + "' is null: give it a value, or"
+        + " declare it as an Optional");
+    } else {
+      out.writeNull();
+    }
+  }
+
+  default @Nullable Object read(JsonParser in, Rules rules) throws IOException {
+    if (in.currentToken() != JsonToken.VALUE_NULL) {
+      return readValue(in, rules);
+    }
+    Object instead = rules.strict() ? empty() : null;
+    if (instead == null && rules.strict()) {
+      throw wrong(in, "a value");
+    }
+    return instead;
+  }
+
+  default @Nullable Object copy(@Nullable Object value) {
+    return value != null && isMutable() ? copyValue(value) : value;
+  }
+
+  static void expect(JsonParser in, JsonToken token, String what) {
+    if (in.currentToken() != token) {
+      throw wrong(in, what);
+    }
+  }
+
+  static IllegalArgumentException wrong(JsonParser in, String expected) {
+    return new IllegalArgumentException("'" + in.getParsingContext().pathAsPointer() + "' must be " + expected);
+  }
+}

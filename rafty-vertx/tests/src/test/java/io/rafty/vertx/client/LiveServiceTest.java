@@ -1,0 +1,162 @@
+package io.rafty.vertx.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.ChangesLostException;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.NumberedChange;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.Waiting;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.log.InMemorySnapshots;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.streams.ReadStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A service on a real server: its client, its stream for browsers, and many readers. */
+class LiveServiceTest {
+
+  private static final String HOST = "127.0.0.1";
+
+  record Lines(Map<Long, String> byIndex) {
+  }
+
+  record Say(String text, int times) implements Command<Integer> {
+  }
+
+  record Count() implements Query<Integer> {
+  }
+
+  private static final Service<Lines, String> CHAT = Service.of("chat", Lines.class, String.class).keepChanges(1 << 20)
+    .command(Say.class, (lines, say, step) -> {
+      if (say.times() < 1) {
+        throw new CommandFailedException("SILENT", "say it once at least");
+      }
+      lines.byIndex().put(step.index(), say.text());
+      IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
+      return lines.byIndex().size();
+    })
+    .query(Count.class, (lines, count, now) -> lines.byIndex().size());
+
+  private final Vertx vertx = Vertx.vertx();
+  private final HttpClient http = vertx.createHttpClient();
+  private final RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("a").setHost(HOST).setPort(0)
+      .setRequestTimeout(240_000), CHAT.newMachine()).log(InMemoryLog.create()).snapshots(InMemorySnapshots.create())
+    .routes((router, node) -> router.get("/events").handler(CHAT.on(node)::serveChanges));
+  private ServiceNode<String> chat;
+
+  @BeforeEach
+  void start() {
+    vertx.deployVerticle(server).await();
+    chat = CHAT.on(server.node());
+    chat.read(new Count()).await();
+  }
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  /** Returns all that the stream has sent, once that ends with these words. */
+  private Future<String> events(String query, MultiMap headers, String until, Runnable begun) {
+    Promise<String> text = Promise.promise();
+    Buffer all = Buffer.buffer();
+    http.request(HttpMethod.GET, server.actualPort(), HOST, "/events" + query).compose(request -> {
+      request.headers().addAll(headers);
+      return request.send().onSuccess(response -> response.exceptionHandler(text::tryFail).handler(chunk -> {
+        if (all.length() == 0) {
+          begun.run();
+        }
+        if (all.appendBuffer(chunk).toString().endsWith(until)) {
+          text.tryComplete(response.statusCode() + " " + all);
+        }
+      }));
+    }).onFailure(text::tryFail);
+    return text.future();
+  }
+
+  private String eventsAfter(String id, String until) {
+    return events("?after=0", MultiMap.caseInsensitiveMultiMap().add("Last-Event-ID", id), until, () -> { }).await();
+  }
+
+  @Test
+  void aClientSendsRecordsWithKeysAndGetsTheCodeOfARefusal() {
+    RaftClient client = RaftClient.create(vertx, new RaftClientOptions()
+      .setServers(List.of(HOST + ":" + server.actualPort())));
+    ServiceClient remote = client.service(CHAT);
+    assertEquals(1, remote.request("key", new Say("hello", 1)).await());
+    assertEquals(1, chat.request("key", new Say("hello", 1)).await());
+    assertEquals(1, remote.read(new Count()).await());
+    assertEquals("SILENT",
+      assertThrows(CommandFailedException.class, () -> remote.request(new Say("", 0)).await()).code());
+    client.close().await();
+  }
+
+  @Test
+  void aBrowserBeginsNowOrWhereItHasLeftOff() {
+    chat.request(new Say("old", 2)).await();
+    assertEquals("200 id: 2\n\nid: 3\ndata: \"a\\nb\"\n\n",
+      events("", MultiMap.caseInsensitiveMultiMap(), "\"\n\n", () -> chat.request(new Say("a\nb", 1))).await());
+    assertEquals("200 id: 1\n\nid: 2\ndata: \"old\"\n\nid: 3\ndata: \"a\\nb\"\n\n", eventsAfter("1", "b\"\n\n"));
+    assertTrue(eventsAfter("-1", "}").startsWith("400 "));
+    assertTrue(eventsAfter("9", "there\n\n").startsWith("200 id: 9\n\nid: 3\nevent: lost\ndata: "));
+  }
+
+  @Test
+  void aThousandReadersGetEveryEventWhileOneIsStalled() {
+    int rounds = 12;
+    int times = 50;
+    Promise<Throwable> told = Promise.promise();
+    AtomicInteger stalledAt = new AtomicInteger();
+    ReadStream<NumberedChange<String>> stalled = chat.changes(0).exceptionHandler(told::complete).pause().fetch(1)
+      .handler(change -> stalledAt.incrementAndGet());
+    List<AtomicLong> readers = Stream.generate(AtomicLong::new).limit(999).toList();
+    Codec<Integer> lengths = Codec.of(length -> Buffer.buffer(), Buffer::length);
+    readers.forEach(last -> server.node().changes(0, lengths)
+      .handler(change -> last.compareAndSet(change.number() - 1, change.number())));
+
+    for (int round = 1; round <= rounds; round++) {
+      chat.request(new Say("x".repeat(2000), times)).await();
+      long emitted = (long) round * times;
+      Waiting.until("all have read", () -> readers.stream().allMatch(last -> last.get() == emitted));
+    }
+    assertEquals(1, stalledAt.get());
+    stalled.resume();
+    assertEquals(rounds * times, assertInstanceOf(ChangesLostException.class, told.future().await()).last());
+    assertTrue(stalledAt.get() * 2000 < 70_000, () -> "it has held " + stalledAt + " events");
+  }
+
+  @Test
+  void aStateOfManyChunksSurvivesItsWayOverTheWorkers() {
+    StateMachine first = CHAT.newMachine();
+    StateMachine second = CHAT.newMachine();
+    IntStream.range(1, 5001).forEach(index -> first.apply(index, CHAT.commands().encode(new Say("x".repeat(99), 1))));
+    Future.<Void>future(done -> vertx.runOnContext(now ->
+      first.snapshot().compose(chunks -> second.restore(5000, chunks.orElseThrow())).onComplete(done))).await();
+    assertEquals("5000", second.query(CHAT.queries().encode(new Count())).await().toString());
+  }
+}

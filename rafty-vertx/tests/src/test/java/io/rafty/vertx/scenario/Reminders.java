@@ -1,0 +1,51 @@
+package io.rafty.vertx.scenario;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import java.time.Duration;
+import java.util.Map;
+
+/** A service whose reminders ring after a delay. Each command and each ring is an event. */
+final class Reminders {
+
+  record Open(Map<Long, Long> deadlines) {
+  }
+
+  record Event(long id, boolean rung, long due, long at) {
+  }
+
+  record Remind(long millis) implements Command<Long> {
+  }
+
+  record Ring(long id) implements Command<Void> {
+  }
+
+  record Time() implements Query<Long> {
+  }
+
+  record Waiting() implements Query<Integer> {
+  }
+
+  static final Service<Open, Event> SERVICE = Service.of("reminders", Open.class, Event.class)
+    .command(Remind.class, (open, remind, step) -> {
+      long due = step.clusterMillis() + remind.millis();
+      open.deadlines().put(step.index(), due);
+      step.schedule("r" + step.index(), Duration.ofMillis(remind.millis()), new Ring(step.index()));
+      step.emit(new Event(step.index(), false, due, step.clusterMillis()));
+      return step.index();
+    })
+    .command(Ring.class, (open, ring, step) -> {
+      if (!open.deadlines().containsKey(ring.id())) {
+        throw new CommandFailedException("UNKNOWN", "there is no reminder " + ring.id());
+      }
+      step.emit(new Event(ring.id(), true, open.deadlines().remove(ring.id()), step.clusterMillis()));
+      return null;
+    })
+    .query(Time.class, (open, time, now) -> now.clusterMillis())
+    .query(Waiting.class, (open, waiting, now) -> open.deadlines().size());
+
+  private Reminders() {
+  }
+}

@@ -1,0 +1,146 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.sim.SimCluster;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The version that all members have reached, and results that differ between versions. */
+class VersionsTest {
+
+  private final Tallies tallies = new Tallies();
+  private final SimCluster cluster = tallies.cluster;
+
+  /** Counts commands. Its results name its own version, and the one that all have reached. */
+  private static final class Counting implements StateMachine {
+
+    private final int version;
+    private int reached;
+    private long count;
+
+    Counting(int version) {
+      this.version = version;
+    }
+
+    @Override
+    public Future<Buffer> apply(long index, Buffer command) {
+      count++;
+      return query(command);
+    }
+
+    @Override
+    public Future<Buffer> query(Buffer query) {
+      return Future.succeededFuture(Buffer.buffer(count + " by " + version + " in " + reached));
+    }
+
+    @Override
+    public int machineVersion() {
+      return version;
+    }
+
+    @Override
+    public void versionReached(int all) {
+      if (all > version) {
+        throw new IllegalStateException("too new");
+      }
+      reached = all;
+    }
+
+    @Override
+    public Future<Optional<ChunkSource>> snapshot() {
+      return Future.succeededFuture(Optional.of(ChunkSource.of(Buffer.buffer().appendLong(count))));
+    }
+
+    @Override
+    public Future<Void> restore(long index, ChunkSource chunks) {
+      Buffer all = Buffer.buffer();
+      return chunks.forEach(all::appendBuffer).onSuccess(done -> count = all.getLong(0));
+    }
+  }
+
+  VersionsTest() {
+    cluster.machines(() -> new Counting(1));
+  }
+
+  private void run(String id, int version) {
+    cluster.machines(() -> new Counting(version));
+    tallies.restart(id);
+  }
+
+  private int reached(String id) {
+    return cluster.await(cluster.server(id).node().reachedVersion());
+  }
+
+  @Test
+  void theVeryFirstCommandMeetsTheVersionOfANewCluster() {
+    cluster.start("a", "b", "c");
+    cluster.runUntil("all run", 5_000, () -> cluster.servers().stream().allMatch(server -> server.state().running()));
+    List<Future<Buffer>> first = Stream.of("a", "b", "c").map(id -> cluster.request(id, "x")).toList();
+    first.forEach(answer -> assertTrue(cluster.await(answer).toString().endsWith(" in 1")));
+  }
+
+  @Test
+  void itRisesWithTheLastServerAndIsKnownWhileOneIsDown() {
+    tallies.start();
+    run("a", 2);
+    run("b", 2);
+    cluster.server("c").kill();
+    cluster.run(10_000);
+    assertEquals(1, reached("b"));
+
+    cluster.server("c").start();
+    cluster.run(5_000);
+    tallies.add(1);
+    tallies.snapshot("b");
+    cluster.server("c").kill();
+    run("b", 2);
+    assertEquals(2, reached("b"));
+    assertEquals(2, cluster.await(cluster.server("b").node().lowestVersion()));
+    assertEquals("1 by 2 in 2", tallies.read("b"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void otherResultsOfAnotherVersionRaiseNoAlarmButThoseOfTheSameDo(boolean onDisk) {
+    if (onDisk) {
+      cluster.onDatabases();
+    }
+    tallies.start();
+    for (String id : List.of("a", "b", "c")) {
+      tallies.load(1_500);
+      tallies.snapshot(id);
+      run(id, 2);
+    }
+    tallies.load(3_000);
+    assertEquals(List.of(), tallies.alarms);
+    assertEquals("Works; can lose 1 more", tallies.status().headline());
+
+    ((Counting) cluster.server("b").machine()).count++;
+    tallies.load(3_000);
+    assertTrue(tallies.status().headline().startsWith("Replicas differ: b,"), tallies.status()::headline);
+  }
+
+  @Test
+  void aServerThatIsDowngradedAfterwardsStopsUntilItIsUpgraded() {
+    cluster.machines(() -> new Counting(2));
+    tallies.start();
+    run("c", 1);
+    tallies.add(1);
+    cluster.run(1_000);
+    String note = cluster.server("c").state().note();
+    assertTrue(note.contains("needs a newer version"), note);
+
+    run("c", 2);
+    assertEquals("1 by 2 in 2", tallies.read("c"));
+  }
+}
