@@ -1,15 +1,19 @@
 package example;
 
+import static example.Inventory.WAREHOUSE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import example.Inventory.Change;
-import example.Inventory.Stock;
-import example.Inventory.Warehouse;
+import example.Inventory.EndHold;
+import example.Inventory.Hold;
+import example.Inventory.Level;
+import example.Inventory.Look;
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.testkit.StateMachineCheck;
 import io.rafty.vertx.testkit.TestCluster;
-import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The warehouse in a simulated cluster, which needs no ports and no waiting. */
@@ -18,32 +22,30 @@ class InventoryTest {
   // tag::check[]
   @Test
   void allServersAgreeWhateverFails() {
-    StateMachineCheck.create(server -> new Warehouse())
-      .commands(Change.CODEC, random -> new Change("article" + random.nextInt(5), random.nextInt(-10, 10)))
-      .queries(Change.CODEC, random -> new Change("article" + random.nextInt(5), 0))
+    StateMachineCheck.create(server -> WAREHOUSE.newMachine())
+      .commands(WAREHOUSE.commands(), random -> new Change("article" + random.nextInt(5), random.nextInt(-5, 10)))
+      .commands(WAREHOUSE.commands(), random -> new Hold("article" + random.nextInt(5), 1, 600))
+      .commands(WAREHOUSE.commands(), random -> new EndHold(random.nextInt(200), true))
       .run();
   }
   // end::check[]
 
   // tag::cluster[]
   @Test
-  void aNewLeaderDoesNotSellWhatTheOldOneHasSold() {
-    try (TestCluster cluster = TestCluster.create(3, server -> new Warehouse())) {
-      cluster.request(screws(100));
-      cluster.request(screws(-70));
+  void aHoldOutlivesItsLeaderAndThenExpires() {
+    try (TestCluster cluster = TestCluster.create(3, server -> WAREHOUSE.newMachine())) {
+      ServiceNode<Level> warehouse = WAREHOUSE.on(cluster.node(cluster.followers().get(0)));
+      warehouse.request(new Change("screws", 100)).await();
+      warehouse.request(new Hold("screws", 70, 600)).await();
 
-      String leader = cluster.leader();
-      cluster.crash(leader);
-      assertThrows(CommandFailedException.class, () -> cluster.request(screws(-70)));
-      assertEquals(new Stock("screws", 30), Stock.CODEC.decode(cluster.read(screws(0))));
+      cluster.crash(cluster.leader());
+      cluster.advance(Duration.ofMinutes(9));
+      assertEquals("SOLD_OUT",
+        assertThrows(CommandFailedException.class, () -> warehouse.request(new Change("screws", -70)).await()).code());
 
-      cluster.restart(leader);
-      cluster.assertSameState(screws(0));
+      cluster.advance(Duration.ofMinutes(2));
+      assertEquals(new Level("screws", 100), warehouse.read(new Look("screws")).await());
     }
-  }
-
-  private static Buffer screws(int pieces) {
-    return Change.CODEC.encode(new Change("screws", pieces));
   }
   // end::cluster[]
 }

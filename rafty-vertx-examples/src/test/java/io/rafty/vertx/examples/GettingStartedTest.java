@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The commands of the page, run as they are written in one shell and an empty folder, print what the page says. Two
- * things differ for this test: the project is already built, and the ports 9001 to 9003 are replaced by free ones. In
+ * things differ for this test: the project is already built, and the ports of the page are replaced by free ones. In
  * {@link NewcomerTrial} nothing differs.
  */
 @DisabledOnOs(OS.WINDOWS)
@@ -32,7 +32,7 @@ class GettingStartedTest {
 
   @Test
   void everyCommandPrintsWhatThePageSays() throws IOException {
-    String ports = FreePorts.prefix(3);
+    String ports = FreePorts.prefix(6);
     List<Step> steps = Typist.steps(PAGE).stream().filter(step -> !step.build())
       .map(step -> step.with(PORTS, ports).with("-jar target/inventory.jar", "example.Inventory")
         .with("../rafty-vertx/rafty-vertx/ops/bin/rafty", "java io.rafty.vertx.tool.Rafty")).toList();

@@ -37,7 +37,7 @@ class ModulePathTest {
   @Test
   void onlyTheApiIsExportedToAll() {
     assertEquals(Stream.of("", ".client", ".cluster", ".health", ".http", ".input", ".kv", ".log", ".message",
-        ".metrics", ".node", ".page", ".shared", ".spi", ".status", ".testkit", ".tool")
+        ".metrics", ".node", ".page", ".service", ".shared", ".spi", ".status", ".testkit", ".tool")
         .map("io.rafty.vertx"::concat).toList(),
       NamedModules.ours().stream().flatMap(module -> module.descriptor().exports().stream())
         .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source).sorted().toList());
@@ -53,12 +53,12 @@ class ModulePathTest {
       name -> !name.matches("io.rafty.vertx.(cluster|shared|client|testkit)|io.vertx.healthcheck"));
 
     type(jdk, path, """
-      java -p "$MODULES" -m example/example.Inventory 1 %1$d > 1.log 2>&1 &
+      java -p "$MODULES" -m example/example.Inventory 1 %1$d %2$d > 1.log 2>&1 &
       curl -sf --retry 200 --retry-delay 1 --retry-connrefused localhost:%1$d/stock/screws
       curl -s -X POST localhost:%1$d/stock/screws/7
       java -p "$MODULES" --add-modules info.picocli,io.vertx.web.client \\
-        -m io.rafty.vertx.ops/io.rafty.vertx.tool.Rafty status -s localhost:%1$d > status.log && echo works"""
-      .formatted(FreePorts.take(1).get(0)), "screws: 0\nscrews: 7\nworks\n");
+        -m io.rafty.vertx.ops/io.rafty.vertx.tool.Rafty status -s localhost:%2$d > status.log && echo works"""
+      .formatted(FreePorts.take(2).toArray()), "screws: 0\nscrews: 7\nworks\n");
   }
 
   @ParameterizedTest

@@ -79,7 +79,7 @@ class ReadmeTest {
     String name = "rafty-vertx-examples/src/main/java/io/rafty/vertx/examples/MinimalApplication.java";
     assertTrue(Readme.text(Readme.MAIN).contains(name), name);
     String source = Files.readString(ROOT.resolve(name));
-    String main = source.substring(source.indexOf("  public static void main"), source.indexOf("\n  private Minimal"));
+    String main = source.substring(source.indexOf("  record Book"), source.indexOf("\n  private Minimal"));
     assertTrue(Readme.text(Readme.MAIN).contains("```java\n" + main.replaceAll("(?m)^  ", "") + "```"), main);
   }
 

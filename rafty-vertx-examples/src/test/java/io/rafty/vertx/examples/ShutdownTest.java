@@ -30,19 +30,20 @@ class ShutdownTest {
 
   @Test
   void theStarterClosesVertx(@TempDir Path folder) throws IOException, InterruptedException {
-    stopsInOrder("example.Inventory", folder);
+    stopsInOrder(folder, "example.Inventory", 2);
   }
 
   @Test
   void theApplicationOfReadmeClosesVertx(@TempDir Path folder) throws IOException, InterruptedException {
-    stopsInOrder(MinimalApplication.class.getName(), folder);
+    stopsInOrder(folder, MinimalApplication.class.getName(), 1);
   }
 
-  private static void stopsInOrder(String main, Path folder) throws IOException, InterruptedException {
+  private static void stopsInOrder(Path folder, String main, int ports) throws IOException, InterruptedException {
     ProcessBuilder server = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
       "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Djava.util.logging.manager=" + KeepsLogging.class.getName(),
-      "-cp", System.getProperty("java.class.path"), main, "a", FreePorts.take(1).get(0).toString())
+      "-cp", System.getProperty("java.class.path"), main, "a")
       .directory(folder.toFile()).redirectErrorStream(true);
+    FreePorts.take(ports).forEach(port -> server.command().add(port.toString()));
     Process first = server.start();
     try (BufferedReader log = first.inputReader()) {
       assertTrue(log.lines().anyMatch(line -> line.contains("event=LeaderChanged")));

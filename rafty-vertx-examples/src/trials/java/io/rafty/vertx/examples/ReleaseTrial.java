@@ -126,12 +126,12 @@ class ReleaseTrial {
       cp -r '%1$s'/rafty-vertx-examples/starter/* .
       '%1$s'/mvnw -q -B -gs ../settings.xml -Pdry-run package || exit
       for id in 1 2 3; do
-        java -jar target/inventory.jar $id %2$s$id localhost:%2$s{1,2,3} > $id.log 2>&1 &
+        java -jar target/inventory.jar $id %2$s$id %2$s$((id + 3)) localhost:%2$s{4,5,6} > $id.log 2>&1 &
       done
       curl -sf --retry 60 --retry-delay 1 --retry-connrefused localhost:%2$s1/stock/screws
       curl -s -X POST localhost:%2$s1/stock/screws/7
       curl -sf --retry 60 --retry-delay 1 --retry-connrefused localhost:%2$s3/stock/screws"""
-      .formatted(home.resolve("shell"), FreePorts.prefix(3)), "screws: 0\nscrews: 7\nscrews: 7\n");
+      .formatted(home.resolve("shell"), FreePorts.prefix(6)), "screws: 0\nscrews: 7\nscrews: 7\n");
     Path released = file("rafty-vertx", ".jar");
     Path used = new Newcomer(elsewhere).repository().resolve(REPOSITORY.relativize(released));
     assertEquals(-1, Files.mismatch(released, used));

@@ -1,5 +1,6 @@
 package io.rafty.vertx.examples.rocks;
 
+import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandBatch;
@@ -32,6 +33,8 @@ final class Store implements DiskStateMachine {
   private final Path folder;
   @SuppressWarnings("NullAway.Init") // the node calls open first
   private RocksDB db;
+  /** No value expires before this cluster time. */
+  private volatile long earliest = Transaction.NEVER;
 
   Store(Vertx vertx, Path folder) {
     this.vertx = vertx;
@@ -42,10 +45,11 @@ final class Store implements DiskStateMachine {
   @Override
   public Future<Void> apply(CommandBatch batch) {
     return onWorker(() -> {
-      try (Transaction changes = new Transaction(db)) {
+      try (Transaction changes = new Transaction(db, earliest)) {
         batch.applyEach(each ->
           RESULT.encode(execute(Command.CODEC.command(each.bytes()), each.clusterMillis(), changes)));
         changes.commit(batch.lastIndex());
+        earliest = changes.earliest();
         return null;
       }
     });
@@ -90,11 +94,20 @@ final class Store implements DiskStateMachine {
     return onWorker(() -> ANSWER.encode(Transaction.read(db, key.toString()).map(Entry::value)));
   }
 
+  // tag::alarm[]
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return earliest == Transaction.NEVER ? Optional.empty()
+      : Optional.of(new Alarm(earliest, Command.CODEC.encode(new Command.Sweep())));
+  }
+  // end::alarm[]
+
   // tag::disk[]
   @Override
   public Future<Long> open() {
     return ChunkSource.deleteLeftoverCheckpoints(vertx, folder.resolve("checkpoints")).compose(tidy -> onWorker(() -> {
       db = RocksDB.open(Files.createDirectories(folder.resolve("db")).toString());
+      earliest = Transaction.earliestIn(db);
       return Transaction.progress(db).index();
     }));
   }

@@ -3,7 +3,6 @@ package io.rafty.vertx.examples.rocks;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.TypedNode;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.Routes;
@@ -22,7 +21,6 @@ import java.util.function.Supplier;
 public final class StoreServer {
 
   private static final int MAX_VALUE_BYTES = 128 << 10;
-  private static final long SWEEP_MILLIS = 1000;
 
   private StoreServer() {
   }
@@ -30,36 +28,20 @@ public final class StoreServer {
   /** A server with its log and its database in one folder, because they belong together. */
   static RaftVerticle create(Vertx vertx, RaftOptions options, Path folder) {
     return RaftVerticle.create(new RaftOptions(options).setDataFolder(folder.resolve("raft").toString()),
-      new Store(vertx, folder)).routes(StoreServer::routes).routes((router, node) -> sweepOnTheLeader(vertx, node));
+      new Store(vertx, folder)).routes(StoreServer::routes);
   }
-
-  // tag::job[]
-  private static void sweepOnTheLeader(Vertx vertx, RaftNode node) {
-    TypedNode<Command, Long> store = node.typed(Command.CODEC, Store.RESULT);
-    vertx.setPeriodic(SWEEP_MILLIS, timer -> { // ends with the verticle
-      if (node.state().isLeader()) {
-        sweep(store);
-      }
-    });
-  }
-
-  /** A failure needs no handling: the next sweep does the work, here or on the next leader. */
-  private static void sweep(TypedNode<Command, Long> store) {
-    store.request(new Command.Sweep()).onSuccess(deleted -> {
-      if (deleted == Command.Sweep.LIMIT) {
-        sweep(store);
-      }
-    });
-  }
-  // end::job[]
 
   private static void routes(Router router, RaftNode node) {
-    router.route("/values/*").handler(Routes::requireUtf8);
+    router.route("/values/*").handler(Routes::requirePlainPath).handler(context -> {
+      // or a browser would take a value with markup for a page of this server
+      context.response().putHeader("Content-Type", "text/plain; charset=utf-8");
+      context.next();
+    });
     router.get("/values/:key").handler(context -> node.read(Buffer.buffer(key(context))).map(Store.ANSWER::decode)
       .map(value -> value.orElseThrow(() -> new HttpException(404, "there is no such key")))
       .onSuccess(value -> Bodies.answer(context, Buffer.buffer(value))).onFailure(context::fail));
     router.put("/values/:key").handler(context -> Bodies.read(context, MAX_VALUE_BYTES, body ->
-      send(context, node, () -> new Command.Put(key(context), body.toString(), number(context, "ttl", 0)))));
+      send(context, node, () -> new Command.Put(key(context), text(body), number(context, "ttl", 0)))));
     router.post("/values/:key").handler(context ->
       send(context, node, () -> new Command.Add(key(context), number(context, "add", 1))));
     router.delete("/values/:key").handler(context -> send(context, node, () -> new Command.Delete(key(context))));
@@ -69,6 +51,14 @@ public final class StoreServer {
 
   private static String key(RoutingContext context) {
     return context.pathParam("key");
+  }
+
+  private static String text(Buffer body) {
+    String text = body.toString();
+    if (!Buffer.buffer(text).equals(body)) {
+      throw new IllegalArgumentException("the value is not UTF-8: send text in that encoding");
+    }
+    return text;
   }
 
   private static long number(RoutingContext context, String parameter, long otherwise) {

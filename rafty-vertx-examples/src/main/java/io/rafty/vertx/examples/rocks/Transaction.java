@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -43,10 +42,13 @@ final class Transaction implements AutoCloseable {
 
   private final RocksDB db;
   private long digest;
+  private long earliest;
   private final WriteBatchWithIndex changes;
   private final ReadOptions reading;
 
-  Transaction(RocksDB db) throws RocksDBException {
+  /** {@code earliest} is a time before which no value has its deadline. */
+  Transaction(RocksDB db, long earliest) throws RocksDBException {
+    this.earliest = earliest;
     this.db = db;
     this.digest = progress(db).digest();
     this.changes = new WriteBatchWithIndex(true);
@@ -56,6 +58,15 @@ final class Transaction implements AutoCloseable {
   static Progress progress(RocksDB db) throws RocksDBException {
     return Optional.ofNullable(db.get(PROGRESS)).map(ByteBuffer::wrap)
       .map(stored -> new Progress(stored.getLong(), stored.getLong())).orElse(new Progress(0, 0));
+  }
+
+  /** The earliest deadline that has been committed. */
+  static long earliestIn(RocksDB db) throws RocksDBException {
+    try (RocksIterator all = db.newIterator()) {
+      all.seekToFirst();
+      all.status();
+      return deadline(all);
+    }
   }
 
   /** Reads what has been committed. */
@@ -77,6 +88,7 @@ final class Transaction implements AutoCloseable {
     digest += checksum(valueKey, stored);
     if (entry.deadline() != NEVER) {
       changes.put(expiryKey(entry.deadline(), key), new byte[0]);
+      earliest = Math.min(earliest, entry.deadline());
     }
     return existed;
   }
@@ -88,18 +100,28 @@ final class Transaction implements AutoCloseable {
     return existed;
   }
 
-  /** The keys whose deadline is {@code now} or earlier, the oldest first. */
+  /** No value has its deadline before this time; {@link #NEVER} if none has one. */
+  long earliest() {
+    return earliest;
+  }
+
+  /** The keys whose deadline is {@code now} or earlier, the oldest first. The caller must delete them. */
   List<String> expired(long now, int limit) throws RocksDBException {
     List<String> keys = new ArrayList<>();
-    byte[] end = expiryKey(now + 1, "");
     try (RocksIterator all = changes.newIteratorWithBase(db.newIterator())) {
-      for (all.seekToFirst(); all.isValid() && keys.size() < limit && Arrays.compareUnsigned(all.key(), end) < 0;
-        all.next()) {
+      // not from the first key: an iterator steps over every deleted one, until a compaction drops it
+      for (all.seek(expiryKey(earliest, "")); deadline(all) <= now && keys.size() < limit; all.next()) {
         keys.add(new String(all.key(), UTF_8).substring(EXPIRY_PREFIX));
       }
+      earliest = deadline(all);
       all.status();
     }
     return keys;
+  }
+
+  private static long deadline(RocksIterator at) {
+    String key = at.isValid() ? new String(at.key(), UTF_8) : "";
+    return key.startsWith("e") ? HexFormat.fromHexDigitsToLong(key, 1, EXPIRY_PREFIX) : NEVER;
   }
 
   /** Writes all changes and the index, atomically but without a sync. */

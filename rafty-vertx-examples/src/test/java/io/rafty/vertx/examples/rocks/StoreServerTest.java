@@ -63,6 +63,19 @@ class StoreServerTest {
   }
 
   @Test
+  void textIsAnsweredAsTextAndWhatWouldBeAlteredIsRefused() {
+    RaftVerticle server = start("a");
+    assertEquals("200 0", call(server, "PUT /values/note", "<b>bold"));
+    assertEquals("text/plain; charset=utf-8", send(server, "GET /values/note", "").await().getHeader("Content-Type"));
+    for (String path : List.of("/values/note/", "/values/x/../note", "/values//note", "/values/caf%E8")) {
+      assertTrue(call(server, "PUT " + path, "other").startsWith("400 "), path);
+    }
+    assertEquals(400, http.put(server.actualPort(), HOST, "/values/note")
+      .sendBuffer(Buffer.buffer("café", "ISO-8859-1")).await().statusCode());
+    assertEquals("200 <b>bold", call(server, "GET /values/note", ""));
+  }
+
+  @Test
   void restartsCopyNothingAndANewServerGetsTheDatabase() throws IOException {
     RaftVerticle first = start("a");
     Path marker = Files.createFile(folder.resolve("a/db/not-replaced"));

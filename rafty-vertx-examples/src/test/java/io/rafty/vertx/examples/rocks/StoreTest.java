@@ -63,6 +63,20 @@ class StoreTest {
   }
 
   @Test
+  void theAlarmNamesTheEarliestDeadlineAlsoAfterARestore() {
+    Store store = open("a");
+    apply(store, 1000, new Put("late", "x", 500), new Put("soon", "x", 10), new Put("kept", "x", 0));
+    assertEquals(1010, store.nextAlarm().orElseThrow().clusterMillis());
+    apply(store, 1010, new Sweep());
+    Store other = open("other");
+    other.restore(index, store.snapshot().await().orElseThrow()).await();
+    assertEquals(1500, other.nextAlarm().orElseThrow().clusterMillis());
+    assertEquals(other.nextAlarm(), store.nextAlarm());
+    apply(store, 1500, new Sweep());
+    assertEquals(Optional.empty(), store.nextAlarm());
+  }
+
+  @Test
   void aSweepIsBounded() {
     Store store = open("a");
     apply(store, 0, IntStream.range(0, 1001).mapToObj(key -> new Put("k" + key, "", 1)).toArray(Command[]::new));
