@@ -1,5 +1,7 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.groups.Roster;
+import io.rafty.vertx.groups.Seat;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -16,17 +18,23 @@ import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A server with any number of groups. Each group is a Raft cluster of its own, with one node here. The nodes share one
@@ -58,8 +66,8 @@ public final class RaftGroups extends VerticleBase {
   private static final int CONNECT_HEARTBEATS = 5;
 
   /** What the groups share while this verticle is deployed. */
-  private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks,
-                        Journal journal) {
+  private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks, Journal journal,
+                        Roster roster) {
   }
 
   private final RaftOptions options;
@@ -69,6 +77,7 @@ public final class RaftGroups extends VerticleBase {
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
   private volatile LongSupplier uptime = () -> 0;
+  private final List<Handler<String>> deletionHandlers = new CopyOnWriteArrayList<>();
 
   private RaftGroups(RaftOptions options) {
     this.options = new RaftOptions(options).validate();
@@ -102,11 +111,45 @@ public final class RaftGroups extends VerticleBase {
    *
    * @param name         1 to 64 ASCII letters, digits and {@code . _ -}, beginning with a letter or digit
    * @param groupOptions the group's peers (addresses of servers), priority, timeouts, limits and so on. Node id, host,
-   *                     port, address, data folder and security are those of the server
+   *                     port, address, data folder, zone and security are those of the server. On a server that
+   *                     is a read replica, all groups are
    * @throws IllegalArgumentException if the name is not valid, or an option is out of range
    */
   public RaftVerticle verticle(String name, RaftOptions groupOptions, StateMachine machine) {
-    return new RaftVerticle(machine, Optional.of(new GroupHost(GroupName.check(name), groupOptions)));
+    GroupHost host = new GroupHost(GroupName.check(name), groupOptions);
+    RaftVerticle verticle = new RaftVerticle(machine, Optional.of(host));
+    host.undeploy = () -> vertx.undeploy(verticle.deploymentID());
+    return verticle;
+  }
+
+  /**
+   * Deletes a group for good, on all servers. Each undeploys its verticle, and removes its folder. A server that is
+   * away learns of it later, and sets the folder aside. The name can then be used again. Call this on one server that
+   * has the group, deployed or not; it may be repeated. May be called from any thread.
+   *
+   * @return completes when a majority of the voters has deleted the group. Fails with {@link UnknownOutcomeException}
+   *     if too few confirm that: they delete it when they hear of it. Fails with {@link RejectedException} if only
+   *     other servers have the group, or if this server is not deployed
+   * @throws IllegalArgumentException if the name is not valid
+   */
+  public Future<Void> delete(String name) {
+    GroupName.check(name);
+    return shared.map(open -> onCaller(vertx, open.roster.delete(name))).orElseGet(() -> Future.failedFuture(
+      new RejectedException(RejectedException.Reason.STOPPED, "server '" + options.getNodeId() + "' is not deployed")));
+  }
+
+  /**
+   * Adds a handler for the name of each deleted group, once it is undeployed here and its folder has gone. It runs on
+   * the event loop of this verticle. Remove there what the group has kept elsewhere, such as a database.
+   */
+  public RaftGroups onDeleted(Handler<String> handler) {
+    deletionHandlers.add(Objects.requireNonNull(handler, "handler"));
+    return this;
+  }
+
+  private static <T> Future<T> onCaller(Vertx vertx, Future<T> result) {
+    Context caller = vertx.getOrCreateContext();
+    return Future.future(back -> result.onComplete(end -> caller.runOnContext(hop -> back.handle(end))));
   }
 
   /** The nodes of the groups that are deployed here, by group name. May be called from any thread. */
@@ -155,7 +198,11 @@ public final class RaftGroups extends VerticleBase {
       HttpPeers peers = HttpPeers.create(vertx, bound, ports.security());
       uptime = since(env);
       repeat(peers.pulse(this::wakeGroupsOf));
-      shared = Optional.of(new Shared(bound, router, peers, threads("disk", DISK_THREADS - 1), journal));
+      WorkerExecutor disks = threads("disk", DISK_THREADS - 1);
+      Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal,
+        name -> deletionHandlers.forEach(handler -> context.runOnContext(hop -> handler.handle(name))));
+      router.answerAsServer(roster::answer);
+      shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
@@ -187,9 +234,13 @@ public final class RaftGroups extends VerticleBase {
   /** Stops the nodes first: they need the connections to hand leadership over, and the threads to close their files. */
   @Override
   public Future<?> stop() {
-    return Future.join(nodes().values().stream().map(RaftNode::stop).toList()).transform(stopped -> {
-      Optional<Shared> open = shared;
+    Optional<Shared> open = shared;
+    open.ifPresent(all -> all.roster.stopping());
+    Future<?> nodesStopped = Future.join(nodes().values().stream().map(RaftNode::stop).toList());
+    return nodesStopped.transform(stopped -> {
       shared = Optional.empty();
+      return open.<Future<?>>map(all -> all.roster.close()).orElse(Future.succeededFuture()).mapEmpty();
+    }).transform(stored -> {
       return Future.join(ports.close(), open.map(all -> all.peers.close()).orElse(Future.succeededFuture()),
         open.map(all -> all.journal.close()).orElse(Future.succeededFuture()));
     });
@@ -201,6 +252,8 @@ public final class RaftGroups extends VerticleBase {
     private final String name;
     private final RaftOptions groupOptions;
     private Runnable unmount = () -> { };
+    private Supplier<Future<?>> undeploy = Future::succeededFuture;
+    private Promise<Seat> seated = Promise.promise();
 
     private GroupHost(String name, RaftOptions groupOptions) {
       this.name = name;
@@ -222,8 +275,9 @@ public final class RaftGroups extends VerticleBase {
       }
       RaftOptions bound = bound(server.bound);
       Routers routers = Routers.apart(onVertx);
-      Future<?> own = server.disks.executeBlocking(
-        () -> WrittenPath.inItsOwnCase("the group's folder", bound.getDataFolder()), false);
+      seated = Promise.promise();
+      Future<?> own = onCaller(onVertx, server.roster.admit(name, seated.future())).compose(turn -> server.disks
+        .executeBlocking(() -> WrittenPath.inItsOwnCase("the group's folder", bound.getDataFolder()), false));
       return own.map(folder -> new NodeResources(bound, routers, guardedByTheServer -> { },
         RepairableFolder.of(onVertx, bound.getDataFolder(),
           () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
@@ -244,7 +298,8 @@ public final class RaftGroups extends VerticleBase {
       int slowdown = groupOptions.getIdleSlowdown() == 0 ? IDLE_SLOWDOWN : groupOptions.getIdleSlowdown();
       return new RaftOptions(groupOptions).setIdleSlowdown(slowdown).setNodeId(server.getNodeId())
         .setHost(server.getHost()).setPort(server.getPort()).setAddress(server.getAddress() + path)
-        .setSecurity(server.getSecurity())
+        .setSecurity(server.getSecurity()).setZone(server.getZone())
+        .setReadReplica(server.isReadReplica() || groupOptions.isReadReplica())
         .setPeers(groupOptions.getPeers().stream().map(peer -> peer + path).toList())
         .setDataFolder(server.getDataFolder() + path);
     }
@@ -262,7 +317,12 @@ public final class RaftGroups extends VerticleBase {
 
     private void serve(Shared server, Routers routers, LocalNode node) {
       server.router.mount(name, node, routers.peers(), routers.clients());
-      unmount = () -> server.router.unmount(name, node);
+      Seat seat = new Seat(name, groupOptions, node, undeploy);
+      seated.complete(seat);
+      unmount = () -> {
+        server.router.unmount(name, node);
+        server.roster.leave(seat);
+      };
     }
 
     @Override
@@ -272,6 +332,7 @@ public final class RaftGroups extends VerticleBase {
 
     @Override
     public Future<Void> close() {
+      seated.tryFail("the group has not started");
       unmount.run();
       return Future.succeededFuture();
     }

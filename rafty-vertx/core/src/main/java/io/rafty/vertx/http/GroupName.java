@@ -9,10 +9,18 @@ public final class GroupName {
   /** The path above all groups of a server. */
   static final String ROOT = "/groups";
 
+  /** In place of a group, this names the server itself. Any release answers it, at least as a group that is missing. */
+  public static final String SERVER = "rafty.server-to-server";
+
   /** Safe in the path of a URL, and as the name of a folder. */
   private static final Pattern VALID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   private GroupName() {
+  }
+
+  /** True if a group may have this name. */
+  public static boolean isValid(String name) {
+    return VALID.matcher(name).matches();
   }
 
   /**
@@ -22,7 +30,7 @@ public final class GroupName {
    * @throws IllegalArgumentException if the name is not valid
    */
   public static String check(String name) {
-    if (!VALID.matcher(name).matches()) {
+    if (!isValid(name)) {
       throw new IllegalArgumentException("'" + name + "' is not a valid name of a group; allowed: 1 to 64 ASCII"
         + " letters, digits and . _ -, beginning with a letter or digit");
     }

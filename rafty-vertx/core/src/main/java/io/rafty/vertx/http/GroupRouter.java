@@ -12,7 +12,9 @@ import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.message.CommandResponse;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -59,6 +61,7 @@ public final class GroupRouter {
   /** Groups that were unmounted, or called while they were not mounted. Hashes, since a caller chooses the length. */
   private final Set<Integer> missed = ConcurrentHashMap.newKeySet();
   private volatile boolean called;
+  private volatile Optional<Function<Buffer, Future<Buffer>>> server = Optional.empty();
 
   private GroupRouter(Vertx vertx, RaftOptions options, Security security) {
     RaftOptions checked = new RaftOptions(options).validate();
@@ -149,6 +152,11 @@ public final class GroupRouter {
     mount(name, node, routes, routes);
   }
 
+  /** Sets who answers the questions that other servers put to {@link GroupName#SERVER}, on any thread. */
+  public void answerAsServer(Function<Buffer, Future<Buffer>> answers) {
+    server = Optional.of(answers);
+  }
+
   /** Unmounts a node, if it is mounted. Requests that have reached it are still answered. */
   public void unmount(String name, RaftNode node) {
     groups.computeIfPresent(name, (key, group) -> group.node == node ? null : group);
@@ -229,7 +237,12 @@ public final class GroupRouter {
     /** A message that one group cannot read is answered with a failure, and the exchange continues for other groups. */
     private <Q, A> void pass(ServerExchange exchange, long id, int size, RaftCall<Q, A> call, Addressed addressed) {
       Group group = groups.get(addressed.group());
-      if (group == null) {
+      if (group == null && server.isPresent() && call == RaftCall.COMMAND
+        && addressed.group().equals(GroupName.SERVER)) {
+        exchange.answerLater(id, size, WireKind.COMMAND_RESPONSE, Guard.call(() -> server.orElseThrow()
+          .apply(WireKind.COMMAND_REQUEST.decode(addressed.message()).body())).map(CommandResponse::result)
+          .otherwise(CommandResponse::failure));
+      } else if (group == null) {
         miss(addressed.group());
         exchange.answer(id, size, call.answer(), null, missing(addressed.group()));
       } else {

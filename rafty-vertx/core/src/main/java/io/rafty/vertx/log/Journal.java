@@ -137,7 +137,7 @@ public final class Journal {
    * Opens the journal, unless it is open: after a failure, the next group tries again. What a crash has left is parked,
    * since any of its groups may never be deployed again. A damaged journal is left as it is, and is not used.
    */
-  Future<Void> open() {
+  public Future<Void> open() {
     Future<Void> last = opened.get();
     Promise<Void> attempt = Promise.promise();
     if (last.failed() && opened.compareAndSet(last, attempt.future())) {

@@ -62,6 +62,11 @@ public final class Verifier {
     this.prefix = prefix;
   }
 
+  /** The cluster of a log, from its hard state alone; an empty text if it has none. Blocks, and changes nothing. */
+  public static String clusterId(Disk log) throws IOException {
+    return HardStateFile.find(log).hardState().clusterId();
+  }
+
   /**
    * Verifies the folders of one server.
    *

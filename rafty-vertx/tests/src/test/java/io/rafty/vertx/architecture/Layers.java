@@ -66,6 +66,7 @@ final class Layers {
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits"),
     new Row(".service.*", BASE + WEB + ".service.json.* .http.* com.fasterxml.jackson.core.*"),
     new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
+    new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* .(Codec"
       + "|CommandFailedException|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines"
@@ -91,6 +92,7 @@ final class Layers {
   private static final List<Row> CLASSES = List.of(
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
+    new Row(".RaftGroups", ".groups.(Roster|Seat)"),
     // loggers, the tracer, and the end of a context
     new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),

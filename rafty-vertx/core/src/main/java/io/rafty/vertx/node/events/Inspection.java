@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Describes the state of this node for operators, and requests the same description from other members. */
 public final class Inspection {
@@ -55,6 +56,7 @@ public final class Inspection {
   private final Announcer announcer;
   private Consumer<JsonObject> additions = report -> { };
   private Optional<Long> certificateExpiry = Optional.empty();
+  private Optional<Supplier<JsonObject>> groups = Optional.empty();
   private long told;
   private long underwaySince;
   private Future<Optional<DiskUsage>> snapshots = Future.succeededFuture(Optional.empty());
@@ -78,6 +80,11 @@ public final class Inspection {
     events.add(new RecordedEvent(told, env.now(), event));
   }
 
+  /** Sets what the report says about all groups of the server. */
+  public void amongGroups(Supplier<JsonObject> counts) {
+    groups = Optional.of(counts);
+  }
+
   public void certificateExpires(long unixTime) {
     certificateExpiry = Optional.of(unixTime);
   }
@@ -94,6 +101,7 @@ public final class Inspection {
     events.forEach(each -> past.add(each.event().toJson().put("number", each.number())
       .put("ago", env.now() - each.at())));
     JsonObject report = new JsonObject();
+    groups.ifPresent(counts -> report.put("groups", counts.get()));
     certificateExpiry.ifPresent(expiry -> report.put("certificateExpiry", expiry));
     if (vitals.state().running()) {
       additions.accept(report);

@@ -50,6 +50,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The public side of a node, and its life cycle. Calls reach the node's thread through the {@link Inbox}, and {@link
@@ -307,6 +308,31 @@ public final class LocalNode implements RaftNode {
       announcer.conditions().set(kind, subject, detail);
       announcer.publishConditions();
     });
+  }
+
+  /** Completes when the node has started, or cannot. May be called from any thread. */
+  public Future<Void> whenStarted() {
+    return started.future();
+  }
+
+  /** Sets what the report says about all groups of the server. This and the next three: from any thread. */
+  public void amongGroups(Supplier<JsonObject> counts) {
+    env.execute(() -> inspection.amongGroups(counts));
+  }
+
+  /** No cluster of this group can exist among the servers with these addresses and ids; empty if one may. */
+  public void vouch(Map<String, String> others) {
+    context.later(() -> loop.ifPresent(running -> running.peers().vouch(others)));
+  }
+
+  /** The server of that member leads fewer groups than this one. */
+  public void lessBusy(String memberId) {
+    context.later(() -> loop.ifPresent(running -> running.peers().lessBusy(memberId)));
+  }
+
+  /** Another server is back, so a group without a leader should not wait long for its next attempt. */
+  public void encourage() {
+    context.later(() -> loop.ifPresent(running -> running.peers().encourage()));
   }
 
   /** Ends the idle state if this node follows or leads the one at that address. May be called from any thread. */

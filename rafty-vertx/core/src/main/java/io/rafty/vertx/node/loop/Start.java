@@ -149,7 +149,8 @@ final class Start {
   }
 
   private Future<Void> checkCluster(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
-    if (recovered.hardState().fresh() || (recovered.lastIndex() == 0 && snapshot.isEmpty())) {
+    if (recovered.hardState().fresh() || (snapshot.isEmpty()
+      && (recovered.lastIndex() == 0 || !ClusterCheck.applies(context.options(), recovered.lastIndex())))) {
       return Future.succeededFuture();
     }
     return discover()

@@ -53,6 +53,11 @@ public final class ClusterCheck {
     this.silent = asked;
   }
 
+  /** False for a group whose founding another one may have overtaken: it joins that one once it runs. */
+  public static boolean applies(RaftOptions options, long lastIndex) {
+    return !ClusterWatch.isOnlyFounded(options, lastIndex);
+  }
+
   /**
    * Asks the servers at the configured addresses which cluster they belong to. The node may start if one of them
    * belongs to its own cluster, or if none answers, since the others may be starting too. The addresses of the members

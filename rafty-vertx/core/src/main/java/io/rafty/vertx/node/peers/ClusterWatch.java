@@ -13,6 +13,7 @@ import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.EntryType;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -150,6 +151,9 @@ final class ClusterWatch {
     long last = core.lastIndex();
     if (former.filter(self -> self.losesNothingTo(theirs)).isPresent()) {
       join.accept(new SecondClusterException(theirs, request.address(), true));
+    } else if (isOnlyFounded(options, last) && !Descent.isRestored(core.clusterId())
+      && peers.stream().anyMatch(peer -> MemberManager.samePlace(peer, request.address()))) {
+      join.accept(new SecondClusterException(theirs, request.address(), false));
     } else if (conditions.all().stream().anyMatch(ConditionKind.FOUNDED_SECOND_CLUSTER::is)
       && core.snapshots().baseIndex() == 0 && last <= FEW_ENTRIES) {
       context.ask(() -> context.log().read(1, FEW_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
@@ -158,6 +162,11 @@ final class ClusterWatch {
         }
       }, unreadable -> { });
     }
+  }
+
+  /** Two majorities may each begin to found a group. Only one gets a leader, and the other has nothing to lose. */
+  static boolean isOnlyFounded(RaftOptions options, long lastIndex) {
+    return lastIndex == 1 && Beat.of(options).shared();
   }
 
   /** The server at that address has answered a question or an introduction. */

@@ -26,6 +26,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -285,6 +286,23 @@ public final class Peers implements Feature {
     if (core.suspect(env.now())) {
       context.wake();
     }
+  }
+
+  /** See {@link MemberManager#vouch}. */
+  public void vouch(Map<String, String> others) {
+    core.members().vouch(others);
+  }
+
+  /** See {@link RaftCore#lessBusy}. */
+  public void lessBusy(String memberId) {
+    core.lessBusy(env.now(), memberId);
+    context.wake();
+  }
+
+  /** See {@link RaftCore#encouraged}. */
+  public void encourage() {
+    core.encouraged(env.now());
+    context.wake();
   }
 
   /**

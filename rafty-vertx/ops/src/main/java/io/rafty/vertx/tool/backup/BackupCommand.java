@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code rafty backup}. */
 @Command(name = "backup", description = {"Writes the state of a running cluster to a file.",
   "The backup has every command that was acknowledged before it began. Any server but a witness can make it. The file"
-    + " appears only when it is complete, checked and durable."},
+    + " appears only when it is complete, checked and durable. For all groups, FILE is a folder."},
   customSynopsis = "rafty backup [OPTIONS] [SERVER] FILE")
 public final class BackupCommand implements Callable<Integer> {
 
@@ -64,7 +64,15 @@ public final class BackupCommand implements Callable<Integer> {
     if (piped && context.terminal()) {
       throw new ToolException(ExitCode.USAGE, "a backup is not text: redirect the output, or name a file");
     }
-    Download download = new Download(context, server(), options.longTimeout(), !noProgress);
+    Download download;
+    try {
+      download = new Download(context, server(), options.longTimeout(), !noProgress);
+    } catch (Cluster.HasGroups groups) {
+      if (piped) {
+        throw groups;
+      }
+      return new GroupBackups(context, format, file).take(groups, options.longTimeout(), overwrite);
+    }
     try (Spool spool = Spool.of(file)) {
       SnapshotScan found = download.to(spool.file(), overwrite);
       if (piped) {

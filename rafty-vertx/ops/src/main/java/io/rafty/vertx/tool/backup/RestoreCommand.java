@@ -30,7 +30,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private final ToolContext context;
 
-  @Parameters(index = "0", paramLabel = "FILE", description = "the backup, or - for standard input")
+  @Parameters(index = "0", paramLabel = "FILE",
+    description = "the backup, the folder with those of all groups, or - for standard input")
   private Path file = Path.of("");
 
   @Parameters(index = "1", paramLabel = "FOLDER", description = "the data folder to create; empty if it exists")
@@ -60,6 +61,9 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Member first = member();
+    if (Files.isDirectory(file) && snapshots.isEmpty()) {
+      return new GroupBackups(context, format, file).restore(folder, this::member);
+    }
     try (Spool spool = Spool.of(file)) {
       String clusterId = new ClusterRestore(context, spool.filled(context.in()), !noProgress)
         .into(DataFolder.of(folder, snapshots), first);

@@ -2,6 +2,7 @@ package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
+import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -45,14 +46,39 @@ public final class AddCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Cluster cluster = options.cluster();
+    try {
+      return addTo(options.cluster());
+    } catch (Cluster.HasGroups groups) {
+      return new AllGroups(context, format).run(groups.names(), AllGroups.MANY, "Changed the members of", name -> {
+        Cluster cluster = groups.cluster(name);
+        Configuration members = cluster.currentMembers();
+        Map<String, String> added = added(cluster, GroupName.path(name));
+        List<String> present = RemoveCommand.among(leaving, members);
+        boolean changes = !present.isEmpty() || !added.entrySet().stream().allMatch(server -> members
+          .member(server.getKey()).filter(known -> known.role().votes() && known.address().equals(server.getValue()))
+          .isPresent());
+        if (changes) {
+          cluster.changeMembers(added, present, force);
+        }
+        return changes;
+      });
+    }
+  }
+
+  /** {@code path} follows each address that is given. */
+  private Map<String, String> added(Cluster cluster, String path) {
     Map<String, String> added = new TreeMap<>();
     for (String server : servers) {
       String[] parts = server.split("=", 2);
-      added.put(parts[0], parts.length == 2 ? parts[1] : cluster.members().member(server).map(Member::address)
+      added.put(parts[0], parts.length == 2 ? parts[1] + path : cluster.members().member(server).map(Member::address)
         .orElseThrow(() -> new ToolException(ExitCode.USAGE, "the cluster does not know '" + server + "': give id and"
           + " address, as in 'rafty add d=host4:8080'")));
     }
+    return added;
+  }
+
+  private int addTo(Cluster cluster) {
+    Map<String, String> added = added(cluster, "");
     Configuration after = cluster.changeMembers(added, leaving, force);
     format.print(context.out(), after.toJson(), out -> {
       out.println("Added " + String.join(", ", added.keySet()) + "."

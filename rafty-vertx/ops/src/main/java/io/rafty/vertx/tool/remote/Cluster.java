@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -148,12 +149,15 @@ public final class Cluster {
   /** Reports the most telling failure: a server that denies access says more than one that is down. */
   private static ToolException noContact(List<Reply> replies, Duration timeout) {
     List<Server> unrouted = replies.stream().filter(Cluster::isUnrouted).map(Reply::server).toList();
-    List<String> groups = ask(unrouted, "/groups", timeout, reply -> true).stream()
-      .flatMap(reply -> reply.as(json -> json.getJsonArray("groups").stream()
-        .map(group -> GroupName.check(((JsonObject) group).getString("name"))).toList()).stream())
-      .flatMap(List::stream).distinct().sorted().toList();
-    if (!groups.isEmpty()) {
-      return new HasGroups(unrouted, groups);
+    Map<String, String> leaders = new TreeMap<>();
+    ask(unrouted, "/groups", timeout, reply -> true).stream()
+      .flatMap(reply -> reply.as(json -> json.getJsonArray("groups").stream().map(JsonObject.class::cast)
+        .map(group -> Map.entry(GroupName.check(group.getString("name")),
+          group.getValue("leader") instanceof String leader ? leader : "")).toList()).stream())
+      .flatMap(List::stream)
+      .forEach(group -> leaders.merge(group.getKey(), group.getValue(), (one, other) -> one.isEmpty() ? other : one));
+    if (!leaders.isEmpty()) {
+      return new HasGroups(unrouted, leaders, timeout);
     }
     ToolException failure = Collections.max(replies, Comparator
       .comparing((Reply reply) -> reply.failure().code() == ExitCode.DENIED)
@@ -164,16 +168,30 @@ public final class Cluster {
   }
 
   /** The named servers have groups, each a cluster of its own. */
-  static final class HasGroups extends ToolException {
+  public static final class HasGroups extends ToolException {
 
     final List<Server> servers;
     final List<String> names;
 
-    private HasGroups(List<Server> servers, List<String> names) {
-      super(ExitCode.USAGE, servers.get(0) + " has groups: choose one, as in --group " + names.get(0)
-        + "; 'rafty status' lists them");
+    /** The id of each group's leader; empty if it has none. */
+    final Map<String, String> leaders;
+    private final Duration timeout;
+
+    private HasGroups(List<Server> servers, Map<String, String> leaders, Duration timeout) {
+      super(ExitCode.USAGE, servers.get(0) + " has groups: choose one, as in --group "
+        + leaders.keySet().iterator().next() + "; 'rafty status' lists them");
       this.servers = servers;
-      this.names = names;
+      this.names = List.copyOf(leaders.keySet());
+      this.leaders = leaders;
+      this.timeout = timeout;
+    }
+
+    public List<String> names() {
+      return names;
+    }
+
+    public Cluster cluster(String name) {
+      return find(servers.stream().map(server -> server.group(name)).toList(), timeout);
     }
   }
 
@@ -187,6 +205,24 @@ public final class Cluster {
 
   Contact contact() {
     return contact;
+  }
+
+  /** True if that member is among the named servers, and has answered. */
+  boolean hasAnswered(String id) {
+    return answered.stream().anyMatch(other -> other.id.equals(id) && other.running);
+  }
+
+  /** The members, from a server that follows a leader: only then does a missing change show that there is no work. */
+  Configuration currentMembers() {
+    Deadline deadline = new Deadline(timeout);
+    for (Cluster now = this; ; now = now.again()) {
+      if (now.contact.inTouch() && !now.members().joint()) {
+        return now.members();
+      } else if (!deadline.allowsRetry()) {
+        throw new ToolException(ExitCode.UNAVAILABLE, "it has no leader, or its members are changing; see 'rafty"
+          + " status'");
+      }
+    }
   }
 
   /** The named servers that have answered with a note, apart from the contact. */

@@ -1,9 +1,15 @@
 package io.rafty.vertx.tool.remote;
 
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.json.JsonObject;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,7 +22,8 @@ public final class LeadCommand implements Callable<Integer> {
 
   private final ToolContext context;
 
-  @Parameters(arity = "0..1", paramLabel = "ID", description = "the new leader; default: the leader chooses the best")
+  @Parameters(arity = "0..1", paramLabel = "ID", description = "the new leader; default: the leader chooses the best,"
+    + " and for all groups one that leads fewer")
   private Optional<String> id = Optional.empty();
 
   @Mixin
@@ -31,7 +38,42 @@ public final class LeadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Cluster cluster = options.cluster();
+    try {
+      return leadIn(options.cluster());
+    } catch (Cluster.HasGroups groups) {
+      Map<String, Integer> counts = new HashMap<>();
+      groups.leaders.values().forEach(leader -> counts.merge(leader, 1, Integer::sum));
+      // each choice of a less busy server depends on those before it
+      return new AllGroups(context, format).run(groups.names(), id.isPresent() ? AllGroups.FEW : 1,
+        "Moved the leader of", name -> {
+          Cluster cluster = groups.cluster(name);
+          Configuration members = cluster.currentMembers();
+          String leader = cluster.contact().leader();
+          Optional<String> next = id.isPresent() ? id.filter(named -> members.member(named).isPresent())
+            : lessBusy(cluster, members, counts);
+          if (next.isEmpty() || next.get().equals(leader)) {
+            return false;
+          }
+          cluster.change("/leader", new JsonObject().put("to", next.get()), answer -> answer, "status");
+          if (id.isEmpty()) {
+            counts.merge(leader, -1, Integer::sum);
+            counts.merge(next.get(), 1, Integer::sum);
+          }
+          return true;
+        });
+    }
+  }
+
+  /** A voter of the leader's priority that is known to run, and leads at least two groups fewer. */
+  private static Optional<String> lessBusy(Cluster cluster, Configuration members, Map<String, Integer> counts) {
+    return members.member(cluster.contact().leader()).flatMap(leader -> members.members().stream()
+      .filter(member -> member.role() == MemberRole.VOTER && member.priority() == leader.priority()).map(Member::id)
+      .filter(other -> cluster.hasAnswered(other) || counts.getOrDefault(other, 0) > 0)
+      .min(Comparator.comparing(other -> counts.getOrDefault(other, 0)))
+      .filter(other -> counts.getOrDefault(other, 0) + 2 <= counts.getOrDefault(leader.id(), 0)));
+  }
+
+  private int leadIn(Cluster cluster) {
     JsonObject request = new JsonObject();
     id.map(cluster::member).ifPresent(member -> request.put("to", member.id()));
     String leader = cluster.change("/leader", request, answer -> answer.getString("leader"), "status");

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -153,16 +154,20 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
   static Overview ofGroups(Map<String, Overview> groups) {
     Table table = new Table("GROUP", "LEADER", "STATUS");
     JsonObject json = new JsonObject();
+    Map<String, Object> leaders = new TreeMap<>();
     groups.forEach((name, group) -> {
       table.add(name, String.valueOf(group.json.getValue("leader", Table.UNKNOWN)), group.headline);
       json.put(name, group.json);
+      if (group.json.getValue("leader") instanceof String leader) {
+        leaders.merge(leader, 1, (one, more) -> (Integer) one + 1);
+      }
     });
     String worst = Collections.max(groups.keySet(), Comparator.comparing(name -> groups.get(name).code.number()));
     ExitCode code = groups.get(worst).code;
     long well = groups.values().stream().filter(group -> group.code == ExitCode.OK).count();
     return new Overview(code, "Groups that are well: " + well + " of " + groups.size(),
       code == ExitCode.OK ? "" : "See 'rafty status --group " + worst + "'.", table,
-      new JsonObject().put("groups", json));
+      new JsonObject().put("groups", json).put("leaders", leaders));
   }
 
   void print(PrintWriter out, boolean terminal) {
@@ -176,6 +181,10 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     }
     if (json.getValue("zones") instanceof String zones) {
       out.println(zones);
+    }
+    if (json.getValue("leaders") instanceof JsonObject leaders && !leaders.isEmpty()) {
+      out.println("Groups led: " + leaders.stream().map(each -> each.getKey() + " " + each.getValue())
+        .collect(Collectors.joining(", ")));
     }
     out.println();
     table.print(out);

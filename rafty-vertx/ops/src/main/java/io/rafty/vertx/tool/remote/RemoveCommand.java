@@ -39,7 +39,27 @@ public final class RemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Configuration after = options.cluster().changeMembers(Map.of(), ids, force);
+    try {
+      return removeFrom(options.cluster());
+    } catch (Cluster.HasGroups groups) {
+      return new AllGroups(context, format).run(groups.names(), AllGroups.MANY,
+        "Removed " + String.join(", ", ids) + " from", name -> {
+          Cluster cluster = groups.cluster(name);
+          List<String> present = among(ids, cluster.currentMembers());
+          if (!present.isEmpty()) {
+            cluster.changeMembers(Map.of(), present, force);
+          }
+          return !present.isEmpty();
+        });
+    }
+  }
+
+  static List<String> among(List<String> ids, Configuration members) {
+    return ids.stream().filter(id -> members.member(id).isPresent()).toList();
+  }
+
+  private int removeFrom(Cluster cluster) {
+    Configuration after = cluster.changeMembers(Map.of(), ids, force);
     format.print(context.out(), after.toJson(), out -> {
       out.println(removed(ids));
       MembersCommand.table(after).print(out);

@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code rafty repair}. */
 @Command(name = "repair", description = {"Has a server set its data aside, and take the state of the leader.",
-  "Nothing is deleted. It is refused unless the other servers commit without this one."})
+  "Nothing is deleted. It is refused unless the other servers commit without this one.",
+  "Without --group, it repairs the server in those groups whose status advises that."})
 public final class RepairCommand implements Callable<Integer> {
 
   private final ToolContext context;
@@ -31,7 +32,29 @@ public final class RepairCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Cluster cluster = options.cluster();
+    try {
+      return repairIn(options.cluster());
+    } catch (Cluster.HasGroups groups) {
+      return new AllGroups(context, format).run(groups.names(), AllGroups.FEW, "Server " + id + " is being repaired in",
+        name -> {
+          Cluster cluster = groups.cluster(name);
+          boolean advised = cluster.currentMembers().member(id).isPresent()
+            && cluster.read("/status/cluster", this::isAdvised);
+          if (advised) {
+            cluster.change("/repair", new JsonObject().put("id", id), answer -> answer, "status");
+          }
+          return advised;
+        });
+    }
+  }
+
+  /** Sound copies stay, so that the command can be repeated without filling the disk with folders. */
+  private boolean isAdvised(JsonObject status) {
+    return status.getJsonArray("servers").stream().map(JsonObject.class::cast)
+      .anyMatch(server -> id.equals(server.getString("id")) && server.getString("next").contains("rafty repair " + id));
+  }
+
+  private int repairIn(Cluster cluster) {
     JsonObject request = new JsonObject().put("id", cluster.member(id).id());
     cluster.change("/repair", request, answer -> answer.getString("id"), "status");
     format.print(context.out(), request, out -> out.println("Server " + id + " sets its data aside, and joins again:"

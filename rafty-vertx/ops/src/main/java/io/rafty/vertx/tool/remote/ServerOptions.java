@@ -27,7 +27,7 @@ public final class ServerOptions {
   private List<String> addresses = List.of();
 
   @Option(names = {"-g", "--group"}, paramLabel = "NAME",
-    description = "the group, on servers that have several [RAFTY_GROUP]")
+    description = "the group, on servers that have several; default: all [RAFTY_GROUP]")
   private Optional<String> group = Optional.empty();
 
   @Option(names = "--timeout", paramLabel = "TIME",

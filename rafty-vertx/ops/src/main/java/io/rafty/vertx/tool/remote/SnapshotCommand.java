@@ -37,7 +37,33 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Cluster cluster = options.cluster();
+    try {
+      return takeIn(options.cluster());
+    } catch (Cluster.HasGroups groups) {
+      return new AllGroups(context, format).run(groups.names(), AllGroups.FEW, "Took snapshots of",
+        name -> takeInGroup(groups.cluster(name)));
+    }
+  }
+
+  /** A server that is down keeps no other from its snapshot. */
+  private boolean takeInGroup(Cluster cluster) {
+    List<Member> members = cluster.withState().stream().filter(each -> ids.isEmpty() || ids.contains(each.id()))
+      .toList();
+    List<ToolException> failures = new ArrayList<>();
+    for (Member member : members) {
+      try {
+        take(cluster, member);
+      } catch (ToolException e) {
+        failures.add(e);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.get(0);
+    }
+    return !members.isEmpty();
+  }
+
+  private int takeIn(Cluster cluster) {
     List<Member> members = ids.isEmpty() ? cluster.withState() : ids.stream().distinct().map(cluster::member).toList();
     Table table = new Table("SERVER", "ENTRY", "TERM", "SIZE");
     JsonArray results = new JsonArray();

@@ -1,0 +1,123 @@
+package io.rafty.vertx.groups;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.groups.Talk.Answer;
+import io.rafty.vertx.groups.Talk.Question;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The other servers, each of which is asked one question for all groups. Runs on the context of the server. */
+final class Neighbours {
+
+  /** What the answers mean. */
+  interface Listener {
+
+    /** {@code prompt} is false if the answer took so long that it may be out of date. */
+    void answered(String server, Answer answer, boolean prompt);
+
+    /** A server answers again, after it has not for a while. */
+    void isBack(String server);
+  }
+
+  /** A server counts as away once a question has been open for so many election timeouts. */
+  private static final int AWAY = 3;
+
+  private static final class Neighbour {
+    private final Peer peer;
+    private long process;
+    private int next;
+    private Future<?> open = Future.succeededFuture();
+    private boolean away;
+
+    private Neighbour(Peer peer) {
+      this.peer = peer;
+    }
+  }
+
+  private final Env env;
+  private final RaftOptions options;
+  private final PeersProvider provider;
+  private final Listener listener;
+  private final Map<String, Neighbour> known = new HashMap<>();
+
+  Neighbours(Env env, RaftOptions options, PeersProvider provider, Listener listener) {
+    this.env = env;
+    this.options = options;
+    this.provider = provider;
+    this.listener = listener;
+  }
+
+  /** Asks these servers, and no longer any other. Each Future succeeds once all facts of its server have come. */
+  List<Future<?>> ask(Set<String> servers) {
+    known.entrySet().removeIf(each -> {
+      boolean unused = !servers.contains(each.getKey()) && each.getValue().open.isComplete();
+      if (unused) {
+        each.getValue().peer.close();
+      }
+      return unused;
+    });
+    return servers.stream().<Future<?>>map(server -> {
+      Neighbour neighbour = at(server);
+      if (neighbour.open.isComplete()) {
+        neighbour.open = ask(server, neighbour, List.of());
+      }
+      return neighbour.open;
+    }).toList();
+  }
+
+  /** Succeeds when the server has carried out these deletions. */
+  Future<?> order(String server, List<Fact> deletions) {
+    Neighbour neighbour = at(server);
+    neighbour.open = ask(server, neighbour, deletions);
+    return neighbour.open;
+  }
+
+  private Neighbour at(String server) {
+    return known.computeIfAbsent(server,
+      first -> new Neighbour(provider.connect(server + GroupName.path(GroupName.SERVER))));
+  }
+
+  private Future<?> ask(String server, Neighbour neighbour, List<Fact> order) {
+    long began = env.now();
+    Promise<Answer> answered = Promise.promise();
+    Env.Timer patience = env.schedule(AWAY * options.getMaxElectionTimeout(),
+      () -> answered.tryFail("no answer in time"));
+    Question question = new Question(neighbour.process, neighbour.next, order);
+    CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);
+    Guard.call(() -> neighbour.peer.command(request)).compose(CommandResponse::toFuture).map(Answer::of)
+      .onComplete(end -> env.execute(() -> {
+        patience.cancel();
+        // a late answer counts too, or a server that is always slow would never be heard
+        if (end.succeeded()) {
+          heard(server, neighbour, end.result(), env.now() - began <= options.getMinElectionTimeout());
+          answered.tryComplete(end.result());
+        } else {
+          answered.tryFail(end.cause());
+        }
+      }));
+    return answered.future().onFailure(silent -> neighbour.away = true)
+      .compose(answer -> answer.more() ? ask(server, neighbour, List.of()).mapEmpty() : Future.succeededFuture());
+  }
+
+  private void heard(String server, Neighbour neighbour, Answer answer, boolean prompt) {
+    boolean restarted = neighbour.process != answer.process();
+    neighbour.process = answer.process();
+    neighbour.next = answer.next();
+    if (restarted || neighbour.away && prompt) {
+      neighbour.away = false;
+      listener.isBack(server);
+    }
+    listener.answered(server, answer, prompt);
+  }
+}

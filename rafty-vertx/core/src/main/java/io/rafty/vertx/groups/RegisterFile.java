@@ -1,0 +1,104 @@
+package io.rafty.vertx.groups;
+
+import io.rafty.vertx.log.Disk;
+import io.vertx.core.json.JsonArray;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The file of a {@link Register}: for each fact a line with its CRC and its JSON. A damaged line is left out, and the
+ * other servers tell its fact again. All methods block.
+ */
+final class RegisterFile {
+
+  /** The folder in the data folder of a server. */
+  static final String FOLDER = "register";
+
+  /** The number is that of the format. */
+  static final String NAME = "groups-1";
+
+  private static final int CRC_DIGITS = 8;
+
+  private final Disk disk;
+
+  RegisterFile(Disk disk) {
+    this.disk = disk;
+  }
+
+  /** Locks the folder, and reads the facts. After damage, no server counts as heard until it is heard again. */
+  List<Fact> open() throws IOException {
+    disk.lock();
+    List<Fact> facts = new ArrayList<>();
+    if (!disk.list().contains(NAME)) {
+      return facts;
+    }
+    try (Disk.DiskFile file = disk.open(NAME)) {
+      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(0, content);
+      boolean damaged = false;
+      for (String line : new String(content.array(), StandardCharsets.UTF_8).lines().toList()) {
+        Optional<Fact> fact = parse(line);
+        fact.ifPresent(facts::add);
+        damaged |= fact.isEmpty();
+      }
+      if (damaged || content.capacity() > 0 && content.get(content.capacity() - 1) != '\n') {
+        facts.removeIf(fact -> fact.kind() == Fact.Kind.HEARD);
+        rewrite(facts);
+      }
+    }
+    return facts;
+  }
+
+  private static Optional<Fact> parse(String line) {
+    try {
+      Fact fact = Fact.of(new JsonArray(line.substring(CRC_DIGITS + 1)));
+      return Optional.of(fact).filter(read -> line(read).equals(line + "\n"));
+    } catch (RuntimeException damage) {
+      return Optional.empty();
+    }
+  }
+
+  private static String line(Fact fact) {
+    String json = fact.toJson().encode();
+    CRC32C crc = new CRC32C();
+    crc.update(json.getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().toHexDigits((int) crc.getValue()) + " " + json + "\n";
+  }
+
+  private void rewrite(List<Fact> facts) throws IOException {
+    try (Disk.DiskFile file = disk.open(NAME + ".part")) {
+      file.truncate(0);
+      write(file, facts);
+    }
+    disk.rename(NAME + ".part", NAME);
+    disk.syncFolder();
+  }
+
+  /** Returns when the facts are durable. */
+  void append(List<Fact> facts) throws IOException {
+    try (Disk.DiskFile file = disk.open(NAME)) {
+      boolean first = file.size() == 0;
+      write(file, facts);
+      if (first) {
+        disk.syncFolder();
+      }
+    }
+  }
+
+  private static void write(Disk.DiskFile file, List<Fact> facts) throws IOException {
+    StringBuilder lines = new StringBuilder();
+    facts.forEach(fact -> lines.append(line(fact)));
+    file.write(file.size(), ByteBuffer.wrap(lines.toString().getBytes(StandardCharsets.UTF_8)));
+    file.force();
+  }
+
+  void close() {
+    disk.close();
+  }
+}

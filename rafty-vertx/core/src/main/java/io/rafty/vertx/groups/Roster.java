@@ -1,0 +1,325 @@
+package io.rafty.vertx.groups;
+
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.groups.Fact.Kind;
+import io.rafty.vertx.groups.Talk.Answer;
+import io.rafty.vertx.groups.Talk.Question;
+import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.log.Journal;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a server decides for all its groups: when they start, which of them exist, and which it should not lead. Once in
+ * an election timeout, it asks each other server one question, however many groups there are.
+ *
+ * <p><b>Threading.</b> Create it on the context of the server, where it runs. Its methods may be called from any
+ * thread, and their Futures complete on that context.
+ */
+public final class Roster {
+
+  /** Leaders are balanced only while fewer than one in so many groups lack one. */
+  private static final int FEW = 10;
+
+  private final Context context;
+  private final Env env;
+  private final RaftOptions options;
+  private final String peers;
+  private final long process;
+  private final Map<String, Seat> seats = new HashMap<>();
+  private final Lives lives;
+  private final Neighbours neighbours;
+  private final Balance balance;
+  private final Starts starts;
+  private final Future<?> opened;
+
+  /** Completes when another server has told which groups were deleted meanwhile, or none is likely to. */
+  private final Promise<Void> informed = Promise.promise();
+
+  private Set<String> servers = Set.of();
+  private int leaderless;
+  private volatile int leads;
+  private volatile int groups;
+  private volatile boolean closed;
+
+  /**
+   * Opens the register in the data folder, and begins to ask.
+   *
+   * @param others  connects to {@link GroupName#SERVER} on other servers
+   * @param deleted gets the name of each group whose copy has gone from this server
+   */
+  public Roster(Vertx vertx, RaftOptions options, PeersProvider others, WorkerExecutor disks, Journal journal,
+                Consumer<String> deleted) {
+    this.context = vertx.getOrCreateContext();
+    this.env = Env.of(vertx);
+    this.options = options;
+    this.peers = digest(options);
+    this.process = env.random().nextLong(1, 1L << 53);
+    this.lives = new Lives(env, options, disks, journal, seats, deleted);
+    this.neighbours = new Neighbours(env, options, others, new Answers());
+    this.balance = new Balance(options.getMaxElectionTimeout());
+    this.starts = new Starts(vertx, options.getMaxElectionTimeout());
+    this.opened = lives.open().otherwiseEmpty();
+    opened.onComplete(open -> {
+      List<Future<?>> first = round();
+      (first.isEmpty() ? Future.succeededFuture() : Future.any(first)).onComplete(told -> informed.tryComplete());
+    });
+  }
+
+  private static String normal(String address) {
+    return address.toLowerCase(Locale.ROOT).replace("127.0.0.1:", "localhost:");
+  }
+
+  /** A server may leave itself out of its peers. */
+  private static String digest(RaftOptions options) {
+    String all = options.getPeers().isEmpty() ? ""
+      : Stream.concat(options.getPeers().stream(), Stream.of(options.getAddress())).map(Roster::normal).distinct()
+        .sorted().collect(Collectors.joining(","));
+    return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  private boolean isOther(String server) {
+    return !normal(server).equals(normal(options.getAddress()));
+  }
+
+  private <T> Future<T> call(Supplier<Future<T>> work) {
+    Promise<T> result = Promise.promise();
+    context.runOnContext(hop -> opened.compose(open -> closed ? Future.<T>failedFuture(stopped()) : work.get())
+      .onComplete(result));
+    return result.future();
+  }
+
+  private RejectedException stopped() {
+    return new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is stopping");
+  }
+
+  private List<Future<?>> round() {
+    if (closed) {
+      return List.of();
+    }
+    env.schedule(options.getMaxElectionTimeout(), this::round);
+    count();
+    Set<String> all = new HashSet<>(options.getPeers());
+    for (Seat seat : List.copyOf(seats.values())) {
+      lives.see(seat);
+      seat.otherServers().forEach(all::add);
+      vouch(seat);
+    }
+    lives.store();
+    servers = all.stream().filter(this::isOther).collect(Collectors.toSet());
+    return neighbours.ask(servers);
+  }
+
+  private void count() {
+    Map<String, Long> terms = new HashMap<>();
+    leaderless = 0;
+    for (Seat seat : seats.values()) {
+      NodeState state = seat.node().state();
+      if (state.running() && state.isLeader()) {
+        terms.put(seat.name(), state.term());
+      }
+      leaderless += state.running() && state.leaderId().isEmpty() ? 1 : 0;
+    }
+    balance.leads(env.now(), terms);
+    leads = terms.size();
+    groups = seats.size();
+  }
+
+  private boolean balances() {
+    return options.isBalanceLeaders() && !closed && !starts.isBusy() && leaderless <= Math.max(1, groups / FEW);
+  }
+
+  private void vouch(Seat seat) {
+    if (seat.clusterId().isEmpty()) {
+      Map<String, String> members = new HashMap<>();
+      if (lives.works()) {
+        lives.register().vouchesAmong(seat.name(), peers)
+          .forEach((server, id) -> members.put(server + GroupName.path(seat.name()), id));
+      }
+      seat.node().vouch(members);
+    }
+  }
+
+  /** Answers another server. */
+  public Future<Buffer> answer(Buffer bytes) {
+    Question question = Question.of(bytes);
+    return call(() -> (question.order().isEmpty() ? Future.succeededFuture() : lives.learn(question.order(), true))
+      .compose(done -> lives.works() ? Future.succeededFuture(answer(question).toBuffer()) : Future.failedFuture(
+        new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' cannot use its register"))));
+  }
+
+  private Answer answer(Question question) {
+    Register register = lives.register();
+    int from = question.process() == process ? Math.min(question.from(), register.size()) : 0;
+    if (from == 0) {
+      // a server that has lost its disk must hear even of a group that was founded a moment ago
+      List.copyOf(seats.values()).forEach(lives::see);
+    }
+    count();
+    List<Fact> facts = register.from(from, Talk.PAGE);
+    return new Answer(options.getNodeId(), peers, balances() ? leads : -1, process, from + facts.size(),
+      from + facts.size() < register.size(), facts);
+  }
+
+  /**
+   * Completes when a group may start: in its turn, and after the folder of a deleted one of that name has gone.
+   *
+   * @param seated completes with the group once it has a node, or fails
+   */
+  public Future<?> admit(String name, Future<Seat> seated) {
+    Promise<Void> started = Promise.promise();
+    Promise<Void> admitted = Promise.promise();
+    call(() -> informed.future().compose(told -> starts.turn(started.future())).compose(turn -> {
+      lives.sweep(name, false);
+      return lives.inTurn(name, () -> {
+        if (closed) {
+          return Future.failedFuture(stopped());
+        }
+        admitted.complete();
+        return Future.<Void>future(done -> seated.onComplete(end -> context.runOnContext(hop -> {
+          if (end.succeeded()) {
+            sit(end.result(), started);
+          }
+          done.handle(end.mapEmpty());
+        })));
+      }).mapEmpty();
+    })).onFailure(cause -> {
+      admitted.tryFail(cause);
+      started.tryComplete();
+    });
+    return admitted.future();
+  }
+
+  private void sit(Seat seat, Promise<Void> started) {
+    seats.put(seat.name(), seat);
+    groups = seats.size();
+    seat.node().amongGroups(() -> new JsonObject().put("led", leads).put("all", groups));
+    seat.node().whenStarted().onComplete(end -> context.runOnContext(hop -> started.tryComplete()));
+  }
+
+  /** A group is undeployed. */
+  public void leave(Seat seat) {
+    context.runOnContext(hop -> {
+      if (seats.remove(seat.name(), seat)) {
+        lives.see(seat);
+        balance.forgetGroup(seat.name());
+      }
+    });
+  }
+
+  /** As {@link io.rafty.vertx.RaftGroups#delete}. */
+  public Future<Void> delete(String name) {
+    return call(() -> lives.copyOf(name).compose(copy -> {
+      Register register = lives.register();
+      Optional<String> id = copy.filter(own -> !own.isEmpty() && !own.equals(GroupFolders.UNREADABLE));
+      if (id.isEmpty() && !register.living(name).isEmpty()) {
+        return Future.failedFuture(new RejectedException(Reason.NO_SUCH_GROUP, "server '" + options.getNodeId()
+          + "' has no intact copy of group '" + name + "': delete the group on a server that has one"));
+      }
+      Set<String> voters = otherVoters(name);
+      List<Fact> order = id.map(own -> register.deleting(name, own)).orElse(register.deletions(name)).stream()
+        .limit(Talk.PAGE).toList();
+      Future<?> here = id.isEmpty() && copy.isPresent() ? lives.inTurn(name, () -> lives.remove(name, true))
+        : lives.learn(order, true);
+      return order.isEmpty() ? here.mapEmpty() : order(name, order, voters, here);
+    }));
+  }
+
+  private Set<String> otherVoters(String name) {
+    return Optional.ofNullable(seats.get(name)).filter(seat -> !seat.clusterId().isEmpty())
+      .map(seat -> seat.node().state().configuration().members().stream().filter(member -> member.role().votes())
+        .flatMap(member -> seat.serverOf(member).stream())).orElseGet(() -> options.getPeers().stream())
+      .filter(this::isOther).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** All servers are told at once, before they can hear of it as if they had been away. */
+  private Future<Void> order(String name, List<Fact> order, Set<String> voters, Future<?> here) {
+    boolean votes = Optional.ofNullable(seats.get(name)).map(seat -> seat.node().state().configuration())
+      .filter(members -> !members.members().isEmpty()).map(members -> members.isVoter(options.getNodeId()))
+      .orElse(true);
+    Map<String, Future<?>> answers = new HashMap<>();
+    Stream.concat(servers.stream(), voters.stream()).distinct()
+      .forEach(server -> answers.put(server, neighbours.order(server, order)));
+    return Future.join(List.copyOf(answers.values())).transform(all -> here).compose(done -> {
+      List<String> missing = voters.stream()
+        .filter(server -> Optional.ofNullable(answers.get(server)).filter(Future::succeeded).isEmpty()).toList();
+      int all = voters.size() + (votes ? 1 : 0);
+      return all - missing.size() >= Quorum.majority(all) ? Future.succeededFuture()
+        : Future.failedFuture(new UnknownOutcomeException("group '" + name + "' is deleted on server '"
+          + options.getNodeId() + "', but " + missing + " have not confirmed that, and may still serve it. They delete"
+          + " it when they hear from this server: start or upgrade them, and call delete again to wait for that"));
+    });
+  }
+
+  /** From now on, no group starts, and none is taken from other servers. */
+  public void stopping() {
+    closed = true;
+  }
+
+  /** Call after the groups have stopped. Never fails. */
+  public Future<Void> close() {
+    return Future.future(done -> context.runOnContext(hop -> opened.compose(open -> {
+      List.copyOf(seats.values()).forEach(lives::see);
+      return lives.close();
+    }).onComplete(end -> done.complete())));
+  }
+
+  private final class Answers implements Neighbours.Listener {
+
+    @Override
+    public void answered(String server, Answer answer, boolean prompt) {
+      if (closed || answer.process() == process) {
+        return;
+      }
+      lives.learn(answer.facts(), false);
+      if (!answer.more() && answer.peers().equals(peers)) {
+        lives.register().add(new Fact(Kind.HEARD, server, answer.id(), peers));
+      }
+      if (prompt && answer.leads() >= 0) {
+        count();
+        List<String> spare = !balances() ? List.of() : balance.spare(env.now(), server, answer.leads(),
+          servers.size() + 1, name -> successor(name, server).isPresent());
+        spare.stream().map(seats::get).filter(Objects::nonNull)
+          .forEach(seat -> seat.equalOn(server).ifPresent(seat.node()::lessBusy));
+      }
+    }
+
+    private Optional<String> successor(String name, String server) {
+      return Optional.ofNullable(seats.get(name)).flatMap(seat -> seat.equalOn(server));
+    }
+
+    @Override
+    public void isBack(String server) {
+      balance.forget(server);
+      seats.values().stream().filter(seat -> seat.node().state().leaderId().isEmpty())
+        .forEach(seat -> seat.node().encourage());
+    }
+  }
+}

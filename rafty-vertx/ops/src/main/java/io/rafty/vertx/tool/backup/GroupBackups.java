@@ -1,0 +1,103 @@
+package io.rafty.vertx.tool.backup;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
+import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.tool.folder.BackupFile;
+import io.rafty.vertx.tool.folder.DataFolder;
+import io.rafty.vertx.tool.migration.FileChanges;
+import io.rafty.vertx.tool.remote.AllGroups;
+import io.rafty.vertx.tool.remote.Cluster;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The backup of all groups: a folder with an ordinary backup for each. */
+record GroupBackups(ToolContext context, Format format, Path folder) {
+
+  private static final String SUFFIX = ".backup";
+
+  /** This file is there until every group has its backup. */
+  private static final String INCOMPLETE = "incomplete";
+
+  /** A second attempt takes all backups again: each must have what was acknowledged before the command began. */
+  int take(Cluster.HasGroups groups, Duration timeout, boolean overwrite) throws IOException {
+    if (Files.exists(folder) && (!Files.isDirectory(folder)
+      || !overwrite && !names().isEmpty() && !Files.exists(folder.resolve(INCOMPLETE)))) {
+      throw new ToolException(ExitCode.CANNOT_CREATE, folder + " already exists: name another folder for the backups"
+        + " of all groups" + (Files.isDirectory(folder) ? ", or use --overwrite" : ""));
+    }
+    Files.createDirectories(folder);
+    Disk disk = FolderDisk.of(folder);
+    try {
+      disk.open(INCOMPLETE).close();
+      disk.syncFolder();
+      int code = new AllGroups(context, format).run(groups.names(), AllGroups.FEW, folder + " has new backups of",
+        name -> {
+          Cluster cluster = groups.cluster(name);
+          new Download(context, cluster.reach(cluster.withState()), timeout, false)
+            .to(folder.resolve(name + SUFFIX), true);
+          return true;
+        });
+      if (code == ExitCode.OK.number()) {
+        disk.delete(INCOMPLETE);
+        disk.syncFolder();
+      }
+      return code;
+    } finally {
+      disk.close();
+    }
+  }
+
+  private List<String> names() throws IOException {
+    return FileChanges.list(folder).stream().map(file -> String.valueOf(file.getFileName()))
+      .filter(name -> name.endsWith(SUFFIX)).map(name -> name.substring(0, name.length() - SUFFIX.length()))
+      .filter(GroupName::isValid).sorted().toList();
+  }
+
+  /** Creates the folder of each group in the data folder of a server; {@code first} has the address of that server. */
+  int restore(Path data, Supplier<Member> first) throws IOException {
+    List<String> names = names();
+    if (names.isEmpty()) {
+      throw new ToolException(ExitCode.NO_INPUT, folder + " has no backups: name a file, or the folder that 'rafty"
+        + " backup' has made for all groups");
+    }
+    if (Files.exists(folder.resolve(INCOMPLETE))) {
+      context.err().println("rafty: warning: the backup in " + folder + " was not finished: groups may be missing, or"
+        + " be from an earlier backup");
+    }
+    return new AllGroups(context, format).run(names, 1, "Restored", name -> {
+      Path backup = folder.resolve(name + SUFFIX);
+      DataFolder target = DataFolder.of(data.resolve("groups").resolve(name), Optional.empty());
+      if (isRestored(target, backup)) {
+        return false;
+      }
+      Member server = first.get();
+      new ClusterRestore(context, backup, false).into(target, server.at(server.address() + GroupName.path(name)));
+      return true;
+    });
+  }
+
+  /** The hard state is written last. */
+  private boolean isRestored(DataFolder target, Path backup) throws IOException {
+    if (!Files.isDirectory(target.snapshots())) {
+      return false;
+    }
+    SnapshotMeta meta = BackupFile.check(context, backup, false).meta();
+    FolderReport found = target.verify(context, false);
+    return found.hardState().clusterId().endsWith(HardState.successorSuffix(meta.configuration().clusterId()))
+      && found.snapshot().filter(own -> own.lastIncludedIndex() == meta.lastIncludedIndex()).isPresent();
+  }
+}
