@@ -35,7 +35,7 @@ final class Circles extends ArchCondition<JavaClass> {
   /** The uses that releases force. A released class cannot leave its package, nor can a default method go. */
   private static final List<Forced> FORCED = List.of(
     // Classes, not interfaces, that assemble a server from parts which take the options and types beside them
-    new Forced(".(RaftVerticle|RaftGroups)", ".(node|log|http|server|input).."),
+    new Forced(".(RaftVerticle|RaftGroups)", ".(node|log|http|server|input|groups).."),
     // The same, and the ServiceLoader calls its constructor
     new Forced(".cluster.RaftClusterManager", ".cluster.internal.."),
     // The default method backup() makes a Backup, which the released BackupStream.of returns

@@ -15,6 +15,11 @@ import java.util.stream.Stream;
  */
 record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
 
+  static final int READ_REPLICA = 1;
+
+  /** The kinds of starts: without a zone, as a read replica, and in three zones. */
+  static final int PLACEMENTS = 5;
+
   /** What can happen. In a trace it is named in small letters. */
   enum Kind {
     /** A message or an answer arrives; or all messages for a machine, if one is named. */
@@ -27,7 +32,7 @@ record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
     PERSIST,
     /** The power fails; the first {@code other} parts of the pending write have reached the disk. */
     CRASH,
-    /** A server starts. */
+    /** A server starts: as a read replica if {@code other} is 1, and in the zone of that number if it is not 0. */
     START,
     /** A machine gets an empty disk. */
     WIPE,

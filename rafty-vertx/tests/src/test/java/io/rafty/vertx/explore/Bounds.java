@@ -64,12 +64,18 @@ record Bounds(int terms, int entries, int flights, Map<Kind, Integer> faults) {
     return next;
   }
 
-  private static void next(Kind kind, Machine machine, int machines, List<Action> next) {
+  private void next(Kind kind, Machine machine, int machines, List<Action> next) {
     int number = machine.number();
     switch (kind) {
       case CRASH -> {
         for (int parts = 0; machine.runs() && parts <= machine.writing().map(Disk::parts).orElse(0); parts++) {
           next.add(Action.of(kind, number, parts));
+        }
+      }
+      case START -> {
+        // only where starts are counted: any one of them may then be that of a read replica, or in a zone
+        for (int placement = 0; placement < (faults.containsKey(kind) ? Action.PLACEMENTS : 1); placement++) {
+          next.add(Action.of(kind, number, placement));
         }
       }
       case SNAPSHOT -> {

@@ -19,7 +19,7 @@ class ExplorerTest {
   @Test
   void noPathBreaksARule() {
     breakNothing(List.of(Scope.ELECTIONS, Scope.REPLICATION, Scope.HAND_OVER, Scope.ADDRESSES, Scope.LOST_DISK,
-      Scope.CHANGE, Scope.GREETINGS, Scope.DEPARTURES), FuzzerTest.JUDGES, STATES);
+      Scope.CHANGE, Scope.GREETINGS, Scope.DEPARTURES, Scope.PLACEMENTS), FuzzerTest.JUDGES, STATES);
   }
 
   /** If founding or joining ever takes more steps, so must the beginnings. */

@@ -80,6 +80,9 @@ record Fuzzer(Set<Judge> judges, Map<Kind, Integer> faults, List<Beginning> from
       if (action.kind() == Kind.START && seed % 3 == 2) {
         action = Action.of(Kind.GREET, action.machine());
       }
+      if (seed % 7 == 6 && (action.kind() == Kind.START || action.kind() == Kind.GREET)) {
+        action = Action.of(action.kind(), action.machine(), random.nextInt(Action.PLACEMENTS));
+      }
       if (!world.act(action)) {
         continue;
       }

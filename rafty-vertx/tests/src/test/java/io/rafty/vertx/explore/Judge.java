@@ -35,6 +35,9 @@ enum Judge {
   ACKNOWLEDGEMENTS("matchIndex: for each server, index of highest log entry known to be replicated on server (figure"
     + " 2)"),
 
+  /** Whatever the log says about it. */
+  READ_REPLICAS("A read replica never votes (guarantees)"),
+
   /** A server may stop itself for its own mistakes, never for what others send. */
   RUNNING("No server stops because of anything that others did (guarantees)");
 

@@ -157,9 +157,9 @@ final class Machine {
   }
 
   /** Starts a server on this machine. It has this address, and knows the addresses of the others. */
-  Step start(String address, List<String> seeds, boolean greets) {
+  Step start(String address, List<String> seeds, boolean greets, int placement) {
     return step(boots + 1, () -> {
-      Process started = new Process(this, address, seeds);
+      Process started = new Process(this, address, seeds, placement);
       started.take(greets ? first -> first.core().members().greet() : nothing -> { });
       return started;
     });

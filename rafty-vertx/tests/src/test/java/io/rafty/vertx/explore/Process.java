@@ -1,6 +1,7 @@
 package io.rafty.vertx.explore;
 
 import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.protocol.CoreBench;
@@ -42,6 +43,7 @@ final class Process {
 
   private final int machine;
   private final int boot;
+  private final int placement;
   private final Life life;
   private final String address;
   private final Promises promises;
@@ -57,15 +59,19 @@ final class Process {
   private List<LogEntry> arriving = List.of();
   private List<LogEntry> covered = List.of();
 
-  Process(Machine from, String address, List<String> seeds) {
+  /** {@code placement} is as in {@link Action.Kind#START}. */
+  Process(Machine from, String address, List<String> seeds, int placement) {
+    this.placement = placement;
     this.machine = from.number();
     this.boot = from.boots() + 1;
     this.life = from.life();
     this.address = address;
-    this.promises = new Promises(life, from.votes());
+    this.promises = new Promises(life, from.votes(), placement == Action.READ_REPLICA);
     this.disk = from.disk();
-    this.core = new RaftCore(Shapes.options(life.id(), address), Shapes.recovered(disk), Optional.empty(), 0,
-      new Dice(life.number() * 1000L + boot), now);
+    RaftOptions options = Shapes.options(life.id(), address);
+    this.core = new RaftCore(placement == 0 ? options : new RaftOptions(options)
+      .setReadReplica(placement == Action.READ_REPLICA).setZone("z" + placement), Shapes.recovered(disk),
+      Optional.empty(), 0, new Dice(life.number() * 1000L + boot), now);
     core.seeds(now, seeds);
     CoreBench.meetItself(core, now, disk.hard(), address);
   }

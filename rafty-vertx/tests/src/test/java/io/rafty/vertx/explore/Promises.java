@@ -18,6 +18,7 @@ import java.util.TreeSet;
 final class Promises {
 
   private final Life life;
+  private final boolean readReplica;
   private final Map<Long, Integer> votes;
   private final Set<ServerId> voters = new HashSet<>();
   private final List<Verdict> verdicts = new ArrayList<>();
@@ -28,7 +29,8 @@ final class Promises {
    *
    * @param votes the earlier votes of this life: for each term, the life that it voted for
    */
-  Promises(Life life, Map<Long, Integer> votes) {
+  Promises(Life life, Map<Long, Integer> votes, boolean readReplica) {
+    this.readReplica = readReplica;
     this.life = life;
     this.votes = new TreeMap<>(votes);
   }
@@ -76,6 +78,9 @@ final class Promises {
   }
 
   private void vote(long term, Life candidate) {
+    if (readReplica) {
+      find(Judge.READ_REPLICAS, life + " is a read replica, and votes for " + candidate + " in term " + term);
+    }
     Integer before = votes.putIfAbsent(term, candidate.number());
     if (before != null && before != candidate.number()) {
       find(Judge.ONE_VOTE, life + " votes for " + candidate + " in term " + term + " after it has voted for life "

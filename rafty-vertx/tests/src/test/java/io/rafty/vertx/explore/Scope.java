@@ -23,6 +23,9 @@ record Scope(Beginning beginning, Bounds bounds) {
   static final Scope DEPARTURES = new Scope(Beginning.LED, new Bounds(1, 3, 5).with(Kind.LEAVE, 3)
     .with(Kind.CAMPAIGN, 1).with(Kind.PROPOSE, 0));
 
+  static final Scope PLACEMENTS = new Scope(Beginning.LED, new Bounds(1, 2, 5).with(Kind.CRASH, 2).with(Kind.START, 2)
+    .with(Kind.CAMPAIGN, 1).with(Kind.PROPOSE, 0));
+
   /** Explores until all states, or {@code most} of them, are visited. */
   Explorer.Report explore(Set<Judge> judges, int most) {
     return new Explorer(SERVERS, beginning, bounds, judges).run(most);

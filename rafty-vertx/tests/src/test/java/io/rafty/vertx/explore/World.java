@@ -103,7 +103,7 @@ final class World {
       case PERSIST -> runs && persist(number);
       case CRASH -> runs && action.other() <= machine(number).writing().map(Disk::parts).orElse(0)
         && take(number, action, from -> from.crash(action.other()));
-      case START, GREET -> !runs && start(number, action.kind() == Kind.GREET);
+      case START, GREET -> !runs && start(number, action.kind() == Kind.GREET, action.other());
       case LEAVE -> runs && input(action, process -> process.core().members().leave(process.now()));
       case WIPE -> isSpare(number) && wipe(number);
       case REPLACE -> isSpare(number) && replace(number);
@@ -225,10 +225,11 @@ final class World {
     return "a" + place;
   }
 
-  private boolean start(int number, boolean greets) {
+  private boolean start(int number, boolean greets, int placement) {
     int place = IntStream.range(1, places.length).filter(each -> places[each] == number).findFirst().orElseThrow();
     List<String> seeds = IntStream.rangeClosed(1, servers).mapToObj(World::address).toList();
-    return take(number, List.of(place, greets), from -> from.start(address(place), seeds, greets));
+    return take(number, List.of(place, greets, placement),
+      from -> from.start(address(place), seeds, greets, placement));
   }
 
   /** True if another server has entries in its log: once the last log is lost, no rule can hold. */

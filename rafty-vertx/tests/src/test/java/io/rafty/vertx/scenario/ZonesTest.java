@@ -45,10 +45,10 @@ public class ZonesTest extends Story {
   @ValueSource(ints = {0, 5})
   public void aClusterThatGrowsZoneByZoneSurvivesTheLossOfEach(int maxVoters) {
     SimCluster cluster = grown(maxVoters, "x2", "x3", "y2", "y3", "z2", "z3");
+    SpreadVotes.check(cluster);
     assertEquals(List.of("x1", "x2", "y1", "y2", "z1"), voters(cluster));
 
     for (String lost : List.of("x", "y", "z")) {
-      SpreadVotes.check(cluster);
       assertEquals("It survives the loss of any one zone.", aboutZones(cluster));
       zone(cluster, lost).forEach(SimServer::crash);
       write(cluster, "without " + lost);
@@ -58,8 +58,8 @@ public class ZonesTest extends Story {
       zone(cluster, lost).forEach(SimServer::start);
       cluster.run(4_000);
       assertEquals(5, voters(cluster).size());
+      SpreadVotes.check(cluster);
     }
-    SpreadVotes.check(cluster);
   }
 
   @ParameterizedTest

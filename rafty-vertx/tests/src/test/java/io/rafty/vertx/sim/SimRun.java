@@ -32,6 +32,7 @@ public final class SimRun {
 
   /** One of so many seeds has its logs in journals. */
   private static final int JOURNALS = 7;
+  private static final int ZONES = 11;
   /** In one of so many seeds, only the operator replaces a bad copy. */
   private static final int SELF_REPAIR = 3;
   /** One of so many seeds has the production transport, and one of so many has options at the ends of their ranges. */
@@ -75,7 +76,9 @@ public final class SimRun {
       .setLeaseReads(mix.leases()).setMaxClockDrift(mix.clockBound())
       .setIdleSlowdown(isMostlyIdle(seed) ? 1 + random.nextInt(10) : 1)
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
-      .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))));
+      .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))
+      .setZone(hasZones(seed) ? "z" + Math.floorMod(options.getNodeId().hashCode(), 3) : "")
+      .setReadReplica(hasZones(seed) && seed % 2 == 0 && options.getNodeId().equals("2"))));
     cluster.slowCommands(rarities.late());
     // a planted bug has a node of its own making
     if (plant == Plant.NONE && Math.floorMod(seed, SELF_REPAIR) != 0) {
@@ -109,6 +112,16 @@ public final class SimRun {
   /** True if the cluster is idle so often that its leader slows down. Drawing this would change all existing seeds. */
   private static boolean isMostlyIdle(long seed) {
     return Math.floorMod(seed, 8) == 6;
+  }
+
+  /** True if the servers are in three zones. In half of these seeds, one is a read replica. */
+  private static boolean hasZones(long seed) {
+    return Math.floorMod(seed, ZONES) == ZONES - 1;
+  }
+
+  /** The seed with that number among those whose servers have zones. */
+  public static long withZones(long number) {
+    return (number + 1) * ZONES - 1;
   }
 
   /** The seed with that number among those whose servers have journals. */
@@ -146,6 +159,11 @@ public final class SimRun {
     cluster.runUntil("all requests of clients have completed", 20_000, clients::idle);
     cluster.runUntil("there is a leader, and all members are up to date", 60_000, this::membersUpToDate);
     cluster.runUntil("the neighbouring cluster has a leader", 60_000, chaos::neighbourIsHealthy);
+    if (SpreadVotes.objection(cluster).isPresent()) {
+      // a vote moves within a few heartbeats, which are seldom in an idle cluster
+      cluster.run(5_000);
+      SpreadVotes.check(cluster);
+    }
     compareReplicas();
     chaos.checkMembers(cluster.leader().orElseThrow().state().configuration());
     Linearizability.check(clients.history()).ifPresent(why -> {
@@ -186,7 +204,8 @@ public final class SimRun {
       && !leader.get().state().configuration().joint()
       && leader.get().state().configuration().members().stream().allMatch(member -> {
       SimServer server = cluster.server(member);
-      return (member.role().votes() || leader.get().state().configuration().enoughVoters()) && server.running()
+      return (member.role().votes() || member.readReplica() || leader.get().state().configuration().enoughVoters(0))
+        && server.running()
         && server.state().lastApplied() == leader.get().state().lastIndex()
         && member.address().equals(server.address());
     }) && noServerWaitsToJoin(leader.get().state().configuration());

@@ -47,7 +47,7 @@ final class Founding {
   private final long began;
 
   /** The ids of the other servers by address, while this server vouches. */
-  private Map<String, String> known = Map.of();
+  private Map<String, String> known = new TreeMap<>();
 
   Founding(Replica replica) {
     this.replica = replica;
@@ -60,7 +60,7 @@ final class Founding {
    * @param others the ids of the other servers by address; empty if it does not know that
    */
   void vouch(Map<String, String> others) {
-    known = others;
+    known = new TreeMap<>(others);
   }
 
   /** What this fresh server tells a founder, if anything: itself as a member, and as a voter only if it vouches. */
@@ -162,7 +162,8 @@ final class Founding {
         && normal(answer.peers()).equals(normal(peers)))) {
       return false;
     }
-    Map<String, Member> present = new TreeMap<>(Map.of(self, self()));
+    Map<String, Member> present = new TreeMap<>();
+    present.put(self, self());
     answers.forEach((address, answer) -> {
       if (recent.test(address)) {
         present.put(address, offered(answer).orElse(founder(answer.server(), address).as(MemberRole.LEARNER)));

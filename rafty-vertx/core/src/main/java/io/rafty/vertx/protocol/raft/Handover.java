@@ -45,7 +45,7 @@ public final class Handover {
     Member member = replica.configuration().member(id)
       .orElseThrow(() -> replica.invalid("'" + id + "' is not a member of the cluster"));
     if (member.role() != MemberRole.VOTER || member.readReplica()) {
-      throw replica.invalid("'" + id + "' is a " + (member.readReplica() ? "read replica" : member.role())
+      throw replica.invalid("'" + id + "' is a " + (member.readReplica() ? "read replica" : member.role().name())
         + " and cannot lead");
     }
     if (!leader.health().isAlive(id)) {

@@ -1,0 +1,69 @@
+package io.rafty.vertx.groups;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Depth;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** A group is founded, deleted and founded again in virtual time. */
+class GroupLivesTest {
+
+  @Test
+  void aMajorityFoundsAGroupAndTheOtherServerJoinsLater() {
+    GroupLives group = new GroupLives(1, 3);
+    group.start("2");
+    group.start("3");
+    group.awaitVoters(3, 2);
+
+    group.start("1");
+    group.awaitVoters(3, 3);
+  }
+
+  @Test
+  void aServerThatHasLostItsDiskVouchesForNothingUntilItHasHeardAll() {
+    GroupLives group = new GroupLives(1, 3);
+    group.start("1");
+    group.start("2");
+    group.isolate("3");
+    group.awaitVoters(3, 2);
+
+    group.cluster().server("1").crash();
+    group.loseDisk("2");
+    group.heal();
+    group.start("2");
+    group.start("3");
+    group.run(30_000);
+
+    assertFalse(group.cluster().leader().isPresent());
+  }
+
+  @Test
+  void aFoundingThatAnotherHasOvertakenGivesWay() {
+    GroupLives group = new GroupLives(1, 3);
+    group.start("1");
+    group.start("2");
+    group.runUntil(() -> !group.cluster().server("1").durableEntries().isEmpty());
+    group.cluster().server("1").crash();
+    group.start("3");
+    group.awaitVoters(3, 2);
+    List<String> clusters = group.clusters();
+    assertEquals(2, clusters.size());
+
+    group.start("1");
+
+    group.awaitVoters(3, 3);
+    assertEquals(1, group.clusters().size());
+  }
+
+  @Test
+  void twoClustersOfOneGroupNeverArise() {
+    long byMajority = LongStream.range(0, Depth.of("rafty.sim.lives.seeds", 20, 200))
+      .map(seed -> new GroupLives(seed, seed % 3 == 0 ? 5 : 3).storm()).sum();
+
+    assertTrue(byMajority > 10, () -> "only " + byMajority + " groups were founded by a majority");
+  }
+}
