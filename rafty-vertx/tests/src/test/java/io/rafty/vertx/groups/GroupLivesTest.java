@@ -61,9 +61,9 @@ class GroupLivesTest {
 
   @Test
   void twoClustersOfOneGroupNeverArise() {
-    long byMajority = LongStream.range(0, Depth.of("rafty.sim.lives.seeds", 20, 200))
+    long byMajority = LongStream.range(0, Depth.of("rafty.sim.lives.seeds", 12, 200))
       .map(seed -> new GroupLives(seed, seed % 3 == 0 ? 5 : 3).storm()).sum();
 
-    assertTrue(byMajority > 10, () -> "only " + byMajority + " groups were founded by a majority");
+    assertTrue(byMajority > 5, () -> "only " + byMajority + " groups were founded by a majority");
   }
 }

@@ -50,8 +50,8 @@ public final class AddCommand implements Callable<Integer> {
       return addTo(options.cluster());
     } catch (Cluster.HasGroups groups) {
       return new AllGroups(context, format).run(groups.names(), AllGroups.MANY, "Changed the members of", name -> {
-        Cluster cluster = groups.cluster(name);
-        Configuration members = cluster.currentMembers();
+        Cluster cluster = groups.settled(name);
+        Configuration members = cluster.members();
         Map<String, String> added = added(cluster, GroupName.path(name));
         List<String> present = RemoveCommand.among(leaving, members);
         boolean changes = !present.isEmpty() || !added.entrySet().stream().allMatch(server -> members

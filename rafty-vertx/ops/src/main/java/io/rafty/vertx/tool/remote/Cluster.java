@@ -193,6 +193,19 @@ public final class Cluster {
     public Cluster cluster(String name) {
       return find(servers.stream().map(server -> server.group(name)).toList(), timeout);
     }
+
+    /** The same through a server that follows a leader: only its members show that a change is made already. */
+    Cluster settled(String name) {
+      Deadline deadline = new Deadline(timeout);
+      do {
+        Cluster cluster = cluster(name);
+        if (cluster.contact.inTouch() && !cluster.members().joint()) {
+          return cluster;
+        }
+      } while (deadline.allowsRetry());
+      throw new ToolException(ExitCode.UNAVAILABLE, "it has no leader, or its members are changing; see 'rafty status"
+        + " --group " + name + "'");
+    }
   }
 
   public static Configuration configuration(JsonObject json) {
@@ -210,19 +223,6 @@ public final class Cluster {
   /** True if that member is among the named servers, and has answered. */
   boolean hasAnswered(String id) {
     return answered.stream().anyMatch(other -> other.id.equals(id) && other.running);
-  }
-
-  /** The members, from a server that follows a leader: only then does a missing change show that there is no work. */
-  Configuration currentMembers() {
-    Deadline deadline = new Deadline(timeout);
-    for (Cluster now = this; ; now = now.again()) {
-      if (now.contact.inTouch() && !now.members().joint()) {
-        return now.members();
-      } else if (!deadline.allowsRetry()) {
-        throw new ToolException(ExitCode.UNAVAILABLE, "it has no leader, or its members are changing; see 'rafty"
-          + " status'");
-      }
-    }
   }
 
   /** The named servers that have answered with a note, apart from the contact. */

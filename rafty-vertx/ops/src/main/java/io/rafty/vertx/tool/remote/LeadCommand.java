@@ -46,8 +46,8 @@ public final class LeadCommand implements Callable<Integer> {
       // each choice of a less busy server depends on those before it
       return new AllGroups(context, format).run(groups.names(), id.isPresent() ? AllGroups.FEW : 1,
         "Moved the leader of", name -> {
-          Cluster cluster = groups.cluster(name);
-          Configuration members = cluster.currentMembers();
+          Cluster cluster = groups.settled(name);
+          Configuration members = cluster.members();
           String leader = cluster.contact().leader();
           Optional<String> next = id.isPresent() ? id.filter(named -> members.member(named).isPresent())
             : lessBusy(cluster, members, counts);

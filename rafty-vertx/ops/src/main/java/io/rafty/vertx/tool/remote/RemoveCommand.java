@@ -44,8 +44,8 @@ public final class RemoveCommand implements Callable<Integer> {
     } catch (Cluster.HasGroups groups) {
       return new AllGroups(context, format).run(groups.names(), AllGroups.MANY,
         "Removed " + String.join(", ", ids) + " from", name -> {
-          Cluster cluster = groups.cluster(name);
-          List<String> present = among(ids, cluster.currentMembers());
+          Cluster cluster = groups.settled(name);
+          List<String> present = among(ids, cluster.members());
           if (!present.isEmpty()) {
             cluster.changeMembers(Map.of(), present, force);
           }

@@ -37,8 +37,8 @@ public final class RepairCommand implements Callable<Integer> {
     } catch (Cluster.HasGroups groups) {
       return new AllGroups(context, format).run(groups.names(), AllGroups.FEW, "Server " + id + " is being repaired in",
         name -> {
-          Cluster cluster = groups.cluster(name);
-          boolean advised = cluster.currentMembers().member(id).isPresent()
+          Cluster cluster = groups.settled(name);
+          boolean advised = cluster.members().member(id).isPresent()
             && cluster.read("/status/cluster", this::isAdvised);
           if (advised) {
             cluster.change("/repair", new JsonObject().put("id", id), answer -> answer, "status");
