@@ -57,6 +57,7 @@ public final class RaftClusterOptions {
   private int loopbackPorts = DEFAULT_LOOPBACK_PORTS;
   private int expectedNodes = DEFAULT_EXPECTED_NODES;
   private int maxVoters = DEFAULT_MAX_VOTERS;
+  private String zone = "";
   private long nodeTimeout = DEFAULT_NODE_TIMEOUT;
   private long joinTimeout = DEFAULT_JOIN_TIMEOUT;
   private long leaveTimeout = DEFAULT_LEAVE_TIMEOUT;
@@ -103,6 +104,7 @@ public final class RaftClusterOptions {
     sharedData.validate();
     // what the Raft nodes get as it is
     new RaftOptions().setNodeId("any").setHost(host).setPort(port).setSecurity(security).setMaxVoters(maxVoters)
+      .setZone(zone)
       .validate();
     return this;
   }
@@ -124,6 +126,7 @@ public final class RaftClusterOptions {
     int mostNodes = from.peers.isEmpty() ? 1000 : from.peers.size();
     expectedNodes = table.integer("expectedNodes", from.expectedNodes, 0, mostNodes);
     maxVoters = table.integer("maxVoters", from.maxVoters);
+    zone = table.text("zone", from.zone);
     nodeTimeout = table.millis("nodeTimeout", from.nodeTimeout, 500, 3_600_000);
     joinTimeout = table.millis("joinTimeout", from.joinTimeout, 1, Integer.MAX_VALUE);
     leaveTimeout = table.millis("leaveTimeout", from.leaveTimeout, 10, 3_600_000);
@@ -252,6 +255,17 @@ public final class RaftClusterOptions {
   /** Sets {@link #getMaxVoters()}. */
   public RaftClusterOptions setMaxVoters(int maxVoters) {
     this.maxVoters = maxVoters;
+    return this;
+  }
+
+  /** What fails together with this node, such as an availability zone. Votes are spread over zones. */
+  public String getZone() {
+    return zone;
+  }
+
+  /** Sets {@link #getZone()}. */
+  public RaftClusterOptions setZone(String zone) {
+    this.zone = Objects.requireNonNull(zone, "zone");
     return this;
   }
 

@@ -76,6 +76,12 @@ final class Neighbours {
     }).toList();
   }
 
+  /** True if the last question to that server has failed, or its answer was late. */
+  boolean isAway(String server) {
+    Neighbour neighbour = known.get(server);
+    return neighbour != null && neighbour.away;
+  }
+
   /** Succeeds when the server has carried out these deletions. */
   Future<?> order(String server, List<Fact> deletions) {
     Neighbour neighbour = at(server);

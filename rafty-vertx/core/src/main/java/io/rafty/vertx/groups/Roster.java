@@ -48,12 +48,18 @@ public final class Roster {
   /** Leaders are balanced only while fewer than one in so many groups lack one. */
   private static final int FEW = 10;
 
+  /** A server that runs has so many rounds to deploy a new group too, before a majority founds it alone. */
+  private static final int PATIENCE = 20;
+
   private final Context context;
   private final Env env;
   private final RaftOptions options;
   private final String peers;
   private final long process;
   private final Map<String, Seat> seats = new HashMap<>();
+
+  /** For how many rounds each group has been without a cluster. */
+  private final Map<String, Integer> waiting = new HashMap<>();
   private final Lives lives;
   private final Neighbours neighbours;
   private final Balance balance;
@@ -157,7 +163,10 @@ public final class Roster {
   }
 
   private void vouch(Seat seat) {
-    if (seat.clusterId().isEmpty()) {
+    if (!seat.clusterId().isEmpty()) {
+      waiting.remove(seat.name());
+    } else if (waiting.merge(seat.name(), 1, Integer::sum) > PATIENCE
+      || seat.options().getPeers().stream().anyMatch(neighbours::isAway)) {
       Map<String, String> members = new HashMap<>();
       if (lives.works()) {
         lives.register().vouchesAmong(seat.name(), peers)
@@ -230,6 +239,7 @@ public final class Roster {
       if (seats.remove(seat.name(), seat)) {
         lives.see(seat);
         balance.forgetGroup(seat.name());
+        waiting.remove(seat.name());
       }
     });
   }

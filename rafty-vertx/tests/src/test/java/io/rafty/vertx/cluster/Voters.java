@@ -76,7 +76,7 @@ final class Voters {
       .allMatch(state -> canElect(state, states(group, rest))));
   }
 
-  private static List<NodeState> states(String group, List<SimNode> nodes) {
+  static List<NodeState> states(String group, List<SimNode> nodes) {
     return nodes.stream().flatMap(node -> node.host.state(group).stream()).toList();
   }
 

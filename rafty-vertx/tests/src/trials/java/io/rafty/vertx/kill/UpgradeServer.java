@@ -20,7 +20,8 @@ import java.util.function.Function;
 /**
  * An application whose state is the list of all commands, with small files of the log and frequent snapshots. It is
  * compiled against a release, so it uses no other class of the tests. Arguments: id, port, peers, data folder, and the
- * names of its groups if it has some. It stops properly on SIGTERM, and ends with its standard input.
+ * names of its groups if it has some. It stops properly on SIGTERM, and ends with its standard input. Where the library
+ * has zones, each server is in its own, and the one with the id {@code replica} is a read replica.
  */
 public final class UpgradeServer implements StateMachine {
 
@@ -36,6 +37,11 @@ public final class UpgradeServer implements StateMachine {
     RaftOptions options = new RaftOptions().setNodeId(args[0]).setHost("127.0.0.1").setPort(Integer.parseInt(args[1]))
       .setPeers(List.of(args[2].split(","))).setDataFolder(args[3]).setSegmentBytes(SEGMENT_BYTES)
       .setSnapshots(new SnapshotOptions().setLogBytes(2 * SEGMENT_BYTES).setChunkBytes(SEGMENT_BYTES));
+    if (options.toJson().containsKey("zone")) {
+      // the trial places the leaders itself
+      options = new RaftOptions(options.toJson().put("zone", "zone-" + args[0]).put("balanceLeaders", false)
+        .put("readReplica", args[0].equals("replica")));
+    }
     Vertx vertx = Vertx.vertx();
     deploy(vertx, options, List.of(args).subList(4, args.length)).onFailure(failure -> {
       failure.printStackTrace();

@@ -151,7 +151,7 @@ final class ClusterWatch {
     long last = core.lastIndex();
     if (former.filter(self -> self.losesNothingTo(theirs)).isPresent()) {
       join.accept(new SecondClusterException(theirs, request.address(), true));
-    } else if (isOnlyFounded(options, last) && !Descent.isRestored(core.clusterId())
+    } else if (on && isOnlyFounded(options, last) && !Descent.isRestored(core.clusterId())
       && peers.stream().anyMatch(peer -> MemberManager.samePlace(peer, request.address()))) {
       join.accept(new SecondClusterException(theirs, request.address(), false));
     } else if (conditions.all().stream().anyMatch(ConditionKind.FOUNDED_SECOND_CLUSTER::is)

@@ -248,7 +248,7 @@ final class JoinClient {
     boolean patient = replica.log().lastIndex() > 0 && !replica.configuration().isVoter(replica.selfId()) && !moved()
       && !leaves();
     long usual = patient ? replica.options().getMinElectionTimeout() : replica.options().getHeartbeatInterval();
-    if (!Beat.of(replica.options()).shared() || leaves()) {
+    if (!Beat.backsOff(replica.options()) || leaves()) {
       return usual;
     }
     // a server may have thousands of groups that all ask; a founder needs answers that are recent

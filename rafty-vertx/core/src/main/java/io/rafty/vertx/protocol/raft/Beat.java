@@ -18,6 +18,14 @@ public record Beat(boolean shared) {
     return new Beat(options.getAddress().contains(GROUPS));
   }
 
+  /**
+   * True for a group that spares its server while it has no leader. Groups that slow down when they are idle do: their
+   * server tells them when another one is back.
+   */
+  public static boolean backsOff(RaftOptions options) {
+    return options.getIdleSlowdown() > 1 && of(options).shared();
+  }
+
   /** For a group, the last multiple of {@code step} up to {@code time}; otherwise that time itself. */
   public long atOrBefore(long time, long step) {
     return shared && step > 1 ? time - Math.floorMod(time, step) : time;

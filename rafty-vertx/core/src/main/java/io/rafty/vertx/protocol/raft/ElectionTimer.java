@@ -170,7 +170,7 @@ public final class ElectionTimer {
    * have thousands, whose questions would keep it from reading the answers. This also spreads their elections.
    */
   public void backOff() {
-    if (beat.shared()) {
+    if (Beat.backsOff(replica.options())) {
       usualDeadline = electionDeadline;
       electionDeadline = replica.now() + ((electionDeadline - replica.now()) << Math.min(misses++, DOUBLINGS));
     }

@@ -285,7 +285,7 @@ public final class Group<M extends StateMachine> {
   private Future<Void> start(String id, Storage storage, List<String> addresses) {
     seeds = addresses.stream().map(this::memberAddress).toList();
     RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
-      .setMaxVoters(self.options().getMaxVoters()).setTailBytes(LOG_BYTES)
+      .setMaxVoters(self.options().getMaxVoters()).setZone(self.options().getZone()).setTailBytes(LOG_BYTES)
       .setMaxCommandBytes(self.binding().maxCommandBytes())
       .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
     owner.tune(options);
