@@ -30,7 +30,7 @@ class RaftClusterOptionsTest {
       {"clusterName": "shop", "dns": "app", "peers": ["a:1", "[::1]:2"], "host": "::", "publicHost": "a", "port": 1,
        "loopbackPorts": 2, "expectedNodes": 2, "maxVoters": 7, "nodeTimeout": "9s", "joinTimeout": "2m",
        "leaveTimeout": 700, "onLostMajority": "CONTINUE", "dataFolder": "data", "sharedData": {"maxItems": 5000},
-       "security": {"secretPath": "secret"}}"""));
+       "zone": "eu-1a", "security": {"secretPath": "secret"}}"""));
     JsonObject json = options.toJson();
     new RaftClusterOptions().toJson().forEach(standard ->
       assertNotEquals(standard.getValue(), json.getValue(standard.getKey()), standard.getKey()));

@@ -120,7 +120,7 @@ final class Neighbours {
     boolean restarted = neighbour.process != answer.process();
     neighbour.process = answer.process();
     neighbour.next = answer.next();
-    if (restarted || neighbour.away && prompt) {
+    if (restarted || (neighbour.away && prompt)) {
       neighbour.away = false;
       listener.isBack(server);
     }

@@ -47,7 +47,7 @@ final class RegisterFile {
         fact.ifPresent(facts::add);
         damaged |= fact.isEmpty();
       }
-      if (damaged || content.capacity() > 0 && content.get(content.capacity() - 1) != '\n') {
+      if (damaged || (content.capacity() > 0 && content.get(content.capacity() - 1) != '\n')) {
         facts.removeIf(fact -> fact.kind() == Fact.Kind.HEARD);
         rewrite(facts);
       }

@@ -253,9 +253,9 @@ final class Admission {
     RaftOptions options = replica.options();
     // asked in every turn of a server without a leader, so it allocates little
     Member self = replica.member(replica.self()).orElse(null);
-    if (self == null || self.address().equals(options.getAddress()) && self.priority() == replica.priority()
+    if (self == null || (self.address().equals(options.getAddress()) && self.priority() == replica.priority()
       && self.role().witnesses() == options.isWitness() && self.zone().equals(options.getZone())
-      && self.readReplica() == options.isReadReplica()) {
+      && self.readReplica() == options.isReadReplica())) {
       return Optional.empty();
     }
     return Optional.of(described(self, options.getAddress(), replica.priority(), options.isWitness())

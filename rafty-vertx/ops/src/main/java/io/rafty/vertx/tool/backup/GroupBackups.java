@@ -35,7 +35,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
   /** A second attempt takes all backups again: each must have what was acknowledged before the command began. */
   int take(Cluster.HasGroups groups, Duration timeout, boolean overwrite) throws IOException {
     if (Files.exists(folder) && (!Files.isDirectory(folder)
-      || !overwrite && !names().isEmpty() && !Files.exists(folder.resolve(INCOMPLETE)))) {
+      || (!overwrite && !names().isEmpty() && !Files.exists(folder.resolve(INCOMPLETE))))) {
       throw new ToolException(ExitCode.CANNOT_CREATE, folder + " already exists: name another folder for the backups"
         + " of all groups" + (Files.isDirectory(folder) ? ", or use --overwrite" : ""));
     }
