@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +45,7 @@ class HeldBackTest {
   private final StubNode node = new StubNode();
   private final List<String> reasons = new CopyOnWriteArrayList<>();
   private final Set<Integer> versions = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger toClose = new AtomicInteger();
   private volatile boolean streaming;
 
   @BeforeEach
@@ -66,6 +68,10 @@ class HeldBackTest {
         return;
       }
       request.body().onSuccess(body -> {
+        if (body.length() > 0 && toClose.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+          request.connection().close();
+          return;
+        }
         if (body.length() > BODY_LIMIT) {
           request.response().setStatusCode(413).end();
           return;
@@ -95,6 +101,21 @@ class HeldBackTest {
 
   private Peer peer() {
     return reached(HttpPeers.create(world.vertx, world.options).connect(proxy(world.router(node))));
+  }
+
+  @Test
+  void aConnectionThatTheProxyClosesNowAndThenIsNoOutage() {
+    Peer peer = peer();
+    List<String> before = List.copyOf(reasons);
+    for (int i = 0; i < 5; i++) {
+      toClose.set(1);
+      HttpWorld.awaitFailure(peer.requestVote(HttpWorld.vote(1)));
+      await(peer.requestVote(HttpWorld.vote(1)));
+    }
+    assertEquals(before, reasons);
+    toClose.set(Integer.MAX_VALUE);
+    until("a lasting failure is told", () -> await(peer.requestVote(HttpWorld.vote(1)).otherwiseEmpty()
+      .map(any -> reasons.size() > before.size())));
   }
 
   private String reason() {

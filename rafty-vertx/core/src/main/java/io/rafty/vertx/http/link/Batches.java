@@ -55,6 +55,8 @@ public final class Batches {
   private final Line light = new Line();
   /** The size of the smallest batch that was too large, until one of that size passes. */
   private int refused = Integer.MAX_VALUE;
+  /** The batches that have failed in a row. A proxy closes a connection now and then, which is no outage. */
+  private int failures;
   private Streams streams = Streams.PASS;
 
   /** The channel tries the streams, and watches the batches. */
@@ -121,12 +123,13 @@ public final class Batches {
   }
 
   private void report(int status, int bytes, String why) {
+    failures = why.isEmpty() ? 0 : failures + 1;
     if (status == TOO_LARGE) {
       refused = Math.min(refused, bytes);
       outage.report(BODY_LIMIT);
-    } else if (!why.isEmpty()) {
+    } else if (failures > 2) {
       outage.failed(why);
-    } else if (refused == Integer.MAX_VALUE || bytes >= refused) {
+    } else if (failures == 0 && (refused == Integer.MAX_VALUE || bytes >= refused)) {
       refused = Integer.MAX_VALUE;
       outage.report(HELD_BACK);
     }
