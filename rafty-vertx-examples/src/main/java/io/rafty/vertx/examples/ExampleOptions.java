@@ -2,12 +2,14 @@ package io.rafty.vertx.examples;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
+import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenText;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -53,6 +55,13 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
   private static final Set<String> OF_MANY = Set.of("servers", "base-port", "data", "tls");
   private static final Set<String> OF_ONE = Set.of("id", "host", "port", "address", "peers", "client-port", "data",
     "zone", "tls");
+  /** A server that exists may have a space or quotes in these, so it decides itself whether that is a mistake. */
+  private static final Set<String> EXACT = Set.of("id", "data");
+  /** Variables that people may expect. */
+  private static final Map<String, List<String>> MISTAKES = Map.of("id", List.of("RAFTY_NODE_ID"),
+    "data", List.of("RAFTY_DATA_FOLDER", "RAFTY_DATA_DIR", "RAFTY_DATADIR", "RAFTY_DATA_PATH"),
+    "peers", List.of("RAFTY_SEEDS", "RAFTY_PEER_LIST"), "host", List.of("RAFTY_HOSTNAME"),
+    "tls", List.of("RAFTY_TLS_DIR"));
   private static final String METRICS = "--metrics";
   private static final String READ_REPLICA = "--read-replica";
   private static final int DEFAULT_PORT = 8081;
@@ -72,15 +81,24 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
     }
     try {
       WrittenText.checkArguments(args);
+      return parse(args, Settings.of(environment));
     } catch (IllegalArgumentException e) {
       throw new UsageException(e.getMessage());
     }
+  }
+
+  private static ExampleOptions parse(List<String> args, Settings variables) {
     boolean metrics = args.contains(METRICS);
     Map<String, String> given = commandLine(args.stream()
       .filter(arg -> !arg.equals(METRICS) && !arg.equals(READ_REPLICA)).toList());
     boolean many = given.containsKey("servers") || given.containsKey("base-port");
-    if (!many) {
-      ExampleVariables.read(OF_ONE, Set.copyOf(given.keySet()), environment).forEach(given::putIfAbsent);
+    for (String name : many ? Set.<String>of() : new TreeSet<>(OF_ONE)) {
+      String variable = "RAFTY_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+      if (!given.containsKey(name)) {
+        variables.refuseMisspelt(variable, MISTAKES.getOrDefault(name, List.of()));
+        (EXACT.contains(name) ? variables.exact(variable) : variables.text(variable))
+          .ifPresent(value -> given.put(name, value));
+      }
     }
     boolean one = given.containsKey("id");
     for (String name : new TreeSet<>(given.keySet())) {
@@ -135,7 +153,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
 
   private static RaftOptions one(Map<String, String> given) {
     String id = given.get("id");
-    RaftOptions options = new RaftOptions()
+    return new RaftOptions()
       .setNodeId(id)
       .setHost(given.getOrDefault("host", "localhost"))
       .setPort(number("port", given.getOrDefault("port", "" + DEFAULT_PORT), 1, 65535))
@@ -143,12 +161,8 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       .setPeers(peers(given.getOrDefault("peers", "")))
       .setZone(given.getOrDefault("zone", ""))
       .setSecurity(security(given))
-      .setDataFolder(given.getOrDefault("data", "data" + File.separator + id));
-    try {
-      return options.validate();
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(e.getMessage());
-    }
+      .setDataFolder(given.getOrDefault("data", "data" + File.separator + id))
+      .validate();
   }
 
   /** New certificates are used within a minute after they have replaced the old ones. */
@@ -166,24 +180,13 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
   }
 
   private static List<String> peers(String list) {
-    List<String> peers = Arrays.stream(list.split(",")).map(String::trim).filter(peer -> !peer.isEmpty()).toList();
-    for (String peer : peers) {
-      if (!peer.matches("[^\\s/]+:\\d{1,5}")) {
-        throw new UsageException("--peers names '" + peer + "'; allowed: host:port, several separated by commas");
-      }
-    }
-    return peers;
+    Settings.list(list).stream().filter(peer -> PeerAddress.of(peer).isEmpty()).findFirst().ifPresent(peer -> {
+      throw new UsageException("--peers names '" + peer + "'; allowed: host:port, several separated by commas");
+    });
+    return Settings.list(list);
   }
 
   private static int number(String name, String value, int min, int max) {
-    try {
-      int number = Integer.parseInt(value);
-      if (number >= min && number <= max) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // reported below, like a number out of range
-    }
-    throw new UsageException("--" + name + " is '" + value + "'; allowed: " + min + " to " + max);
+    return (int) Settings.whole("--" + name, value, min, max);
   }
 }

@@ -2,6 +2,7 @@ package io.rafty.vertx.examples;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -39,6 +40,8 @@ public final class KeyValueClient {
 
   /** A field, since an unreferenced logger loses its level. */
   private static final List<Logger> QUIET = List.of(Logger.getLogger("io.netty"), Logger.getLogger("io.vertx"));
+
+  private static final String SERVERS = "localhost:8081,localhost:8082,localhost:8083";
 
   private KeyValueClient() {
   }
@@ -78,6 +81,12 @@ public final class KeyValueClient {
     return line.execute(args);
   }
 
+  static List<String> servers(Map<String, String> environment) {
+    Settings variables = Settings.of(environment);
+    variables.refuseMisspelt("RAFTY_SERVERS", List.of());
+    return Settings.list(variables.text("RAFTY_SERVERS").orElse(SERVERS));
+  }
+
   private static int code(Throwable failure) {
     if (failure instanceof RejectedException) {
       return REJECTED;
@@ -113,8 +122,7 @@ public final class KeyValueClient {
 
     @Option(names = "--servers", paramLabel = "HOST:PORT", split = ",", scope = ScopeType.INHERIT,
       description = "some of the servers, separated by commas; one that runs is enough, since it knows the others"
-        + " (default: ${DEFAULT-VALUE})",
-      defaultValue = "${env:RAFTY_SERVERS:-localhost:8081,localhost:8082,localhost:8083}")
+        + " (default: RAFTY_SERVERS, or " + SERVERS + ")")
     private List<String> servers = List.of();
 
     @Option(names = "--timeout", paramLabel = "MILLIS", scope = ScopeType.INHERIT, defaultValue = "10000",
@@ -126,7 +134,7 @@ public final class KeyValueClient {
     private Optional<Path> tls = Optional.empty();
 
     List<String> servers() {
-      return servers.stream().map(String::strip).filter(server -> !server.isEmpty()).toList();
+      return servers.isEmpty() ? KeyValueClient.servers(System.getenv()) : Settings.list(String.join(",", servers));
     }
 
     long timeout() {

@@ -5,6 +5,7 @@ import static io.vertx.core.http.HttpResponseExpectation.SC_SUCCESS;
 
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
+import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.kv.KvCommand;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -66,7 +67,7 @@ final class TrainingRun {
   }
 
   private static String[] options(String server, List<String> servers) {
-    String port = server.split(":")[1];
+    String port = String.valueOf(PeerAddress.parse(server).port());
     return new String[] {"--id", port, "--port", port, "--data", port, "--peers", String.join(",", servers)};
   }
 

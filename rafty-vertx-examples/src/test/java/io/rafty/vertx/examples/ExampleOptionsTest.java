@@ -74,8 +74,7 @@ class ExampleOptionsTest {
 
   @Test
   void aMisspeltVariableIsRefusedButThoseOfOtherProgramsAreNot() {
-    for (String variable : List.of("RAFTY_PEER", "RAFTY_PERES", "rafty_peers", "RAFTY_SEEDS", "RAFTY_PEERS ",
-      "RAFTY_PEER_LIST", (char) 0xfeff + "RAFTY_PEERS")) {
+    for (String variable : List.of("RAFTY_PEER", "RAFTY_PERES", "rafty_peers", "RAFTY_SEEDS", "RAFTY_PEER_LIST")) {
       assertEquals("unknown variable " + variable + ": did you mean RAFTY_PEERS?", assertThrows(UsageException.class,
         () -> ExampleOptions.parse(List.of(), Map.of("RAFTY_ID", "b", variable, "a:1"))).getMessage());
     }

@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.input.WrittenJson;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -72,26 +73,22 @@ public record MembershipChange(Map<String, String> add, List<String> remove, boo
   }
 
   /**
-   * Reads the JSON of {@link #toJson()}; every field may be missing.
+   * Reads the JSON of {@link #toJson()}; every field may be missing, and no other is allowed.
    *
    * @throws IllegalArgumentException if {@code data} is not a change of members; the message says what is wrong
    */
   public static MembershipChange fromBuffer(Buffer data) {
-    try {
-      JsonObject json = new JsonObject(data);
-      Map<String, String> add = new TreeMap<>();
-      for (Object element : json.getJsonArray("add", new JsonArray())) {
-        JsonObject server = (JsonObject) element;
-        Member member = new Member(server.getString("id"), server.getString("address"), MemberRole.VOTER);
-        add.put(member.id(), member.address());
-      }
-      List<String> remove = json.getJsonArray("remove", new JsonArray()).stream().map(id -> (String) id).toList();
-      return new MembershipChange(add, remove, json.getBoolean("force", false));
-    } catch (IllegalArgumentException e) {
-      throw e;
-    } catch (RuntimeException e) {
-      throw new IllegalArgumentException("not a change of members, as in {\"add\":[{\"id\":\"6\",\"address\":"
-        + "\"host:8086\"}],\"remove\":[\"1\"],\"force\":false}: " + e.getMessage(), e);
+    if (data.length() == 0) {
+      throw new IllegalArgumentException("not a change of members: the body is empty");
     }
+    JsonObject json = WrittenJson.ofBody(data, NONE.adding("6", "host:8086").removing("1").toJson().encode());
+    Map<String, String> add = new TreeMap<>();
+    for (Object element : json.getJsonArray("add", new JsonArray())) {
+      JsonObject server = (JsonObject) element;
+      Member member = new Member(server.getString("id"), server.getString("address"), MemberRole.VOTER);
+      add.put(member.id(), member.address());
+    }
+    List<String> remove = json.getJsonArray("remove", new JsonArray()).stream().map(id -> (String) id).toList();
+    return new MembershipChange(add, remove, json.getBoolean("force", false));
   }
 }

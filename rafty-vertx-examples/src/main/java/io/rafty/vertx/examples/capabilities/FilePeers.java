@@ -2,6 +2,8 @@ package io.rafty.vertx.examples.capabilities;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.HttpPeers;
+import io.rafty.vertx.input.Settings;
+import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -25,7 +27,7 @@ final class FilePeers implements PeersProvider {
   @Override
   public Future<List<String>> addresses() {
     return vertx.fileSystem().readFile(path)
-      .map(file -> file.toString().lines().filter(line -> !line.isBlank()).toList())
+      .map(file -> Settings.list(WrittenText.ofFile(path, file.getBytes())))
       .compose(lines -> lines.isEmpty()
         ? Future.failedFuture(path + " names no server") // an empty list would mean "found a new cluster"
         : Future.succeededFuture(lines));

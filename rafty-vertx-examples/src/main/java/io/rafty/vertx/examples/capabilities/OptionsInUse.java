@@ -3,13 +3,13 @@ package io.rafty.vertx.examples.capabilities;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Map;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 
@@ -42,8 +42,7 @@ final class OptionsInUse {
     LoaderOptions strict = new LoaderOptions();
     strict.setAllowDuplicateKeys(false);
     return vertx.fileSystem().readFile(path).map(file -> WrittenText.ofFile(path, file.getBytes()))
-      .map(text -> new Yaml(strict).<Map<String, Object>>load(text))
-      .map(yaml -> new RaftOptions(yaml == null ? new JsonObject() : new JsonObject(yaml)));
+      .map(text -> new RaftOptions(WrittenJson.ofParsed(path, new Yaml(strict).load(text))));
     // end::file[]
   }
 }

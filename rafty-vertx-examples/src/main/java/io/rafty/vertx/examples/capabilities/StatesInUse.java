@@ -3,6 +3,7 @@ package io.rafty.vertx.examples.capabilities;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvRoutes;
 import io.rafty.vertx.shared.RaftSharedData;
@@ -27,7 +28,7 @@ final class StatesInUse {
         KvRoutes.mount(router, node.machine("settings"), MAX_VALUE_BYTES);
         RaftSharedData shared = RaftSharedData.create(vertx, node.machine("locks"));
         router.post("/visits").handler(context -> shared.getCounter("visits").compose(Counter::incrementAndGet)
-          .onSuccess(visits -> context.end("visit " + visits)).onFailure(context::fail));
+          .onSuccess(visits -> Bodies.answerText(context, "visit " + visits)).onFailure(context::fail));
       });
     // end::states[]
   }

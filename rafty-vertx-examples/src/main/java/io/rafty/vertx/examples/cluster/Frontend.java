@@ -3,15 +3,15 @@ package io.rafty.vertx.examples.cluster;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.rafty.vertx.health.ClusterManagerHealth;
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.Routes;
+import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.metrics.ClusterManagerMeters;
 import io.rafty.vertx.page.ClusterManagerPage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
-import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
 import java.util.Locale;
 
@@ -20,17 +20,21 @@ final class Frontend extends VerticleBase {
 
   private static final int SPARE_PORTS = 15;
 
-  private final String host = System.getenv().getOrDefault("HTTP_HOST", "localhost");
-  private final int firstPort = Integer.parseInt(System.getenv().getOrDefault("HTTP_PORT", "8080"));
+  private final Settings variables = Settings.of(System.getenv());
+  private final String host = variables.text("HTTP_HOST").orElse("localhost");
+  private final int firstPort =
+    (int) Settings.whole("HTTP_PORT", variables.text("HTTP_PORT").orElse("8080"), 0, 65_535);
 
   @Override
   public Future<?> start() {
     Router router = Router.router(vertx);
-    router.get("/hello/:name").handler(request ->
-      vertx.eventBus().request(Greeter.ADDRESS, request.pathParam("name")).onComplete(
-        reply -> text(request, 200, reply.body() + "\n"), failure -> text(request, 503, failure.getMessage() + "\n")));
+    router.get("/hello/:name").handler(Routes::requireUtf8).handler(request ->
+      vertx.eventBus().request(Greeter.ADDRESS, request.pathParam("name")).onComplete((reply, failure) -> {
+        request.response().setStatusCode(failure == null ? 200 : 503);
+        Bodies.answerText(request, (failure == null ? reply.body() : failure.getMessage()) + "\n");
+      }));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    Routes.reading(router, "/metrics").handler(request -> text(request, 200, registry.scrape()));
+    Routes.reading(router, "/metrics").handler(request -> Bodies.answerText(request, registry.scrape()));
     // tag::monitoring[]
     Routes.reading(router, "/health/ready").handler(HealthCheckHandler.create(vertx)
       .register("cluster", ClusterManagerHealth.readiness(vertx)));
@@ -39,10 +43,6 @@ final class Frontend extends VerticleBase {
     // end::monitoring[]
     return listen(router, firstPort).onSuccess(server -> System.out.printf(Locale.ROOT,
       "Try http://%1$s:%2$s/hello/Ann and http://%1$s:%2$s/cluster/%n", host, server.actualPort()));
-  }
-
-  private static void text(RoutingContext request, int status, String body) {
-    request.response().setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8").end(body);
   }
 
   /** A second process on the same machine takes the next port. */

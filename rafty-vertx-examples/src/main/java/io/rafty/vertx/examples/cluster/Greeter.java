@@ -1,5 +1,6 @@
 package io.rafty.vertx.examples.cluster;
 
+import io.rafty.vertx.input.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
@@ -9,7 +10,7 @@ final class Greeter extends VerticleBase {
   static final String ADDRESS = "greetings";
 
   private final String process = ProcessHandle.current().pid() + "@"
-    + System.getenv().getOrDefault("HOSTNAME", "localhost");
+    + Settings.of(System.getenv()).exact("HOSTNAME").orElse("localhost");
 
   @Override
   public Future<?> start() {

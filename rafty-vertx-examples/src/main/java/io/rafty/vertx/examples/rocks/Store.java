@@ -7,6 +7,8 @@ import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.examples.rocks.Transaction.Entry;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -107,6 +109,9 @@ final class Store implements DiskStateMachine {
   public Future<Long> open() {
     return ChunkSource.deleteLeftoverCheckpoints(vertx, folder.resolve("checkpoints")).compose(tidy -> onWorker(() -> {
       db = RocksDB.open(Files.createDirectories(folder.resolve("db")).toString());
+      Disk parent = FolderDisk.of(folder);
+      parent.syncFolder(); // RocksDB syncs what is in its folder, but not the name of that
+      parent.close();
       earliest = Transaction.earliestIn(db);
       return Transaction.progress(db).index();
     }));

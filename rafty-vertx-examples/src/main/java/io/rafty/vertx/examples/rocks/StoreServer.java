@@ -7,6 +7,7 @@ import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.input.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -32,16 +33,12 @@ public final class StoreServer {
   }
 
   private static void routes(Router router, RaftNode node) {
-    router.route("/values/*").handler(Routes::requirePlainPath).handler(context -> {
-      // or a browser would take a value with markup for a page of this server
-      context.response().putHeader("Content-Type", "text/plain; charset=utf-8");
-      context.next();
-    });
+    router.route("/values/*").handler(Routes::requirePlainPath);
     router.get("/values/:key").handler(context -> node.read(Buffer.buffer(key(context))).map(Store.ANSWER::decode)
       .map(value -> value.orElseThrow(() -> new HttpException(404, "there is no such key")))
-      .onSuccess(value -> Bodies.answer(context, Buffer.buffer(value))).onFailure(context::fail));
-    router.put("/values/:key").handler(context -> Bodies.read(context, MAX_VALUE_BYTES, body ->
-      send(context, node, () -> new Command.Put(key(context), text(body), number(context, "ttl", 0)))));
+      .onSuccess(value -> Bodies.answerText(context, value)).onFailure(context::fail));
+    router.put("/values/:key").handler(context -> Bodies.readText(context, MAX_VALUE_BYTES, value ->
+      send(context, node, () -> new Command.Put(key(context), value, number(context, "ttl", 0)))));
     router.post("/values/:key").handler(context ->
       send(context, node, () -> new Command.Add(key(context), number(context, "add", 1))));
     router.delete("/values/:key").handler(context -> send(context, node, () -> new Command.Delete(key(context))));
@@ -53,21 +50,9 @@ public final class StoreServer {
     return context.pathParam("key");
   }
 
-  private static String text(Buffer body) {
-    String text = body.toString();
-    if (!Buffer.buffer(text).equals(body)) {
-      throw new IllegalArgumentException("the value is not UTF-8: send text in that encoding");
-    }
-    return text;
-  }
-
   private static long number(RoutingContext context, String parameter, long otherwise) {
     String text = context.queryParams().get(parameter);
-    try {
-      return text == null ? otherwise : Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(parameter + " is '" + text + "': use a whole number", e);
-    }
+    return text == null ? otherwise : Settings.whole(parameter, text, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 
   private static void send(RoutingContext context, RaftNode node, Supplier<Command> command) {
@@ -77,7 +62,8 @@ public final class StoreServer {
     } catch (IllegalArgumentException e) {
       result = Future.failedFuture(new HttpException(400, e.getMessage()));
     }
-    result.map(Store.RESULT::decode).onSuccess(number -> context.end(number + "\n")).onFailure(context::fail);
+    result.map(Store.RESULT::decode).onSuccess(number -> Bodies.answerText(context, number + "\n"))
+      .onFailure(context::fail);
   }
 
   /** Runs one server, with its files in {@code data/store-ID}. */
@@ -94,7 +80,8 @@ public final class StoreServer {
     try {
       vertx.deployVerticle(raft).compose(id -> raft.node().ended()).await();
     } catch (Throwable failure) {
-      System.err.println(failure.getMessage());
+      System.err.println(failure.getMessage() + (String.valueOf(failure).contains("failed to map segment")
+        ? ". RocksDB cannot run from a temporary folder that is noexec: name another with -Djava.io.tmpdir" : ""));
       System.exit(1); // never on an event loop, which the hook needs
     }
   }

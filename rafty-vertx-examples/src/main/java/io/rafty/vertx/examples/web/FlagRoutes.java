@@ -1,17 +1,16 @@
 package io.rafty.vertx.examples.web;
 
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.Routes;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.input.WrittenJson;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import io.vertx.ext.web.handler.BodyHandler;
 import io.vertx.ext.web.handler.HttpException;
 
 // tag::routes[]
@@ -34,7 +33,7 @@ final class FlagRoutes {
     router.route("/flags/*").handler(Routes::requireUtf8);
     router.get("/flags").handler(routes::all);
     router.get("/flags/:name").handler(routes::one);
-    router.put("/flags/:name").handler(BodyHandler.create(false).setBodyLimit(MAX_BODY)).handler(routes::set);
+    router.put("/flags/:name").handler(context -> Bodies.read(context, MAX_BODY, body -> routes.set(context, body)));
     router.delete("/flags/:name").handler(routes::forget);
     router.route("/flags/*").failureHandler(context -> Statuses.fail(context,
       context.failure() == null ? new HttpException(context.statusCode()) : context.failure()));
@@ -56,24 +55,16 @@ final class FlagRoutes {
     });
   }
 
-  private void set(RoutingContext context) {
-    JsonObject body = body(context);
-    if (!(body.getValue("on") instanceof Boolean on) || !(body.getValue("by") instanceof String by)) {
-      context.fail(400, new HttpException(400, "the body must be like {\"on\": true, \"by\": \"ann\"}"));
-      return;
+  private void set(RoutingContext context, Buffer body) {
+    JsonObject flag;
+    try {
+      flag = WrittenJson.ofBody(body, "{\"on\": true, \"by\": \"ann\"}", "on", "by");
+    } catch (IllegalArgumentException e) {
+      throw new HttpException(400, e.getMessage());
     }
-    Buffer command = Flags.set(context.pathParam("name"), on, by);
+    Buffer command = Flags.set(context.pathParam("name"), flag.getBoolean("on"), flag.getString("by"));
     answer(context, IdempotencyKey.request(context, node, command),
       result -> context.response().setStatusCode(result.getBoolean("existed") ? 204 : 201).end());
-  }
-
-  private static JsonObject body(RoutingContext context) {
-    try {
-      return !context.body().isEmpty() && Json.decodeValue(context.body().buffer()) instanceof JsonObject body ? body
-        : new JsonObject();
-    } catch (DecodeException e) {
-      return new JsonObject();
-    }
   }
 
   private void forget(RoutingContext context) {

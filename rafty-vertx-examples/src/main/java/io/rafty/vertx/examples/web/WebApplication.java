@@ -2,6 +2,7 @@ package io.rafty.vertx.examples.web;
 
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.input.WrittenJson;
@@ -40,7 +41,7 @@ public final class WebApplication extends VerticleBase {
     Router router = Router.router(vertx);
     // first, before any handler that waits for a whole body: the requests between servers never end
     RaftRouter.create(vertx, node, options).mountPeers(mounted(router, "/raft/*"));
-    router.get("/").handler(context -> context.end("Feature flags: see /flags\n"));
+    router.get("/").handler(context -> Bodies.answerText(context, "Feature flags: see /flags\n"));
     FlagRoutes.mount(router, node);
 
     // the server listens first, so that the others can reach this node as soon as it starts

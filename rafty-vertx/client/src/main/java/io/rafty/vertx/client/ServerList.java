@@ -136,7 +136,7 @@ final class ServerList {
     }
     boolean current = self.isPresent() && namesLeader(status);
     List<Server> found = new ArrayList<>();
-    listed.forEach(member -> address(member.getValue("address")).map(this::known).ifPresent(server -> {
+    listed.forEach(member -> PeerAddress.of("" + member.getValue("address")).map(this::known).ifPresent(server -> {
       server.witness(WITNESSES.contains(Objects.toString(member.getValue("role"))));
       found.add(server);
     }));
@@ -154,7 +154,7 @@ final class ServerList {
    * an older release does not tell its address.
    */
   private boolean servesClients(Server asked, JsonObject self) {
-    return address(self.getValue("address"))
+    return PeerAddress.of("" + self.getValue("address"))
       .map(own -> own.port() == asked.address().port() && own.path().equals(asked.address().path()))
       .orElseGet(() -> members.contains(asked));
   }
@@ -165,18 +165,11 @@ final class ServerList {
 
   /** A known server with this address: the client never follows a redirect to an unknown one. */
   private Optional<Server> named(Object text) {
-    return address(text).flatMap(address -> all().filter(server -> server.address().equals(address)).findFirst());
+    return PeerAddress.of("" + text)
+      .flatMap(address -> all().filter(server -> server.address().equals(address)).findFirst());
   }
 
   private Server known(PeerAddress address) {
     return all().filter(server -> server.address().equals(address)).findFirst().orElseGet(() -> new Server(address));
-  }
-
-  private static Optional<PeerAddress> address(Object text) {
-    try {
-      return Optional.of(PeerAddress.parse(Objects.toString(text, "")));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
   }
 }

@@ -53,7 +53,7 @@ class ConfiguredOptionsTest {
   void textTakesTheTypeOfItsOption() {
     properties.putAll(Map.of("rafty.cluster.peers", "a:1, b:2", "rafty.cluster.clusterName", "17",
       "rafty.cluster.sharedData.maxClockDrift", "0.25"));
-    environment.put("RAFTY_CLUSTER_SECURITY_VERIFY_HOSTS", "false");
+    environment.put("RAFTY_CLUSTER_SECURITY_VERIFY_HOSTS", "False");
 
     RaftClusterOptions options = read();
 

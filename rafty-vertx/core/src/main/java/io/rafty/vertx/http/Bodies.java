@@ -1,6 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -9,6 +10,7 @@ import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
@@ -46,7 +48,8 @@ public final class Bodies {
   }
 
   /**
-   * Calls {@code then} with the body, or answers 413 or 503. If an earlier handler has read the body, that is used.
+   * Calls {@code then} with the body, or answers 413 or 503; or 415 or 501 if it is packed. If an earlier handler has
+   * read the body, that is used.
    *
    * @param limit the most bytes of this body
    */
@@ -54,17 +57,51 @@ public final class Bodies {
     new Bodies(context, limit, false, then).begin();
   }
 
-  /** The same for another server or an operator, for whom memory is reserved when clients have used up theirs. */
+  /** As {@link #read}, and answers 400 unless the body is text in UTF-8. */
+  public static void readText(RoutingContext context, int limit, Handler<String> then) {
+    read(context, limit, body -> {
+      if (!isUtf8(body)) {
+        throw new MalformedMessageException("the body is not text in UTF-8: send it in that encoding");
+      }
+      then.handle(body.toString());
+    });
+  }
+
+  /** True if the content type of the request is JSON. */
+  public static boolean isJson(RoutingContext context) {
+    String type = RaftRouter.contentType(context.request());
+    return type.equals("application/json") || type.endsWith("+json");
+  }
+
+  static boolean isUtf8(Buffer bytes) {
+    return Buffer.buffer(bytes.toString()).equals(bytes);
+  }
+
+  /** As {@link #read} for another server or an operator, who have memory when clients have used up theirs. */
   static void readMessage(RoutingContext context, int limit, Handler<Buffer> then) {
     new Bodies(context, limit, true, then).begin();
   }
 
   /**
    * Answers a read. All answers that clients have not received yet share a limit on memory; above it, the answer is
-   * 503.
+   * 503. Unless the response has a content type, it is that of bytes: a browser would take them for a page.
    */
   public static void answer(RoutingContext context, Buffer body) {
+    if (!context.response().headers().contains(HttpHeaderNames.CONTENT_TYPE)) {
+      context.response().putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_OCTET_STREAM);
+    }
     answer(context, body, () -> new RejectedException(RejectedException.Reason.OVERLOADED, FULL));
+  }
+
+  /** Answers with text, which no browser takes for a page or a script, whoever wrote it. Has the same limit. */
+  public static void answerText(RoutingContext context, String text) {
+    context.response().putHeader(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
+      .putHeader("X-Content-Type-Options", "nosniff");
+    if (HttpMethod.GET.equals(context.request().method())) {
+      answer(context, Buffer.buffer(text));
+    } else {
+      answerCommand(context, Buffer.buffer(text));
+    }
   }
 
   /** Answers a command in the same way. Above the limit, the answer is 504, since the command was applied. */
@@ -97,6 +134,9 @@ public final class Bodies {
         share.close();
       }
     });
+    refuseCoding(HttpHeaderNames.TRANSFER_ENCODING, "chunked", 501);
+    // some clients name the charset there
+    refuseCoding(HttpHeaderNames.CONTENT_ENCODING, "identity|utf-?8", 415);
     if (request.isEnded()) {
       share.whole();
       Buffer whole = context.body().buffer();
@@ -123,6 +163,16 @@ public final class Bodies {
       }
     });
     request.resume();
+  }
+
+  /** A server that unpacks bodies removes these headers (RFC 9110, section 15.5.16; RFC 9112, section 6.1). */
+  private void refuseCoding(CharSequence header, String harmless, int status) {
+    String coding = context.request().getHeader(header);
+    if (coding != null && !coding.matches("(?i)|" + harmless)) {
+      letGo();
+      Statuses.fail(context, new HttpException(status, "the body has the " + header + " '" + coding + "': send it"
+        + " unpacked, or leave that header out to have its bytes taken as they are"));
+    }
   }
 
   /** Vert.x does not handle exceptions that are thrown after the body has arrived, so they are answered here. */

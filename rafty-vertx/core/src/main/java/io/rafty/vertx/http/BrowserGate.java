@@ -59,7 +59,7 @@ public final class BrowserGate implements Handler<RoutingContext> {
    */
   public static BrowserGate hosts(RaftOptions options) {
     Set<String> own = new HashSet<>(options.getSecurity().getHostNames());
-    own.add(host(options.getAddress()));
+    own.add(PeerAddress.of(options.getAddress()).map(PeerAddress::host).orElse(options.getAddress()));
     own.add(options.getHost());
     own.add(options.getSecurity().getClientHost());
     return new BrowserGate(request -> !isLoopback(request.localAddress()) || knows(own, request.authority()),
@@ -109,10 +109,5 @@ public final class BrowserGate implements Handler<RoutingContext> {
     String name = authority.host().toLowerCase(Locale.ROOT);
     return !name.contains(".") || own.contains(name) || ADDRESS.matcher(name).matches()
       || PRIVATE.stream().anyMatch(name::endsWith) || own.stream().anyMatch(name::equalsIgnoreCase);
-  }
-
-  private static String host(String address) {
-    int end = address.lastIndexOf(':');
-    return end < 0 ? address : address.substring(0, end);
   }
 }

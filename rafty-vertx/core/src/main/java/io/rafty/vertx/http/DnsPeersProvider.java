@@ -1,8 +1,9 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.http.names.NameLookup;
 import io.rafty.vertx.http.names.ResolvConf;
+import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -10,7 +11,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.dns.DnsClientOptions;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
@@ -78,12 +78,8 @@ public final class DnsPeersProvider implements PeersProvider {
 
   /** An IPv6 address has many spellings, and a server knows itself only in that of its options. */
   private String address(InetAddress ip) {
-    String own = peers.ownAddress();
-    String suffix = ":" + port;
-    if (own.endsWith("]" + suffix) && NameLookup.isSpelling(own.substring(0, own.length() - suffix.length()), ip)) {
-      return own;
-    }
-    return (ip instanceof Inet6Address ? "[" + ip.getHostAddress() + "]" : ip.getHostAddress()) + suffix;
+    String found = Hosts.address(ip.getHostAddress(), port);
+    return found.startsWith("[") && Addresses.same(found, peers.ownAddress()) ? peers.ownAddress() : found;
   }
 
   @Override

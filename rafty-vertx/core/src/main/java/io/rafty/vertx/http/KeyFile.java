@@ -34,8 +34,8 @@ public record KeyFile(String name, Buffer content) {
 
   private static final String KEYS = "use an RSA or EC key without a password in PEM (openssl pkey -in OLD -out NEW"
     + " removes one), or a key store: .p12, .pfx or .jks";
-  private static final String AUTHORITIES = "use certificates in PEM, or a store made with keytool -importcert. Java"
-    + " sees no certificate in one made with openssl pkcs12 -nokeys";
+  private static final String AUTHORITIES = "use certificates in PEM, or a store made with keytool -importcert and"
+    + " named .p12, .pfx or .jks. Java sees no certificate in one made with openssl pkcs12 -nokeys";
 
   /** True if the file is a key store, and false for PEM. */
   public boolean isStore() {
@@ -77,8 +77,11 @@ public record KeyFile(String name, Buffer content) {
       throw refusal("has a key with a password", formats);
     }
     if (!text.contains(label + "-----")) {
-      throw refusal(text.isBlank() ? "is empty" : text.replace("\0", "").contains(label + "-----") ? "is in UTF-16"
-        : "has no block BEGIN " + label, text.contains("\0") ? formats + ", saved as UTF-8" : formats);
+      boolean wide = text.replace("\0", "").contains(label + "-----");
+      // DER begins with a sequence, and a Java key store with 0xfeed
+      throw refusal(text.isBlank() ? "is empty" : wide ? "is in UTF-16"
+        : text.matches("(?s)(0[\\x80-\\x84]|\\xfe\\xed).*") ? "is in DER, or a store without the ending of one"
+        : "has no block BEGIN " + label, wide ? formats + ", saved as UTF-8" : formats);
     }
     return content;
   }

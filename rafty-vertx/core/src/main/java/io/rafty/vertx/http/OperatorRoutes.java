@@ -5,11 +5,10 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.wire.WireLimits;
-import io.rafty.vertx.input.internal.RepeatedField;
+import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -50,8 +49,9 @@ final class OperatorRoutes {
     Routes.reading(router, "/members").handler(context -> context.json(node.state().configuration().toJson()));
     post(router, "/members", operators, body -> change(MembershipChange.fromBuffer(body)));
     post(router, "/leader", operators, this::transfer);
-    post(router, "/skip", operators, body -> node.skip(entry(body)).map(Configuration::toBuffer));
-    post(router, "/repair", operators, this::repair);
+    post(router, "/skip", operators, body ->
+      node.skip(WrittenJson.ofBody(body, "{\"index\":17}", "index").getLong("index")).map(Configuration::toBuffer));
+    post(router, "/repair", operators, body -> repair(WrittenJson.ofBody(body, "{\"id\":\"2\"}", "id")));
     post(router, "/snapshot", operators, body -> snapshot());
     router.delete("/members/:id").handler(operators).handler(context -> answer(context,
       () -> remove(context.pathParam("id"), Boolean.parseBoolean(context.request().getParam("force")))));
@@ -68,11 +68,8 @@ final class OperatorRoutes {
   private static Buffer json(RoutingContext context, String path, Buffer body) {
     boolean curl = TAKE_FORMS.contains(path) && RaftRouter.contentType(context.request()).equals(FORM)
       && !BrowserGate.mayBeBrowser(context.request());
-    if (body.length() > 0 && !RaftRouter.isJson(context) && !curl) {
+    if (body.length() > 0 && !Bodies.isJson(context) && !curl) {
       throw new HttpException(415, "the body must be JSON: send the header Content-Type: application/json");
-    }
-    if (RepeatedField.isIn(body)) {
-      throw new IllegalArgumentException("the body has a field twice: write several values as one list");
     }
     return body;
   }
@@ -98,19 +95,12 @@ final class OperatorRoutes {
   }
 
   private Future<Buffer> transfer(Buffer body) {
-    return node.transferLeadership(target(body)).map(leader -> new JsonObject().put("leader", leader).toBuffer());
+    return node.transferLeadership(WrittenJson.ofBody(body, "{\"to\":\"2\"}").getString("to", ""))
+      .map(leader -> new JsonObject().put("leader", leader).toBuffer());
   }
 
-  private Future<Buffer> repair(Buffer body) {
-    try {
-      JsonObject json = new JsonObject(body);
-      if (json.size() == 1 && json.getValue("id") instanceof String id) {
-        return node.repair(id).map(begun -> json.toBuffer());
-      }
-    } catch (DecodeException e) {
-      // reported below
-    }
-    throw new IllegalArgumentException("name the server to repair, as in {\"id\":\"2\"}");
+  private Future<Buffer> repair(JsonObject order) {
+    return node.repair(order.getString("id")).map(begun -> order.toBuffer());
   }
 
   private Future<Buffer> snapshot() {
@@ -119,29 +109,5 @@ final class OperatorRoutes {
         .put("lastIncludedTerm", taken.meta().lastIncludedTerm()).put("bytes", taken.size());
       return taken.close().map(json.toBuffer());
     });
-  }
-
-  private static long entry(Buffer body) {
-    try {
-      if (new JsonObject(body).getValue("index") instanceof Number index && index.doubleValue() == index.longValue()) {
-        return index.longValue();
-      }
-    } catch (DecodeException e) {
-      // reported below
-    }
-    throw new IllegalArgumentException("name the entry to skip, as in {\"index\":17}");
-  }
-
-  private static String target(Buffer body) {
-    try {
-      JsonObject json = body.length() == 0 ? new JsonObject() : new JsonObject(body);
-      if (!json.isEmpty() && !json.containsKey("to")) {
-        throw new IllegalArgumentException("unknown fields " + json.fieldNames());
-      }
-      return json.getString("to", "");
-    } catch (RuntimeException e) {
-      throw new IllegalArgumentException("name the new leader, as in {\"to\":\"2\"}: "
-        + e.getMessage(), e);
-    }
   }
 }

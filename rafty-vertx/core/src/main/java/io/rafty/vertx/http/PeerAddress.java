@@ -1,12 +1,13 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.input.internal.Addresses;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.HostAndPort;
-import java.util.Locale;
+import java.util.Optional;
 
 /**
- * The address of a server: {@code host:port}, followed by the path of its router if that is not the root.
+ * The address of a server: {@code host:port}, followed by the path of its router if that is not the root. Two
+ * spellings of one address are equal, such as {@code [::1]:80} and {@code [0::1]:80/}.
  *
  * @param host in lower case, because upper and lower case mean the same host
  * @param path empty, or a path that begins with a slash and does not end with one
@@ -19,19 +20,26 @@ public record PeerAddress(String host, int port, String path) {
    * @throws IllegalArgumentException if the address is not valid
    */
   public static PeerAddress parse(String address) {
-    int slash = address.indexOf('/');
-    String authority = slash < 0 ? address : address.substring(0, slash);
-    String path = slash < 0 ? "" : address.substring(slash);
-    HostAndPort parsed = HostAndPort.parseAuthority(authority, -1);
-    if (parsed == null || parsed.host().isEmpty() || parsed.port() < 1 || parsed.port() > 65_535
-      || path.chars().anyMatch(letter -> letter <= ' ' || letter >= 0x7f)) {
-      throw new IllegalArgumentException("'" + address.replaceFirst("[^/]*@", "***@") + "' is not an address; write"
-        + " host:port, such as localhost:8081, followed by the path of the router if it has one");
-    }
-    while (path.endsWith("/")) {
-      path = path.substring(0, path.length() - 1);
-    }
-    return new PeerAddress(parsed.host().toLowerCase(Locale.ROOT), parsed.port(), path);
+    return of(address).orElseThrow(() -> new IllegalArgumentException("'" + address.replaceFirst("[^/]*@", "***@")
+      + "' is not an address; write host:port, such as localhost:8081, followed by the path of the router if it has"
+      + " one"));
+  }
+
+  /** As {@link #parse}, but empty if the address is not valid. */
+  public static Optional<PeerAddress> of(String address) {
+    return Addresses.parse(address).filter(parts -> parts.port() >= 1 && parts.port() <= 65_535)
+      .map(parts -> new PeerAddress(parts.host(), parts.port(), parts.path()));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof PeerAddress that && port == that.port && path.equals(that.path)
+      && Addresses.host(host).equals(Addresses.host(that.host));
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * Addresses.host(host).hashCode() + port) + path.hashCode();
   }
 
   /**

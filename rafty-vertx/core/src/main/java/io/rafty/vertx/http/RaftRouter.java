@@ -207,7 +207,7 @@ public final class RaftRouter {
     } else if (isExchange(context.request())) {
       exchange(context, () -> RouteService.commands(context, node, security));
     } else {
-      String contentType = isJson(context) ? JSON : BYTES;
+      String contentType = Bodies.isJson(context) ? JSON : BYTES;
       Bodies.read(context, limits.command(),
         body -> answer(context, contentType, Guard.call(() -> request(context, body)),
           result -> Bodies.answerCommand(context, result)));
@@ -241,7 +241,7 @@ public final class RaftRouter {
   private void query(RoutingContext context, Buffer query) {
     Future<Buffer> answer = Guard.call(
       () -> ReadLevel.of(context.request(), MachineName.of(context, node)).apply(query));
-    answer(context, isJson(context) ? JSON : BYTES, answer, body -> Bodies.answer(context, body));
+    answer(context, Bodies.isJson(context) ? JSON : BYTES, answer, body -> Bodies.answer(context, body));
   }
 
   private <Q, A> void perform(RoutingContext context, RaftCall<Q, A> call, Buffer message) {
@@ -284,11 +284,6 @@ public final class RaftRouter {
    */
   public static boolean isExchange(HttpServerRequest request) {
     return RouteExchange.CONTENT_TYPE.equals(contentType(request));
-  }
-
-  static boolean isJson(RoutingContext context) {
-    String type = contentType(context.request());
-    return type.equals(JSON) || type.endsWith("+json");
   }
 
   static String contentType(HttpServerRequest request) {

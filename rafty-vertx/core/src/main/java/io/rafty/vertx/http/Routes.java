@@ -1,14 +1,12 @@
 package io.rafty.vertx.http;
 
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
-import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -69,21 +67,11 @@ public final class Routes {
       }
     }
     try {
-      return path.indexOf('%') < 0 || StandardCharsets.UTF_8.newDecoder().decode(unescaped(path)).length() > 0;
-    } catch (CharacterCodingException | IllegalArgumentException | IndexOutOfBoundsException e) {
+      return path.indexOf('%') < 0
+        || Bodies.isUtf8(Buffer.buffer(URLDecoder.decode(path, StandardCharsets.ISO_8859_1), "ISO-8859-1"));
+    } catch (IllegalArgumentException e) {
       return false;
     }
-  }
-
-  private static ByteBuffer unescaped(String path) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    int at = 0;
-    while (at < path.length()) {
-      boolean escape = path.charAt(at) == '%';
-      bytes.write(escape ? HexFormat.fromHexDigits(path, at + 1, at + 3) : path.charAt(at));
-      at += escape ? 3 : 1;
-    }
-    return ByteBuffer.wrap(bytes.toByteArray());
   }
 
   /** The value of the header {@code Allow} for a path. Routes with regular expressions are not seen. */

@@ -6,10 +6,23 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Files with options in JSON. Vert.x alone would let a second field of one name replace the first. */
+/**
+ * JSON that people write, in files and in requests. Vert.x alone would let a second field of one name replace the
+ * first. Each refusal is an {@link IllegalArgumentException}.
+ */
 public final class WrittenJson {
 
   private static final JsonFactory STRICT = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -18,9 +31,10 @@ public final class WrittenJson {
   private WrittenJson() {
   }
 
-  /** The object in a file. An {@link IllegalArgumentException} names the file, the line and the mistake. */
+  /** The object in a file. A refusal names the file, the line and the mistake. */
   public static JsonObject ofFile(String name, byte[] content) {
     String text = WrittenText.ofFile(name, content);
+    StringBuilder exact = new StringBuilder(text);
     try (JsonParser parser = STRICT.createParser(text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new IllegalArgumentException("file '" + name + "' " + (text.isBlank() ? "is empty" : "has no object")
@@ -30,19 +44,73 @@ public final class WrittenJson {
         if (parser.nextToken() == JsonToken.VALUE_NUMBER_FLOAT && parser.getText().matches("\\d{1,3}\\.000")) {
           throw new IllegalArgumentException("file '" + name + "' has the number " + parser.getText() + " in line "
             + parser.currentLocation().getLineNr() + ", which may mean a thousand times as much: leave the point out");
+        } else if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT) && parser.getText().matches("\\d+\\.0")) {
+          // only here is it still known that this was not written with three zeros
+          int point = text.indexOf('.', (int) parser.currentTokenLocation().getCharOffset());
+          exact.replace(point, point + 2, "  ");
         }
       }
       if (parser.nextToken() != null) {
         throw new IllegalArgumentException("file '" + name + "' goes on in line " + parser.currentLocation().getLineNr()
           + ", after its object has ended: check the braces");
       }
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("file '" + name + "' has a mistake"
-        + (e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr()) + ": " + e.getOriginalMessage(),
-        e);
     } catch (IOException e) {
-      throw new IllegalArgumentException("file '" + name + "' cannot be read: " + e.getMessage(), e);
+      throw new IllegalArgumentException("file '" + name + "' has a mistake" + (e instanceof JsonProcessingException at
+        && at.getLocation() != null ? " in line " + at.getLocation().getLineNr() + ": " + at.getOriginalMessage()
+        : ": " + e.getMessage()), e);
     }
-    return new JsonObject(text);
+    return new JsonObject(exact.toString());
+  }
+
+  /** The object in what a parser of another format, such as YAML, has made of a file. Null is an empty file. */
+  public static JsonObject ofParsed(String name, @Nullable Object parsed) {
+    if (!(Objects.requireNonNullElse(parsed, Map.of()) instanceof Map<?, ?> fields)) {
+      throw new IllegalArgumentException("file '" + name + "' has no options: write each as a name with its value");
+    }
+    JsonObject json = new JsonObject();
+    fields.forEach((key, value) -> json.put(String.valueOf(key), value instanceof Map ? ofParsed(name, value) : value));
+    return json;
+  }
+
+  /**
+   * The object in the body of a request. An empty body has no fields.
+   *
+   * @param example  JSON with all fields that are allowed, with values of their types. Its numbers stand for whole
+   *                 ones, and an object in a list must have all its fields
+   * @param required the fields that must be there
+   */
+  public static JsonObject ofBody(Buffer body, String example, String... required) {
+    try (JsonParser parser = STRICT.createParser(body.getBytes())) {
+      parser.nextToken();
+      parser.skipChildren();
+      return (JsonObject) fitted("the body", body.length() == 0 ? new JsonObject() : Json.decodeValue(body),
+        new JsonObject(example), List.of(required));
+    } catch (IOException | DecodeException | IllegalArgumentException e) {
+      throw new IllegalArgumentException("write the body as in " + example + ": "
+        + (e instanceof JsonProcessingException wrong ? wrong.getOriginalMessage() : e.getMessage()), e);
+    }
+  }
+
+  private static Object fitted(String what, @Nullable Object value, Object model, Collection<String> required) {
+    if (model instanceof JsonObject known && value instanceof JsonObject given) {
+      JsonObject json = new JsonObject();
+      Stream.concat(given.fieldNames().stream(), required.stream()).distinct().forEach(name -> {
+        if (!known.containsKey(name)) {
+          throw new IllegalArgumentException("unknown field '" + name + "'");
+        }
+        json.put(name, fitted("'" + name + "'", given.getValue(name), known.getValue(name), List.of()));
+      });
+      return json;
+    } else if (model instanceof JsonArray known && value instanceof JsonArray given) {
+      return new JsonArray(given.stream().map(item -> fitted("an item of " + what, item, known.getValue(0),
+        known.getValue(0) instanceof JsonObject each ? each.fieldNames() : List.of())).toList());
+    } else if (model instanceof String && (value instanceof Integer || value instanceof Long)) {
+      return value.toString();
+    } else if (value != null && (value instanceof Number number
+      ? model instanceof Number && number.doubleValue() == (double) number.longValue()
+      : model.getClass().isInstance(value))) {
+      return value;
+    }
+    throw new IllegalArgumentException(what + (value == null ? " is missing" : " has another type"));
   }
 }

@@ -1,8 +1,7 @@
 package io.rafty.vertx.input;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** Text in files, arguments and variables. Each refusal is an {@link IllegalArgumentException}. */
@@ -20,12 +19,11 @@ public final class WrittenText {
     if (content.length >= 2 && (content[0] == 0 || content[1] == 0 || (content[0] & content[1] & 0xfe) == 0xfe)) {
       throw new IllegalArgumentException("file '" + name + "' is in UTF-16, or not text: save it as UTF-8");
     }
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
-      return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
-    } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("file '" + name + "' is not in UTF-8: save it as UTF-8", e);
+    String text = new String(content, StandardCharsets.UTF_8);
+    if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), content)) {
+      throw new IllegalArgumentException("file '" + name + "' is not in UTF-8: save it as UTF-8");
     }
+    return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
   }
 
   /** True if Java has lost characters of an argument, a variable or a path, because the locale does not have them. */

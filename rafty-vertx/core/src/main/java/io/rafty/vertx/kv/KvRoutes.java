@@ -1,7 +1,6 @@
 package io.rafty.vertx.kv;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ReplicatedMachine;
@@ -152,7 +151,6 @@ public final class KvRoutes {
     };
     context.response().setStatusCode(status);
     if (status == 200) {
-      context.response().putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_OCTET_STREAM);
       Bodies.answer(context, result.value());
     } else {
       context.response().end();

@@ -70,7 +70,9 @@ public enum OptionKind {
   }
 
   private static Optional<Object> whole(Object written, Map<String, Long> units, long most) {
-    Matcher amount = AMOUNT.matcher(String.valueOf(written));
+    // a parser of YAML has made 600.0 of 600.000
+    Matcher amount = AMOUNT.matcher(written instanceof Double || written instanceof Float
+      ? written.toString().replaceFirst("(?<!^0)\\.0$", ".000") : String.valueOf(written));
     if (!amount.matches() || !units.containsKey(amount.group(2).toLowerCase(Locale.ROOT))
       || amount.group(1).matches(THOUSANDS) && units.get(amount.group(2).toLowerCase(Locale.ROOT)) == 1) {
       return Optional.empty();

@@ -189,6 +189,7 @@ public final class OptionTable {
   }
 
   private String shown(@Nullable Object value) {
-    return secret ? "has a wrong value (hidden)" : value instanceof String ? "is '" + value + "'" : "is " + value;
+    return secret ? "has a wrong value (hidden)" : value instanceof String ? "is '" + value + "'"
+      : "is " + value + (value instanceof Double number && number % 1 == 0 ? ", with a point" : "");
   }
 }

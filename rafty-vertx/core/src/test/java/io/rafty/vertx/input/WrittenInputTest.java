@@ -10,18 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.LogUnavailableException;
-import io.rafty.vertx.input.internal.RepeatedField;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,12 +83,6 @@ class WrittenInputTest {
     Disk disk = FolderDisk.of(folder.resolve("snapshots"));
     disk.lock();
     disk.close();
-  }
-
-  @Test
-  void aFieldThatABodyHasTwiceIsToldFromOtherMistakes() {
-    assertEquals(List.of(true, false, false, false), Stream.of("{\"a\":[1],\"a\":[2]}", "{\"a\":{\"a\":1}}", "{a", "")
-      .map(Buffer::buffer).map(RepeatedField::isIn).toList());
   }
 
   @Test

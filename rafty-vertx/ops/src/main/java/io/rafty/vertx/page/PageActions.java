@@ -1,21 +1,19 @@
 package io.rafty.vertx.page;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -41,21 +39,21 @@ final class PageActions {
   void mount(Router router) {
     router.post("/*").handler(BrowserGate.origins());
     router.post("/*").handler(this::guard);
-    operation(router, "/leader", body -> node.transferLeadership(body.getString("to", ""))
-      .map(leader -> new JsonObject().put("leader", leader)));
-    operation(router, "/members", body -> node.changeMembers(MembershipChange.fromBuffer(body.toBuffer()))
+    operation(router, "/leader", body -> node.transferLeadership(WrittenJson.ofBody(body, "{\"to\":\"2\"}")
+      .getString("to", "")).map(leader -> new JsonObject().put("leader", leader)));
+    operation(router, "/members", body -> node.changeMembers(MembershipChange.fromBuffer(body))
       .map(configuration -> configuration.toJson()));
-    operation(router, "/repair", body -> node.repair(body.getString("id", "")).map(body));
+    operation(router, "/repair", body -> Future.succeededFuture(WrittenJson.ofBody(body, "{\"id\":\"2\"}", "id"))
+      .compose(json -> node.repair(json.getString("id")).map(json)));
     operation(router, "/snapshot", body -> node.snapshot().compose(PageActions::index));
     router.post("/*").failureHandler(context -> Statuses.fail(context, context.failure() == null
       ? new HttpException(context.statusCode()) : context.failure()));
   }
 
   private void guard(RoutingContext context) {
-    HttpServerRequest request = context.request();
     if (!allowed.test(context)) {
       Statuses.fail(context, new HttpException(403, "you may look at the cluster, but not change it"));
-    } else if (!HEADER_VALUE.equals(request.getHeader(HEADER)) || !isJson(request)) {
+    } else if (!HEADER_VALUE.equals(context.request().getHeader(HEADER)) || !Bodies.isJson(context)) {
       Statuses.fail(context, new HttpException(403, "only the cluster page itself may send this, with the header "
         + HEADER + ": " + HEADER_VALUE + " and the content type application/json"));
     } else {
@@ -63,12 +61,7 @@ final class PageActions {
     }
   }
 
-  private static boolean isJson(HttpServerRequest request) {
-    String type = request.getHeader(HttpHeaderNames.CONTENT_TYPE);
-    return type != null && type.toLowerCase(Locale.ROOT).split(";", 2)[0].trim().equals("application/json");
-  }
-
-  private void operation(Router router, String path, Function<JsonObject, Future<JsonObject>> work) {
+  private void operation(Router router, String path, Function<Buffer, Future<JsonObject>> work) {
     router.post(path).handler(context -> Bodies.read(context, MAX_BODY, body -> {
       Context connection = context.vertx().getOrCreateContext();
       perform(body, work).onComplete(end -> connection.runOnContext(hop -> {
@@ -81,9 +74,9 @@ final class PageActions {
     }));
   }
 
-  private static Future<JsonObject> perform(Buffer body, Function<JsonObject, Future<JsonObject>> work) {
+  private static Future<JsonObject> perform(Buffer body, Function<Buffer, Future<JsonObject>> work) {
     try {
-      return work.apply(body.length() == 0 ? new JsonObject() : new JsonObject(body));
+      return work.apply(body);
     } catch (RuntimeException e) {
       return Future.failedFuture(new HttpException(400, e.getMessage()));
     }

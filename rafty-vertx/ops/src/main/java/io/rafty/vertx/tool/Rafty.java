@@ -4,6 +4,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.UnknownFormatException;
+import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.tool.backup.BackupCommand;
 import io.rafty.vertx.tool.backup.RestoreCommand;
@@ -23,6 +24,7 @@ import io.rafty.vertx.tool.remote.StatusCommand;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.Reports;
+import io.rafty.vertx.tool.terminal.Spool;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.rafty.vertx.tool.terminal.ToolException;
 import io.vertx.core.json.JsonObject;
@@ -89,7 +91,7 @@ public final class Rafty {
     boolean json = List.of(args).contains(Format.OPTION) && !List.of(args).containsAll(List.of("backup", "-"));
     int code = line.setOut(real.out()).setErr(real.err()).setExpandAtFiles(false).setInterpolateVariables(false)
       .registerConverter(Duration.class, Deadline::parse)
-      .setDefaultValueProvider(option -> ServerOptions.fromEnvironment(option, context.variables()).orElse(null))
+      .setDefaultValueProvider(option -> ServerOptions.fromEnvironment(option, context.variables(), words).orElse(null))
       .setParameterExceptionHandler((mistake, all) -> complain(context, json, explain(mistake)))
       .setExecutionExceptionHandler((failure, command, parsed) -> complain(context, json, explain(context, failure)))
       .execute(words.toArray(String[]::new));
@@ -135,14 +137,15 @@ public final class Rafty {
 
   private static ToolException explain(ParameterException mistake) {
     CommandLine command = mistake.getCommandLine();
-    String what = mistake.getMessage().substring(0, 1).toLowerCase(Locale.ROOT) + mistake.getMessage().substring(1);
+    String what = mistake.getMessage().startsWith("RAFTY_") ? mistake.getMessage()
+      : mistake.getMessage().substring(0, 1).toLowerCase(Locale.ROOT) + mistake.getMessage().substring(1);
     String next = "see '" + command.getCommandSpec().qualifiedName() + " --help'";
     if (mistake instanceof UnmatchedArgumentException unknown && !unknown.getUnmatched().isEmpty()) {
       // without the value, which may be a secret
       String word = unknown.getUnmatched().get(0).replaceFirst("=.*", "");
       what = (word.startsWith("-") ? "unknown option '" : command.getParent() == null ? "unknown command '"
         : "unexpected argument '") + word + "'";
-      if (word.matches(".+:\\d+.*")) {
+      if (PeerAddress.of(word.replaceFirst("^https?://|,.*", "")).isPresent()) {
         next = "to name a server, write --servers " + word;
       } else if (!unknown.getSuggestions().isEmpty()) {
         next = "try " + String.join(" or ", unknown.getSuggestions()) + ", or " + next;
@@ -174,7 +177,7 @@ public final class Rafty {
   }
 
   private static int complain(ToolContext context, boolean json, ToolException failure) {
-    context.err().println("rafty: " + failure.getMessage());
+    context.err().println("rafty: " + Spool.named(String.valueOf(failure.getMessage())));
     if (json) {
       Reports.print(context.out(), failure.toJson());
     }

@@ -4,6 +4,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.input.Settings;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,20 +144,16 @@ public final class StateMachineCheck {
    * @throws StateMachineError at the first mistake
    */
   public void run() {
-    long first = property(SEED, options.getSeed());
-    int count = System.getProperty(SEED) == null ? positive(SEEDS, property(SEEDS, seeds)) : 1;
+    Optional<Long> only = property(SEED, Long.MIN_VALUE, Long.MAX_VALUE);
+    long first = only.orElse(options.getSeed());
+    long count = only.isPresent() ? 1 : property(SEEDS, 1, Integer.MAX_VALUE).orElse((long) seeds);
     for (int i = 0; i < count; i++) {
       run(first + i);
     }
   }
 
-  private static long property(String name, long otherwise) {
-    String value = System.getProperty(name);
-    try {
-      return value == null ? otherwise : Long.parseLong(value);
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("the system property " + name + " is '" + value + "': give a whole number", e);
-    }
+  private static Optional<Long> property(String name, long min, long max) {
+    return Settings.of(System.getProperties()).text(name).map(text -> Settings.whole(name, text, min, max));
   }
 
   /**

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -105,5 +106,10 @@ class UnusableKeysTest {
     isRefused(load("server.key.pem", "other.pem"), "other.pem' is empty");
     Files.writeString(keys.path("other.pem"), Files.readString(keys.path("ca.pem")), StandardCharsets.UTF_16);
     isRefused(load("server.key.pem", "other.pem"), "other.pem' is in UTF-16");
+    for (String store : List.of("server.p12", "trust.jks")) {
+      Files.write(keys.path("truststore"), Files.readAllBytes(keys.path(store)));
+      isRefused(load("server.key.pem", "truststore"), "is in DER, or a store without the ending of one");
+      isRefused(load("server.key.pem", "truststore"), "named .p12, .pfx or .jks");
+    }
   }
 }

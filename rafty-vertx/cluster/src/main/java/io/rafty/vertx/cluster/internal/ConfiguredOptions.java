@@ -1,8 +1,8 @@
 package io.rafty.vertx.cluster.internal;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenJson;
-import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -13,9 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,32 +26,29 @@ public final class ConfiguredOptions {
   private static final String VARIABLE = "RAFTY_CLUSTER_";
   private static final String FILE = "config";
   private static final String RESOURCE = "rafty-cluster.json";
-  /** Kubernetes sets these for each Service, whose name may begin with {@code rafty-cluster}. */
-  private static final Pattern SERVICE_LINK =
-    Pattern.compile("\\w*_(SERVICE_(HOST|PORT\\w*)=.*|PORT_\\d+_\\w+=.*|PORT=(tcp|udp|sctp)://.*)");
   private static final Pattern WORD = Pattern.compile("_([a-z])");
 
   /** {@code source} is the name of the property or variable. */
-  private record Setting(String source, String text) {
+  private record Setting(String source, Settings among) {
+
+    String text() {
+      return among.text(source).orElseThrow();
+    }
   }
 
   /** By the names of the options, with dots between the levels. */
   private final Map<String, Setting> settings = new LinkedHashMap<>();
 
   public ConfiguredOptions(Map<String, String> environment, Properties properties) {
-    new TreeMap<>(environment).forEach((written, text) -> {
-      String name = WrittenText.visible(written);
-      // a variable that a compose file passes on is empty if it was not set
-      if (name.startsWith(VARIABLE) && !text.isBlank() && !SERVICE_LINK.matcher(name + "=" + text).matches()) {
-        String words = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
-          .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
-        settings.put(WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)),
-          new Setting(name, text.strip().replaceFirst("^([\"'])(.*)\\1$", "$2")));
-      }
-    });
-    new TreeSet<>(properties.stringPropertyNames()).stream().filter(name -> name.startsWith(PROPERTY))
-      .forEach(name -> settings.put(name.substring(PROPERTY.length()),
-        new Setting(name, properties.getProperty(name, "").strip())));
+    Settings variables = Settings.of(environment);
+    for (String name : variables.names(VARIABLE)) {
+      String words = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
+        .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
+      settings.putIfAbsent(WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)),
+        new Setting(name, variables));
+    }
+    Settings given = Settings.of(properties);
+    given.names(PROPERTY).forEach(name -> settings.put(name.substring(PROPERTY.length()), new Setting(name, given)));
   }
 
   /** The names of the properties and variables that are set. */
@@ -62,7 +58,7 @@ public final class ConfiguredOptions {
 
   /** Throws an {@link IllegalArgumentException} that names the wrong option, and the sources of the options. */
   public RaftClusterOptions read(ClassLoader loader) {
-    String file = settings.getOrDefault(FILE, new Setting("", "")).text();
+    String file = Optional.ofNullable(settings.get(FILE)).map(Setting::text).orElse("");
     Map<String, Setting> single = new LinkedHashMap<>(settings);
     single.remove(FILE);
     try (InputStream in = file.isEmpty() ? loader.getResourceAsStream(RESOURCE) : Files.newInputStream(Path.of(file))) {
@@ -93,11 +89,11 @@ public final class ConfiguredOptions {
   /** Text that does not fit the type of the default stays text: it is a duration or a size, or will be refused. */
   private static Object typed(String text, @Nullable Object usual) {
     if (usual instanceof JsonArray) {
-      return new JsonArray(Stream.of(text.split(",")).map(String::strip).filter(item -> !item.isEmpty()).toList());
-    } else if (usual instanceof Boolean && text.matches("true|false")) {
+      return new JsonArray(Settings.list(text));
+    } else if (usual instanceof Boolean && text.matches("(?i)true|false")) {
       return Boolean.valueOf(text);
-    } else if (usual instanceof Number && text.matches("-?\\d{1,18}")) {
-      return Long.valueOf(text);
+    } else if (usual instanceof Number && text.matches("-?\\d{1,18}(\\.0)?")) {
+      return Long.valueOf(text.replace(".0", ""));
     }
     return usual instanceof Number && text.matches("\\d+\\.(?!000$)\\d+") ? Double.valueOf(text) : text;
   }

@@ -5,6 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.protocol.raft.Invariant;

@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;

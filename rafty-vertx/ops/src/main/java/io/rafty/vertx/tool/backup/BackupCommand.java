@@ -1,5 +1,6 @@
 package io.rafty.vertx.tool.backup;
 
+import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.internal.InvisibleText;
 import io.rafty.vertx.log.SnapshotScan;
 import io.rafty.vertx.tool.folder.BackupFile;
@@ -54,8 +55,11 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     String name = arguments.get(arguments.size() - 1);
     Path file = Path.of(name);
-    if (arguments.size() > 2 || name.matches("https?://.*|(localhost|[\\d.]+):\\d+")) {
-      throw new ToolException(ExitCode.USAGE, "name one file to create, as in 'rafty backup monday.backup'");
+    // a name may end with a time of day
+    if (arguments.size() > 2 || name.matches("https?://.*|.*/")
+      || (PeerAddress.of(name).isPresent() && !name.matches(".*\\d\\d:[0-5]\\d"))) {
+      throw new ToolException(ExitCode.USAGE, "name one file to create, as in 'rafty backup monday.backup'"
+        + (arguments.size() > 2 ? "" : ": '" + name + "' is a " + (name.endsWith("/") ? "folder" : "server")));
     }
     if (InvisibleText.isIn(name)) {
       throw new ToolException(ExitCode.USAGE, InvisibleText.refusal("the file's name", name));

@@ -85,6 +85,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private Member member() {
     try {
       PeerAddress.parse(address);
+      address = address.replaceFirst("/+$", "");
       if (InvisibleText.isIn(id)) {
         throw new IllegalArgumentException(InvisibleText.refusal("the id", id));
       }

@@ -49,7 +49,8 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    return (place.equals(Spool.PIPE) || Files.isRegularFile(place) ? file() : folder()).number();
+    return (place.equals(Spool.PIPE) || (Files.exists(place) && !Files.isDirectory(place)) ? file() : folder())
+      .number();
   }
 
   private ExitCode folder() throws IOException {

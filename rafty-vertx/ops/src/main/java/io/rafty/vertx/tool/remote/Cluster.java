@@ -63,19 +63,11 @@ public final class Cluster {
 
     /** Where a member may be. Servers know only each other's port for servers; that for clients is a guess. */
     private Stream<Server> placesOf(Member member) {
-      boolean clientPort = members.member(id).flatMap(Contact::address).filter(own ->
+      boolean clientPort = members.member(id).map(Member::address).flatMap(PeerAddress::of).filter(own ->
         own.host().equals(server.address().host()) && own.port() != server.address().port()).isPresent();
-      return address(member).stream().flatMap(at -> clientPort
+      return PeerAddress.of(member.address()).stream().flatMap(at -> clientPort
         ? Stream.of(at, new PeerAddress(at.host(), server.address().port(), at.path())) : Stream.of(at))
         .map(server::at);
-    }
-
-    private static Optional<PeerAddress> address(Member member) {
-      try {
-        return Optional.of(PeerAddress.parse(member.address()));
-      } catch (IllegalArgumentException unknown) {
-        return Optional.empty();
-      }
     }
   }
 

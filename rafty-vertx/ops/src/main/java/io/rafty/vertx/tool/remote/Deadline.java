@@ -1,17 +1,15 @@
 package io.rafty.vertx.tool.remote;
 
+import io.rafty.vertx.options.OptionKind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
 /** The time at which a command gives up. */
 public final class Deadline {
 
   private static final long RETRY_MILLIS = 250;
-  private static final Pattern TIME = Pattern.compile("([1-9]\\d{0,5})(ms|s|m|h|)");
 
   private final CompletableFuture<Boolean> passed;
 
@@ -21,17 +19,9 @@ public final class Deadline {
 
   /** Reads a time such as {@code 5m}; a bare number means seconds. */
   public static Duration parse(String text) {
-    Matcher time = TIME.matcher(text);
-    if (!time.matches()) {
-      throw new TypeConversionException("'" + text + "' is not a time such as 500ms, 30s, 5m or 1h");
-    }
-    long count = Long.parseLong(time.group(1));
-    return switch (time.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofSeconds(count);
-    };
+    return OptionKind.MILLIS.read(text.matches("\\d+") ? text + "s" : text)
+      .filter(any -> text.matches("[1-9]\\d{0,5}(ms|s|m|h|d|)")).map(millis -> Duration.ofMillis((Long) millis))
+      .orElseThrow(() -> new TypeConversionException("'" + text + "' is not a time such as 500ms, 30s, 5m or 1h"));
   }
 
   /** Waits until the next attempt is due. False if the deadline comes first. */

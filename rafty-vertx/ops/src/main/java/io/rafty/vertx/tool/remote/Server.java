@@ -33,12 +33,8 @@ public record Server(boolean tls, PeerAddress address, Consumer<HttpURLConnectio
     boolean secure = text.startsWith("https://") || tls && !text.startsWith("http://");
     String address = text.replaceFirst("^(https?://[^:/]+)(?=/|$)", secure ? "$1:443" : "$1:80")
       .replaceFirst("^https?://", "");
-    try {
-      return new Server(secure, PeerAddress.parse(address), credentials);
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(ExitCode.USAGE, "'" + text + "' is not a server's address: write HOST:PORT, or"
-        + " https://HOST:PORT", e);
-    }
+    return new Server(secure, PeerAddress.of(address).orElseThrow(() -> new ToolException(ExitCode.USAGE, "'" + text
+      + "' is not a server's address: write HOST:PORT, or https://HOST:PORT")), credentials);
   }
 
   Server at(PeerAddress other) {

@@ -1,7 +1,9 @@
 package io.rafty.vertx.tool.remote;
 
+import io.rafty.vertx.input.Settings;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** The options of all commands that talk to servers: where they are, and how long to wait for them. */
 public final class ServerOptions {
@@ -39,11 +42,23 @@ public final class ServerOptions {
   private Credentials credentials = new Credentials();
 
   /** The default of an option, such as that of {@code --secret-file} in {@code RAFTY_SECRET_FILE}. */
-  public static Optional<String> fromEnvironment(ArgSpec argument, Map<String, String> variables) {
-    return Optional.of(argument instanceof OptionSpec option ? option.longestName() : "")
-      .filter(WITH_VARIABLE::contains)
-      .map(name -> variables.get("RAFTY_" + name.substring(2).replace('-', '_').toUpperCase(Locale.ROOT)))
-      .map(String::strip).filter(value -> !value.isEmpty());
+  public static Optional<String> fromEnvironment(ArgSpec argument, Map<String, String> variables, List<String> words) {
+    if (!(argument instanceof OptionSpec option) || !WITH_VARIABLE.contains(option.longestName())
+      || words.contains("--help") || words.contains("-h")) {
+      return Optional.empty();
+    }
+    String name = "RAFTY_" + option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+    Map<String, String> unused = new HashMap<>(variables);
+    // a script may have a variable of its own, and pass its value
+    unused.entrySet().removeIf(each -> !each.getKey().equals(name) && words.contains(each.getValue()));
+    Settings settings = Settings.of(unused);
+    try {
+      settings.refuseMisspelt(name, List.of());
+      return name.equals("RAFTY_HEADER") ? settings.exact(name).map(String::strip) : settings.text(name)
+        .map(text -> name.equals("RAFTY_SERVERS") ? String.join(",", Settings.list(text)) : text);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(option.command().commandLine(), e.getMessage());
+    }
   }
 
   List<Server> servers() {

@@ -14,6 +14,9 @@ public record Spool(Path file, boolean temporary) implements AutoCloseable {
 
   public static Spool of(Path named) {
     if (!named.equals(PIPE)) {
+      if (Files.exists(named) && !Files.isRegularFile(named) && !Files.isDirectory(named)) {
+        throw new ToolException(ExitCode.USAGE, named + " is a pipe or a device: write - for standard input or output");
+      }
       return new Spool(named, false);
     }
     try {
@@ -26,6 +29,11 @@ public record Spool(Path file, boolean temporary) implements AutoCloseable {
       throw new ToolException(ExitCode.CANNOT_CREATE, "cannot create " + e.getMessage()
         + ": set TMPDIR to a folder with room for the backup", e);
     }
+  }
+
+  /** A message without the name of the temporary file, which the operator has never seen. */
+  public static String named(String message) {
+    return message.replaceAll("\\S*rafty\\d+.piped(\\.part)?", "the piped file");
   }
 
   /** The file, with all of {@code in} if it stands in for a pipe. */

@@ -1,7 +1,8 @@
-package io.rafty.vertx.protocol.members;
+package io.rafty.vertx.input;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.input.internal.Addresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;

@@ -1,37 +1,47 @@
-package io.rafty.vertx.protocol.members;
+package io.rafty.vertx.input.internal;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the text of an address says about the place where it leads. */
-final class Addresses {
+/** The one parser of addresses, and what their text says about the place where they lead. */
+public final class Addresses {
 
   private static final Pattern HERE = Pattern.compile(
     "(localhost|127\\.[0-9.]+|0\\.0\\.0\\.0|\\[::1?]|\\[(0:){7}[01]])(:[0-9]+)?(/.*)?", Pattern.CASE_INSENSITIVE);
 
-  private static final Pattern WITH_PORT = Pattern.compile("([^/]+):0*([0-9]+)(/.*)?");
+  private static final Pattern ADDRESS =
+    Pattern.compile("(\\[[^]/]+]|[\\w.~!$&'()*+,;=%-]+):0*([0-9]{1,5})((?:/[!-~]*?)??)/*");
+
+  /** The host is in lower case, and the path does not end with a slash. */
+  public record Parts(String host, int port, String path) {
+  }
 
   private Addresses() {
   }
 
+  /** Empty unless the text is {@code host:port}, perhaps with a path. */
+  public static Optional<Parts> parse(String address) {
+    return Optional.of(ADDRESS.matcher(address)).filter(Matcher::matches).map(parts ->
+      new Parts(parts.group(1).toLowerCase(Locale.ROOT), Integer.parseInt(parts.group(2)), parts.group(3)));
+  }
+
   /** True if both addresses lead to the same place, as far as their text shows. */
-  static boolean same(String one, String other) {
+  public static boolean same(String one, String other) {
     return one.equals(other) || normal(one).equals(normal(other));
   }
 
   /** A form that is equal for all addresses of one place, for comparisons only. Connections use the original. */
-  static String normal(String address) {
-    Matcher parts = WITH_PORT.matcher(address);
-    return parts.matches() ? host(parts.group(1).toLowerCase(Locale.ROOT)) + ":" + address.substring(parts.start(2))
-      : address;
+  public static String normal(String address) {
+    return parse(address).map(parts -> host(parts.host()) + ":" + parts.port() + parts.path()).orElse(address);
   }
 
   /** A name may end with the dot of the root. A server that listens on localhost does so on 127.0.0.1. */
-  private static String host(String written) {
-    if (written.matches("\\[[0-9a-f:]+]")) {
+  public static String host(String written) {
+    if (written.startsWith("[") && written.matches("\\[[0-9a-f:]+]")) {
       return "[" + groups(written.substring(1, written.length() - 1)) + "]";
     }
     String name = written.endsWith(".") ? written.substring(0, written.length() - 1) : written;
@@ -47,7 +57,7 @@ final class Addresses {
   }
 
   /** True if the address means the local machine on every server. */
-  static boolean meansHere(String address) {
+  public static boolean meansHere(String address) {
     return HERE.matcher(address).matches() || HERE.matcher(normal(address)).matches();
   }
 }

@@ -1,0 +1,114 @@
+package io.rafty.vertx.input;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Variables or system properties, as scripts, files of variables and Kubernetes leave them. One that is empty is not
+ * set, since that is what a script passes on for a variable that it lacks. Each refusal is an {@link
+ * IllegalArgumentException} that names the setting. Immutable.
+ */
+public final class Settings {
+
+  /** Kubernetes sets these for each Service: one named rafty sets {@code RAFTY_PORT}. */
+  private static final Pattern SERVICE_LINK =
+    Pattern.compile("\\w*_(SERVICE_(HOST|PORT\\w*)=.*|PORT_\\d+_\\w+=.*|PORT=(tcp|udp|sctp)://.*)");
+  private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
+  /** Either a name in double quotes, or what has no quotes around it, and a stray one, a comment or a name. */
+  private static final Pattern FOR_A_SHELL = Pattern.compile("\"(\\$\\w|.*\\$[{(]\\w).*|(?!(" + QUOTED + ")$)"
+    + "([\"'#\\p{Pi}].*|\\$\\w.*|.*(\\$[{(]\\w| # ).*|%\\w+%)");
+
+  private final Map<String, String> given = new TreeMap<>();
+
+  private Settings(Iterable<String> names, UnaryOperator<String> values) {
+    for (String name : names) {
+      String value = values.apply(name);
+      // a list of variables that are all missing leaves its commas
+      if (!unquoted(value).matches("[\\s,]*") && !SERVICE_LINK.matcher(name + "=" + value).matches()) {
+        given.putIfAbsent(WrittenText.visible(name), value);
+      }
+    }
+  }
+
+  /** Takes variables, such as those of {@link System#getenv()}. */
+  public static Settings of(Map<String, String> variables) {
+    return new Settings(variables.keySet(), name -> variables.getOrDefault(name, ""));
+  }
+
+  /** Takes properties, such as those of {@link System#getProperties()}. */
+  public static Settings of(Properties properties) {
+    return new Settings(properties.stringPropertyNames(), name -> properties.getProperty(name, ""));
+  }
+
+  /** The value without the spaces and quotes around it. Refuses what only a shell would have removed or replaced. */
+  public Optional<String> text(String name) {
+    Optional<String> text = exact(name).map(WrittenText::visible);
+    if (text.filter(FOR_A_SHELL.asMatchPredicate()).isPresent()) {
+      throw new IllegalArgumentException(name + " is '" + text.get() + "', with a quote, a comment or a name that"
+        + " nothing has replaced: write the value alone, or in single quotes if it means that very text");
+    }
+    return text.map(Settings::unquoted);
+  }
+
+  /** The value as it is: for secrets, and for the names of things that may exist already. */
+  public Optional<String> exact(String name) {
+    if (WrittenText.isGarbled(given.getOrDefault(name, ""))) {
+      throw new IllegalArgumentException(WrittenText.notInLocale(name));
+    } else if (given.getOrDefault(name, "").matches("(?s).*\\r[\\w.]+=.*")) {
+      throw new IllegalArgumentException(name + " holds the next lines of its file too: end the lines with LF");
+    }
+    return Optional.ofNullable(given.get(name));
+  }
+
+  /** The names that are set, and begin with this in any case. */
+  public List<String> names(String prefix) {
+    return given.keySet().stream().filter(name -> name.regionMatches(true, 0, prefix, 0, prefix.length())).toList();
+  }
+
+  /** If this variable is not set, refuses one that differs in case or by one letter, or has one of the other names. */
+  public void refuseMisspelt(String name, List<String> others) {
+    for (String written : given.containsKey(name) ? List.<String>of() : given.keySet()) {
+      String upper = written.toUpperCase(Locale.ROOT);
+      if (others.contains(upper) || (upper.startsWith(name.replaceFirst("_.*", "_")) && nearly(upper, name))) {
+        throw new IllegalArgumentException("unknown variable " + written + ": did you mean " + name + "?");
+      }
+    }
+  }
+
+  /** The items of {@code a, b}, of {@code ["a", "b"]}, or of several lines. */
+  public static List<String> list(String text) {
+    return Stream.of(unquoted(text).replaceFirst("^\\[(.*)]$", "$1").split("[,\\r\\n]", -1)).map(Settings::unquoted)
+      .filter(item -> !item.isEmpty()).toList();
+  }
+
+  /** The whole number in the text of a setting or a flag. */
+  public static long whole(String name, String text, long min, long max) {
+    return Optional.of(unquoted(text)).filter(digits -> digits.matches("[-+]?\\d+")).map(BigInteger::new)
+      .filter(number -> number.bitLength() < Long.SIZE).map(BigInteger::longValue).filter(n -> n >= min && n <= max)
+      .orElseThrow(() -> new IllegalArgumentException(name + " is '" + text + "'; allowed: " + min + " to " + max));
+  }
+
+  private static String unquoted(String written) {
+    String text = WrittenText.visible(written);
+    return QUOTED.matcher(text).matches() ? text.substring(1, text.length() - 1) : text;
+  }
+
+  /** True if the two are equal but for one letter, or for two that are swapped. */
+  private static boolean nearly(String one, String other) {
+    if (!one.isEmpty() && other.startsWith(one.substring(0, 1))) {
+      return nearly(one.substring(1), other.substring(1));
+    } else if (!one.isEmpty() && other.endsWith(one.substring(one.length() - 1))) {
+      return nearly(one.substring(0, one.length() - 1), other.substring(0, other.length() - 1));
+    }
+    return Math.max(one.length(), other.length()) <= 1
+      || (one.length() == 2 && other.contentEquals(new StringBuilder(one).reverse()));
+  }
+}
