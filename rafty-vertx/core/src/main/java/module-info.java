@@ -11,7 +11,6 @@ module io.rafty.vertx {
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.resolver;
-  requires io.netty.resolver.dns;
   requires io.netty.transport;
   requires io.vertx.core.logging;
   requires java.logging;

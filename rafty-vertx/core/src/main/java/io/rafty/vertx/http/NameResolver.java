@@ -94,13 +94,9 @@ public final class NameResolver {
       return Future.succeededFuture(request);
     }
     // before the caller's own timeout, which would hide the cause
-    return ask(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3)).map(address ->
-      new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), bracketed(address))));
-  }
-
-  /** Vert.x also reads the server of a request as the host of a URI. */
-  private static String bracketed(String address) {
-    return address.contains(":") ? "[" + address + "]" : address;
+    return ask(request.getHost(), host -> host.address(request.getConnectTimeout() / 4 * 3))
+      .map(address -> address.contains(":") ? "[" + address + "]" : address) // Vert.x also reads it as a URI's host
+      .map(host -> new RequestOptions(request).setServer(SocketAddress.inetSocketAddress(request.getPort(), host)));
   }
 
   /** True if the client follows names, the host of a request has addresses, and this is none of them. */

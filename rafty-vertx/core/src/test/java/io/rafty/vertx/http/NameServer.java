@@ -5,14 +5,17 @@ import static io.rafty.vertx.Waiting.await;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.datagram.DatagramPacket;
 import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.parsetools.RecordParser;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -20,24 +23,48 @@ import java.util.stream.Stream;
 /** A name server on the loopback, whose records a test changes. They may be cached for an hour. */
 final class NameServer implements AutoCloseable {
 
+  static final int SERVER_FAILURE = 2;
+  static final int REFUSED = 5;
+
   private static final int HEADER = 12;
   private static final int TYPE_A = 1;
   private static final int TYPE_CNAME = 5;
   private static final int TYPE_AAAA = 28;
-  private static final int SERVER_FAILURE = 2;
   private static final int NO_SUCH_NAME = 3;
 
   final Map<String, String> aliases = new ConcurrentHashMap<>();
   final AtomicInteger questions = new AtomicInteger();
   volatile boolean failing;
   volatile boolean silent;
+  /** Whether answers need TCP. */
+  volatile boolean truncating;
+  /** Names with this ending get that code. */
+  volatile String brokenZone = " ";
+  volatile int brokenCode = SERVER_FAILURE;
 
   private final Vertx vertx = Vertx.vertx();
-  private final DatagramSocket socket = vertx.createDatagramSocket();
+  private final DatagramSocket socket;
   private final Map<String, List<InetAddress>> records = new ConcurrentHashMap<>();
 
   NameServer() {
-    await(socket.handler(this::answer).listen(0, HttpWorld.LOOPBACK));
+    this(HttpWorld.LOOPBACK, 0);
+  }
+
+  NameServer(String host, int port) {
+    // a port that is free for TCP is nearly always free for UDP, but not the other way round
+    int chosen = await(vertx.createNetServer().connectHandler(this::serve).listen(port, host)).actualPort();
+    socket = vertx.createDatagramSocket();
+    await(socket.handler(packet -> answer(packet.data(), truncating)
+      .ifPresent(answer -> socket.send(answer, packet.sender().port(), packet.sender().host()))).listen(chosen, host));
+  }
+
+  private void serve(NetSocket stream) {
+    RecordParser parser = RecordParser.newFixed(2, stream);
+    parser.exceptionHandler(reset -> { }).handler(piece -> {
+      parser.fixedSizeMode(piece.length() == 2 ? piece.getUnsignedShort(0) : 2);
+      Optional.of(piece).filter(question -> question.length() > 2).flatMap(question -> answer(question, false))
+        .ifPresent(answer -> stream.write(Buffer.buffer().appendUnsignedShort(answer.length()).appendBuffer(answer)));
+    });
   }
 
   void publish(String name, String... addresses) {
@@ -58,9 +85,8 @@ final class NameServer implements AutoCloseable {
     return Vertx.vertx(new VertxOptions().setAddressResolverOptions(settings()));
   }
 
-  private void answer(DatagramPacket packet) {
+  private Optional<Buffer> answer(Buffer question, boolean truncated) {
     questions.incrementAndGet();
-    Buffer question = packet.data();
     List<String> labels = new ArrayList<>();
     int end = HEADER;
     while (question.getByte(end) != 0) {
@@ -68,23 +94,24 @@ final class NameServer implements AutoCloseable {
       end += 1 + question.getByte(end);
     }
     int type = question.getUnsignedShort(end + 1);
-    String asked = String.join(".", labels);
+    String asked = String.join(".", labels).toLowerCase(Locale.ROOT);
     String name = aliases.getOrDefault(asked, asked);
     List<Buffer> found = new ArrayList<>();
     if (!name.equals(asked)) {
       found.add(entry(asked, TYPE_CNAME, encoded(name)));
     }
     records.getOrDefault(name, List.of()).stream().map(InetAddress::getAddress)
-      .filter(bytes -> !failing && type == (bytes.length == 4 ? TYPE_A : TYPE_AAAA))
+      .filter(bytes -> type == (bytes.length == 4 ? TYPE_A : TYPE_AAAA))
       .forEach(bytes -> found.add(entry(name, type, Buffer.buffer(bytes))));
+    int code = failing ? SERVER_FAILURE : asked.endsWith(brokenZone) ? brokenCode
+      : records.containsKey(name) ? 0 : NO_SUCH_NAME;
+    found.removeIf(any -> truncated || code != 0);
     Buffer answer = Buffer.buffer().appendUnsignedShort(question.getUnsignedShort(0))
-      .appendUnsignedShort(0x8180 | (failing ? SERVER_FAILURE : records.containsKey(name) ? 0 : NO_SUCH_NAME))
+      .appendUnsignedShort(0x8180 | (truncated && code == 0 ? 0x200 : code))
       .appendUnsignedShort(1).appendUnsignedShort(found.size()).appendInt(0)
       .appendBuffer(question, HEADER, end + 5 - HEADER);
     found.forEach(answer::appendBuffer);
-    if (!silent) {
-      socket.send(answer, packet.sender().port(), packet.sender().host());
-    }
+    return Optional.of(answer).filter(any -> !silent);
   }
 
   private static Buffer entry(String name, int type, Buffer data) {

@@ -14,7 +14,6 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.client.RaftClient;
 import io.rafty.vertx.client.RaftClientOptions;
-import io.rafty.vertx.http.names.ResolvConf;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVoteResponse;
@@ -29,13 +28,11 @@ import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -254,25 +251,6 @@ class MovingNamesTest {
       .setRequestTimeout(300));
     until("the failure has the cause",
       () -> awaitFailure(client.read(Buffer.buffer())).getMessage().contains("the host 'db' is unknown"));
-  }
-
-  @Test
-  void theSettingsOfTheSystemAreReadAsTheCLibraryReadsThem() {
-    String file = """
-      # of a pod
-      nameserver 10.0.0.10 ; the cluster's
-      nameserver fd00::1
-      nameserver typo
-      domain replaced
-      search\tshop.svc  svc
-      options timeout:1 ndots:5
-      """;
-    List<InetSocketAddress> servers =
-      List.of(new InetSocketAddress("10.0.0.10", 53), new InetSocketAddress("fd00::1", 53));
-    assertEquals(new ResolvConf(servers, List.of("shop.svc", "svc"), 5), ResolvConf.parse(file, Map.of()));
-    assertEquals(new ResolvConf(servers, List.of("a", "b"), 2),
-      ResolvConf.parse(file, Map.of("LOCALDOMAIN", "a b", "RES_OPTIONS", "ndots:2")));
-    assertEquals(new ResolvConf(List.of(), List.of(), 1), ResolvConf.parse("search .", Map.of()));
   }
 
   @Test

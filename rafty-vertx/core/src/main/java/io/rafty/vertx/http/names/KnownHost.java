@@ -14,8 +14,8 @@ import java.util.function.Function;
 
 /**
  * Where a host name leads. An answer serves for half a second, whatever its time to live: a server that has moved is
- * found at once, and attempts to reach a dead one do not flood DNS. While DNS does not answer, the last address stays
- * in use. All state belongs to one context.
+ * found at once, and attempts to reach a dead one do not flood DNS. The last address stays in use until the name is
+ * certainly gone. All state belongs to one context.
  */
 public final class KnownHost {
 
@@ -95,7 +95,7 @@ public final class KnownHost {
       if (question > answered) {
         answered = question;
         failure = Optional.ofNullable(why);
-        slow = why instanceof NameLookup.Unanswered;
+        slow = why != null && !(why instanceof NameLookup.Gone);
         if (!slow) {
           learn(why == null ? found.stream().map(InetAddress::getHostAddress).toList() : List.of());
         }

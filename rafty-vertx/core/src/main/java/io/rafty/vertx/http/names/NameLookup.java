@@ -1,19 +1,27 @@
 package io.rafty.vertx.http.names;
 
-import io.netty.channel.socket.SocketChannel;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.dns.AbstractDnsOptPseudoRrRecord;
+import io.netty.handler.codec.dns.DatagramDnsQuery;
+import io.netty.handler.codec.dns.DatagramDnsQueryEncoder;
+import io.netty.handler.codec.dns.DatagramDnsResponseDecoder;
+import io.netty.handler.codec.dns.DefaultDnsQuestion;
+import io.netty.handler.codec.dns.DnsQuery;
+import io.netty.handler.codec.dns.DnsQuestion;
+import io.netty.handler.codec.dns.DnsRawRecord;
+import io.netty.handler.codec.dns.DnsRecordType;
+import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.netty.handler.codec.dns.DnsSection;
+import io.netty.handler.codec.dns.TcpDnsQueryEncoder;
+import io.netty.handler.codec.dns.TcpDnsResponseDecoder;
 import io.netty.resolver.HostsFileEntriesProvider;
-import io.netty.resolver.ResolvedAddressTypes;
-import io.netty.resolver.dns.DefaultDnsServerAddressStreamProvider;
-import io.netty.resolver.dns.DnsErrorCauseException;
-import io.netty.resolver.dns.DnsNameResolver;
-import io.netty.resolver.dns.DnsNameResolverBuilder;
-import io.netty.resolver.dns.DnsServerAddressStream;
-import io.netty.resolver.dns.NoopAuthoritativeDnsServerCache;
-import io.netty.resolver.dns.NoopDnsCache;
-import io.netty.resolver.dns.NoopDnsCnameCache;
-import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.netty.util.NetUtil;
+import io.rafty.vertx.http.names.NameLookup.DnsCall.Reply;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -26,34 +34,36 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.Arrays;
+import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * One lookup of a host name, which remembers nothing: in the hosts file, then in DNS with the search domains of the
- * system, and last through the JVM, which knows the system's other sources. The JVM does not come first because it
- * keeps answers for 30 seconds; the resolver of Vert.x reads the system's files only once, and ignores {@code ndots}.
+ * One lookup of a host name, which remembers nothing: in the hosts file, then in DNS as the C library would, and last
+ * through the JVM, which knows the system's other sources. The JVM does not come first because it keeps answers for 30
+ * seconds; the resolvers of Vert.x and Netty search in another way, and know a public server to fall back on.
  */
 public final class NameLookup {
 
-  /** The name servers have not said whether the name exists. */
-  static final class Unanswered extends UnknownHostException {
+  /** The name servers have said of every name that was tried that it has no address. */
+  static final class Gone extends UnknownHostException {
 
     private static final long serialVersionUID = 1;
 
-    Unanswered(String message) {
+    Gone(String message) {
       super(message);
     }
   }
@@ -64,6 +74,8 @@ public final class NameLookup {
   /** Without a queue, since each call may block for as long as name servers are silent. */
   private static final Executor JVM = threads(8, new SynchronousQueue<>());
 
+  private static final AtomicInteger ROTATION = new AtomicInteger();
+
   private record Sources(List<InetAddress> listed, ResolvConf dns) {
   }
 
@@ -71,12 +83,14 @@ public final class NameLookup {
   private final AddressResolverOptions options;
   private final String name;
   private final boolean six;
+  private final boolean ownServers;
 
   private NameLookup(Vertx vertx, AddressResolverOptions options, String name, boolean six) {
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.options = options;
     this.name = name;
     this.six = six;
+    this.ownServers = options.getServers() != null && !options.getServers().isEmpty();
   }
 
   /** What the application has told Vert.x about names. It overrides the settings of the system. */
@@ -99,19 +113,14 @@ public final class NameLookup {
     return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
   }
 
-  public static boolean isSpelling(String literal, InetAddress address) {
-    return Arrays.equals(NetUtil.createByteArrayFromIpAddressString(literal), address.getAddress());
-  }
-
   private Future<List<InetAddress>> find() {
-    if (Boolean.getBoolean("vertx.disableDnsResolver")) {
+    if (isLiteral(name) || Boolean.getBoolean("vertx.disableDnsResolver")) {
       return askJvm();
     }
     return on(FILES, this::read).compose(sources -> !sources.listed.isEmpty() ? Future.succeededFuture(sources.listed)
-      : askDns(sources.dns).recover(failure -> {
-        Future<List<InetAddress>> explained = Future.failedFuture(explain(failure, sources.dns));
-        return isSet(options.getServers()) ? explained : askJvm().recover(unknown -> explained);
-      }));
+      : sources.dns.servers().isEmpty() ? askJvm() : search(sources.dns, sources.dns.candidates(name), "")
+      .recover(failure -> ownServers ? Future.failedFuture(failure)
+        : askJvm().recover(unknown -> Future.failedFuture(failure))));
   }
 
   /** A machine with both kinds of address must not count as two. */
@@ -125,10 +134,19 @@ public final class NameLookup {
     String key = name.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
     List<InetAddress> listed = Stream.of(hosts.ipv4Entries(), hosts.ipv6Entries())
       .flatMap(entries -> entries.getOrDefault(key, List.of()).stream()).toList();
-    ResolvConf system = ResolvConf.read();
-    return new Sources(listed, new ResolvConf(listed.isEmpty() ? servers(system) : List.of(),
-      Objects.requireNonNullElse(options.getSearchDomains(), system.search()),
-      options.getSearchDomains() == null || options.getNdots() < 0 ? system.ndots() : options.getNdots()));
+    // RFC 6761, section 6.3
+    return new Sources(listed.isEmpty() && key.matches("(.*\\.)?localhost") ? List.of(InetAddress.getLoopbackAddress())
+      : listed, overridden(ResolvConf.read()));
+  }
+
+  private ResolvConf overridden(ResolvConf system) {
+    List<String> more = List.of(options.isOptResourceEnabled() ? "edns0" : "",
+      options.getSearchDomains() == null ? "" : "ndots:" + options.getNdots());
+    boolean ownTimeout = ownServers || options.getQueryTimeout() != AddressResolverOptions.DEFAULT_QUERY_TIMEOUT;
+    return new ResolvConf(ownServers ? options.getServers().stream().map(NameLookup::server).toList()
+      : system.servers(), Objects.requireNonNullElse(options.getSearchDomains(), system.search()),
+      Stream.concat(system.options().stream(), more.stream()).toList(),
+      ownTimeout ? options.getQueryTimeout() : system.timeout(), options.getRdFlag());
   }
 
   private HostsFileEntriesProvider hosts() throws IOException {
@@ -140,57 +158,49 @@ public final class NameLookup {
       : parser.parse(new StringReader(options.getHostsValue().toString()));
   }
 
-  private List<InetSocketAddress> servers(ResolvConf system) {
-    if (isSet(options.getServers())) {
-      return options.getServers().stream().map(NameLookup::server).toList();
-    }
-    if (!system.servers().isEmpty()) {
-      return system.servers();
-    }
-    DnsServerAddressStream platform = DefaultDnsServerAddressStreamProvider.defaultAddresses().stream();
-    return Stream.generate(platform::next).limit(platform.size()).toList();
-  }
-
   private static InetSocketAddress server(String text) {
     int colon = text.lastIndexOf(':');
     return colon < 0 ? new InetSocketAddress(text, ResolvConf.DNS_PORT)
       : new InetSocketAddress(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
 
-  private Future<List<InetAddress>> askDns(ResolvConf dns) {
-    VertxInternal vertx = context.owner();
-    DnsNameResolver resolver = new DnsNameResolverBuilder(context.nettyEventLoop())
-      .datagramChannelFactory(vertx.transport().datagramChannelFactory())
-      .socketChannelFactory(() -> (SocketChannel) vertx.transport().channelFactory(false).newChannel())
-      .nameServerProvider(new SequentialDnsServerAddressStreamProvider(dns.servers()))
-      .searchDomains(dns.search()).ndots(dns.ndots()).hostsFileEntriesResolver((host, types) -> null)
-      .resolveCache(NoopDnsCache.INSTANCE).cnameCache(NoopDnsCnameCache.INSTANCE)
-      .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)
-      .resolvedAddressTypes(six ? ResolvedAddressTypes.IPV6_PREFERRED : ResolvedAddressTypes.IPV4_PREFERRED)
-      .completeOncePreferredResolved(true).queryTimeoutMillis(options.getQueryTimeout())
-      .maxQueriesPerResolve(Math.max(options.getMaxQueries(), 4 * dns.servers().size()))
-      .recursionDesired(options.getRdFlag()).optResourceEnabled(options.isOptResourceEnabled()).build();
-    Promise<List<InetAddress>> found = context.promise();
-    io.netty.util.concurrent.Future<List<InetAddress>> asked = resolver.resolveAll(name);
-    asked.addListener(done -> {
-      found.complete(asked.getNow(), asked.cause());
-      resolver.close();
-    });
-    return found.future();
+  /** Tries these names in turn. {@code trouble} is the first reason why an earlier one may exist after all. */
+  private Future<List<InetAddress>> search(ResolvConf dns, List<String> names, String trouble) {
+    if (names.isEmpty()) {
+      String who = "DNS at " + String.join(", ", dns.servers().stream().map(NetUtil::toSocketAddressString).toList());
+      return Future.failedFuture(!trouble.isEmpty()
+        ? new UnknownHostException(who + " " + trouble + " for the host '" + name + "'")
+        : new Gone("the host '" + name + "' is unknown to the hosts file and to " + who
+          + (dns.search().isEmpty() ? "" : ", also in the search domains " + String.join(", ", dns.search()))));
+    }
+    Future<Reply> preferred = ask(dns, names.get(0), six);
+    Future<Reply> other = ask(dns, names.get(0), !six);
+    return preferred.compose(first -> !first.addresses().isEmpty() ? preferred
+      : other.map(second -> first.trouble().isEmpty() || !second.addresses().isEmpty() ? second : first))
+      .compose(reply -> {
+        // only a failure of one zone lets the search go on: a later domain may have another host of this name
+        boolean on = reply.trouble().isEmpty() || reply.trouble().contains("ServFail") || names.get(0).equals(name);
+        return !reply.addresses().isEmpty() ? Future.succeededFuture(reply.addresses())
+          : search(dns, names.stream().skip(1).filter(next -> on || next.equals(name)).toList(),
+            trouble.isEmpty() ? reply.trouble() : trouble);
+      });
   }
 
-  /** Netty's own text differs from one lookup to the next, and names neither the servers nor what they said. */
-  private UnknownHostException explain(Throwable failure, ResolvConf dns) {
-    String asked = "DNS at " + String.join(", ", dns.servers().stream().map(NetUtil::toSocketAddressString).toList());
-    Throwable cause = failure instanceof UnknownHostException ? failure.getCause() : failure;
-    if (cause == null || (cause instanceof DnsErrorCauseException error
-      && error.getCode().equals(DnsResponseCode.NXDOMAIN))) {
-      return new UnknownHostException("the host '" + name + "' is unknown to the hosts file and to " + asked
-        + (dns.search().isEmpty() ? "" : ", also in the search domains " + String.join(", ", dns.search())));
+  /** Asks each server in turn, until one knows, or answers over TCP. A bad answer says more than none. */
+  private Future<Reply> ask(ResolvConf dns, String candidate, boolean ipv6) {
+    Future<DnsQuestion> question =
+      outcome(() -> new DefaultDnsQuestion(candidate + ".", ipv6 ? DnsRecordType.AAAA : DnsRecordType.A));
+    // what is no name has no address
+    Future<Reply> reply = Future.succeededFuture(question.failed() ? DnsCall.NONE : DnsCall.SILENCE);
+    boolean tcp = dns.has("use-vc");
+    int first = dns.has("rotate") && ipv6 == six ? ROTATION.getAndIncrement() : 0;
+    for (int i = 0; i < dns.attempts() * dns.servers().size(); i++) {
+      InetSocketAddress server = dns.servers().get(Math.floorMod(first + i, dns.servers().size()));
+      reply = reply.compose(last -> last.trouble().isEmpty() || (tcp && last.answered()) ? Future.succeededFuture(last)
+        : DnsCall.ask(context, server, question.result(), dns, tcp)
+        .map(next -> last.answered() && !next.answered() ? last : next));
     }
-    return new Unanswered(asked + (DnsNameResolver.isTimeoutError(failure) ? " does not answer"
-      : cause instanceof DnsErrorCauseException error ? " answers " + error.getCode()
-      : " cannot be asked (" + cause.getClass().getSimpleName() + ")") + " for the host '" + name + "'");
+    return reply;
   }
 
   private Future<List<InetAddress>> askJvm() {
@@ -198,20 +208,12 @@ public final class NameLookup {
   }
 
   private <T> Future<T> on(Executor threads, Callable<T> work) {
-    Promise<T> result = context.promise();
     try {
-      threads.execute(() -> {
-        Future<T> outcome = outcome(work);
-        try {
-          result.handle(outcome);
-        } catch (RejectedExecutionException closed) {
-          // Vert.x has ended meanwhile, so nobody waits
-        }
-      });
+      return Future.fromCompletionStage(CompletableFuture.supplyAsync(() -> outcome(work), threads), context)
+        .compose(outcome -> outcome);
     } catch (RejectedExecutionException busy) {
-      result.fail(new Unanswered("the system does not answer for the host '" + name + "'"));
+      return context.failedFuture(new UnknownHostException("the system does not answer for the host '" + name + "'"));
     }
-    return result.future();
   }
 
   private static <T> Future<T> outcome(Callable<T> work) {
@@ -222,15 +224,94 @@ public final class NameLookup {
     }
   }
 
-  private static boolean isSet(@Nullable List<String> option) {
-    return option != null && !option.isEmpty();
-  }
-
   private static Executor threads(int most, BlockingQueue<Runnable> queue) {
     return new ThreadPoolExecutor(0, most, 1, TimeUnit.SECONDS, queue, work -> {
       Thread thread = new Thread(work, "rafty-names");
       thread.setDaemon(true);
       return thread;
     });
+  }
+
+  /** One question to one name server. Its socket is connected, so a server that is not there costs no timeout. */
+  @SuppressWarnings("FutureReturnValueIgnored")
+  static final class DnsCall extends SimpleChannelInboundHandler<DnsResponse> {
+
+    /** {@code trouble} is empty if the server has said which addresses there are, even if there is none. */
+    record Reply(List<InetAddress> addresses, String trouble) {
+
+      boolean answered() {
+        return trouble.isEmpty() || trouble.startsWith("answers");
+      }
+    }
+
+    static final Reply NONE = new Reply(List.of(), "");
+    static final Reply SILENCE = new Reply(List.of(), "does not answer");
+    private static final Reply TRUNCATED = new Reply(List.of(), "answers only in part");
+    private static final SecureRandom IDS = new SecureRandom();
+    private static final int LARGEST_PACKET = 1232;
+
+    private final int id = IDS.nextInt(1 << 16);
+    private final DnsQuestion question;
+    private final Promise<Reply> reply;
+
+    private DnsCall(DnsQuestion question, Promise<Reply> reply) {
+      this.question = question;
+      this.reply = reply;
+    }
+
+    /** Never fails. */
+    static Future<Reply> ask(ContextInternal context, InetSocketAddress server, DnsQuestion question, ResolvConf dns,
+                             boolean tcp) {
+      DnsCall call = new DnsCall(question, context.promise());
+      ChannelFuture socket = new Bootstrap().group(context.nettyEventLoop()).handler(call).channelFactory(tcp
+        ? context.owner().transport().channelFactory(false) : context.owner().transport().datagramChannelFactory())
+        .connect(server);
+      socket.addListener(connected -> {
+        if (!connected.isSuccess()) {
+          call.failed(connected.cause());
+          return;
+        }
+        DnsQuery query = new DatagramDnsQuery(null, server, call.id).addRecord(DnsSection.QUESTION, question);
+        if (dns.has("edns0")) {
+          query.addRecord(DnsSection.ADDITIONAL, new AbstractDnsOptPseudoRrRecord(LARGEST_PACKET) { });
+        }
+        socket.channel().pipeline().addFirst(tcp ? new TcpDnsQueryEncoder() : new DatagramDnsQueryEncoder(),
+            tcp ? new TcpDnsResponseDecoder() : new DatagramDnsResponseDecoder())
+          .writeAndFlush(query.setRecursionDesired(dns.recursive()), socket.channel().voidPromise());
+        call.reply.future().onComplete(over -> socket.channel().close());
+      });
+      // not a timer of Vert.x, which would end with its verticle, and leave the socket open
+      var timer = context.nettyEventLoop().schedule(() -> call.reply.tryComplete(SILENCE) && socket.cancel(false),
+        dns.timeout(), TimeUnit.MILLISECONDS);
+      return call.reply.future().onComplete(over -> timer.cancel(false)).compose(reply ->
+        reply.equals(TRUNCATED) && !tcp ? ask(context, server, question, dns, true) : Future.succeededFuture(reply));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext socket, DnsResponse response) throws UnknownHostException {
+      if (response.id() != id || (response.count(DnsSection.QUESTION) > 0
+        && !response.recordAt(DnsSection.QUESTION).name().equalsIgnoreCase(question.name()))) {
+        return;
+      }
+      List<InetAddress> found = new ArrayList<>();
+      for (int i = 0; i < response.count(DnsSection.ANSWER); i++) {
+        if (response.recordAt(DnsSection.ANSWER, i) instanceof DnsRawRecord row && row.type().equals(question.type())) {
+          found.add(InetAddress.getByAddress(ByteBufUtil.getBytes(row.content())));
+        }
+      }
+      boolean knows = !found.isEmpty() || response.isAuthoritativeAnswer() || response.isRecursionAvailable();
+      reply.tryComplete(response.isTruncated() ? TRUNCATED : response.code().equals(DnsResponseCode.NXDOMAIN) ? NONE
+        : !response.code().equals(DnsResponseCode.NOERROR) ? new Reply(List.of(), "answers " + response.code())
+        : new Reply(found, knows ? "" : "refers to other name servers"));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext socket, Throwable cause) {
+      failed(cause);
+    }
+
+    private void failed(Throwable cause) {
+      reply.tryComplete(new Reply(List.of(), "cannot be asked (" + cause.getClass().getSimpleName() + ")"));
+    }
   }
 }

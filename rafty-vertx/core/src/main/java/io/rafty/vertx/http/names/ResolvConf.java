@@ -8,55 +8,81 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How the C library asks DNS, as resolv.conf(5) describes it.
  *
- * @param servers empty if the system names none there
- * @param ndots   a name with fewer dots is tried in the search domains first
+ * @param servers empty if the system has no such file, or names no server that can be used
+ * @param timeout the milliseconds to wait for each answer
  */
-public record ResolvConf(List<InetSocketAddress> servers, List<String> search, int ndots) {
+public record ResolvConf(List<InetSocketAddress> servers, List<String> search, List<String> options, long timeout,
+                         boolean recursive) {
 
   public static final int DNS_PORT = 53;
 
-  private static final String NDOTS = "ndots:";
-
   /** Reads the settings of this machine. Blocks. */
   static ResolvConf read() {
+    return file("/etc/resolv.conf").map(text -> parse(text, file("/proc/sys/kernel/hostname").orElse(""),
+      System.getenv())).orElse(new ResolvConf(List.of(), List.of(), List.of(), 5000, true));
+  }
+
+  private static Optional<String> file(String name) {
     try {
-      return parse(Files.readString(Path.of("/etc/resolv.conf"), StandardCharsets.ISO_8859_1), System.getenv());
+      return Optional.of(Files.readString(Path.of(name), StandardCharsets.ISO_8859_1));
     } catch (IOException absent) {
-      return parse("", System.getenv());
+      return Optional.empty();
     }
   }
 
-  public static ResolvConf parse(String text, Map<String, String> variables) {
-    List<InetSocketAddress> servers = new ArrayList<>();
-    List<String> search = List.of();
+  public static ResolvConf parse(String text, String ownName, Map<String, String> variables) {
+    List<String> servers = new ArrayList<>();
+    List<String> search = words(ownName.replaceFirst("[^.]*\\.?", ""));
     List<String> options = new ArrayList<>();
-    for (String line : text.lines().toList()) {
+    for (String line : text.lines().filter(each -> each.matches("\\w+\\s+[^\\s#;].*")).toList()) {
       List<String> words = words(line.replaceFirst("[#;].*", ""));
-      if (words.size() < 2) {
-        continue;
-      }
-      String first = words.get(1);
       switch (words.get(0)) {
-        case "nameserver" -> {
-          if (NameLookup.isLiteral(first)) {
-            servers.add(new InetSocketAddress(first, DNS_PORT));
-          }
-        }
-        case "search", "domain" -> search = words.subList(1, words.size());
-        case "options" -> options.addAll(words);
+        case "nameserver" -> Stream.of(words.get(1)).filter(NameLookup::isLiteral).forEach(servers::add);
+        case "search" -> search = words.subList(1, words.size());
+        case "domain" -> search = words.subList(1, 2);
+        case "options" -> options.addAll(words.subList(1, words.size()));
         default -> { }
       }
     }
     options.addAll(words(variables.getOrDefault("RES_OPTIONS", "")));
-    int ndots = options.stream().filter(option -> option.matches(NDOTS + "[0-9]{1,3}"))
-      .map(option -> Integer.parseInt(option.substring(NDOTS.length()))).reduce(1, (earlier, later) -> later);
-    List<String> domains = variables.containsKey("LOCALDOMAIN") ? words(variables.get("LOCALDOMAIN")) : search;
-    // systemd writes a single dot for no domain
-    return new ResolvConf(List.copyOf(servers), domains.stream().filter(each -> !each.equals(".")).toList(), ndots);
+    // an address on an interface that is gone stays unresolved
+    return new ResolvConf((servers.isEmpty() ? List.of("127.0.0.1") : servers).stream().limit(3)
+      .map(server -> new InetSocketAddress(server, DNS_PORT)).filter(server -> !server.isUnresolved()).toList(),
+      variables.containsKey("LOCALDOMAIN") ? words(variables.get("LOCALDOMAIN")) : search, List.copyOf(options),
+      1000L * Math.max(1, number(options, "timeout:", 5, 30)), true);
+  }
+
+  boolean has(String option) {
+    return options.contains(option);
+  }
+
+  int attempts() {
+    return Math.max(1, number(options, "attempts:", 2, 5));
+  }
+
+  /** The names to ask for, in order, without a dot at their end. */
+  public List<String> candidates(String name) {
+    if (name.endsWith(".")) {
+      return List.of(name.substring(0, name.length() - 1));
+    }
+    long dots = name.chars().filter(letter -> letter == '.').count();
+    List<String> names = new ArrayList<>(dots >= number(options, "ndots:", 1, 15) ? List.of(name) : List.of());
+    search.forEach(domain -> names.add((name + "." + domain.replaceFirst("^\\.", "")).replaceFirst("\\.$", "")));
+    if (dots > 0 || search.isEmpty() || !has("no-tld-query")) {
+      names.add(name);
+    }
+    return names.stream().distinct().toList();
+  }
+
+  private static int number(List<String> options, String name, int otherwise, int most) {
+    return Math.min(most, options.stream().filter(option -> option.matches(name + "[0-9]{1,9}"))
+      .map(option -> Integer.parseInt(option.substring(name.length()))).reduce(otherwise, (earlier, later) -> later));
   }
 
   private static List<String> words(String line) {
