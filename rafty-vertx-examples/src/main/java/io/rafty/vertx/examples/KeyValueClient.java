@@ -41,8 +41,6 @@ public final class KeyValueClient {
   /** A field, since an unreferenced logger loses its level. */
   private static final List<Logger> QUIET = List.of(Logger.getLogger("io.netty"), Logger.getLogger("io.vertx"));
 
-  private static final String SERVERS = "localhost:8081,localhost:8082,localhost:8083";
-
   private KeyValueClient() {
   }
 
@@ -56,8 +54,10 @@ public final class KeyValueClient {
   }
 
   static int run(PrintStream out, PrintStream err, String... args) {
+    String servers;
     try {
       WrittenText.checkArguments(List.of(args));
+      servers = String.join(",", servers(String.join(" ", args).contains("--servers") ? Map.of() : System.getenv()));
     } catch (IllegalArgumentException e) {
       err.println(e.getMessage());
       return MISUSED;
@@ -70,6 +70,7 @@ public final class KeyValueClient {
       .addSubcommand(new BenchCommand(top, out));
     // a value such as @home is not the name of a file with arguments
     line.setExpandAtFiles(false);
+    line.setDefaultValueProvider(option -> option.paramLabel().equals("HOST:PORT") ? servers : null);
     line.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
     line.setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -84,7 +85,7 @@ public final class KeyValueClient {
   static List<String> servers(Map<String, String> environment) {
     Settings variables = Settings.of(environment);
     variables.refuseMisspelt("RAFTY_SERVERS", List.of());
-    return Settings.list(variables.text("RAFTY_SERVERS").orElse(SERVERS));
+    return Settings.list(variables.text("RAFTY_SERVERS").orElse("localhost:8081,localhost:8082,localhost:8083"));
   }
 
   private static int code(Throwable failure) {
@@ -122,7 +123,7 @@ public final class KeyValueClient {
 
     @Option(names = "--servers", paramLabel = "HOST:PORT", split = ",", scope = ScopeType.INHERIT,
       description = "some of the servers, separated by commas; one that runs is enough, since it knows the others"
-        + " (default: RAFTY_SERVERS, or " + SERVERS + ")")
+        + " (default: ${DEFAULT-VALUE})")
     private List<String> servers = List.of();
 
     @Option(names = "--timeout", paramLabel = "MILLIS", scope = ScopeType.INHERIT, defaultValue = "10000",
@@ -134,7 +135,7 @@ public final class KeyValueClient {
     private Optional<Path> tls = Optional.empty();
 
     List<String> servers() {
-      return servers.isEmpty() ? KeyValueClient.servers(System.getenv()) : Settings.list(String.join(",", servers));
+      return Settings.list(String.join(",", servers));
     }
 
     long timeout() {

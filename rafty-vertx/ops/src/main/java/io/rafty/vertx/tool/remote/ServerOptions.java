@@ -43,14 +43,14 @@ public final class ServerOptions {
 
   /** The default of an option, such as that of {@code --secret-file} in {@code RAFTY_SECRET_FILE}. */
   public static Optional<String> fromEnvironment(ArgSpec argument, Map<String, String> variables, List<String> words) {
-    if (!(argument instanceof OptionSpec option) || !WITH_VARIABLE.contains(option.longestName())
-      || words.contains("--help") || words.contains("-h")) {
+    if (!(argument instanceof OptionSpec option) || !WITH_VARIABLE.contains(option.longestName())) {
       return Optional.empty();
     }
     String name = "RAFTY_" + option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     Map<String, String> unused = new HashMap<>(variables);
+    String own = variables.get(name);
     // a script may have a variable of its own, and pass its value
-    unused.entrySet().removeIf(each -> !each.getKey().equals(name) && words.contains(each.getValue()));
+    unused.values().removeIf(value -> words.contains("--help") || (words.contains(value) && !value.equals(own)));
     Settings settings = Settings.of(unused);
     try {
       settings.refuseMisspelt(name, List.of());
