@@ -71,7 +71,7 @@ class ReadmeTest {
     Pom pom = Pom.root();
     assertTrue(Readme.text(Readme.MAIN).contains("<version>" + pom.first("version") + "<"));
     assertTrue(top.contains("Java " + pom.first("maven.compiler.release") + " "), top);
-    assertTrue(top.contains("Vert.x " + pom.first("vertx.version").replaceFirst("\\d+$", "")), top);
+    assertTrue(top.contains("Vert.x 5.1 or " + pom.first("vertx.version").replaceFirst("\\.\\d+$", ",")), top);
   }
 
   @Test

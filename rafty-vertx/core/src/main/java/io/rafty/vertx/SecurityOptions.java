@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.options.VertxVersion;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.KeyCertOptions;
@@ -47,6 +48,11 @@ public final class SecurityOptions {
 
   /** Default of {@link #getClientPort()}. */
   public static final int DEFAULT_CLIENT_PORT = SAME_PORT;
+
+  {
+    // the options of a node and of the cluster manager have these, and are the first thing that a program creates
+    VertxVersion.requireFive();
+  }
 
   private String keyPath = "";
   private String certPath = "";

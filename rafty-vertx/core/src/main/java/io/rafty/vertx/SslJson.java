@@ -63,11 +63,23 @@ final class SslJson {
     refuse(ssl.getKeyCertOptions() != null, SecurityRules.KEY_CERT);
     refuse(ssl.getTrustOptions() != null, SecurityRules.TRUST);
     // Vert.x ignores groups silently where Java has none
-    OptionBounds.require(VertxVersion.naming(() -> ssl.getKeyExchangeGroups() == null
-      && ssl.getPqcEnforcementPolicy() == SSLOptions.DEFAULT_PQC_ENFORCEMENT_POLICY), "security.ssl",
-      "set with key exchange groups", "none: use Java's system property jdk.tls.namedGroups");
+    OptionBounds.require(!hasKeyExchangeGroups(ssl), "security.ssl", "set with key exchange groups",
+      "none: use Java's system property jdk.tls.namedGroups");
     OptionBounds.require(security.isTls() || write(ssl).equals(write(new SSLOptions())), "security.ssl", write(ssl),
       "only with TLS, see keyPath");
+  }
+
+  /** The first releases of Vert.x 5.1 lack these options. So does 5.0, which is refused here. */
+  private static boolean hasKeyExchangeGroups(SSLOptions ssl) {
+    try {
+      return ssl.getKeyExchangeGroups() != null
+        || ssl.getPqcEnforcementPolicy() != SSLOptions.DEFAULT_PQC_ENFORCEMENT_POLICY;
+    } catch (NoSuchMethodError missing) {
+      VertxVersion.onClassPath().tooOld(missing).ifPresent(tooOld -> {
+        throw tooOld;
+      });
+      return false;
+    }
   }
 
   private static void refuse(boolean misplaced, String name) {

@@ -5,6 +5,7 @@ import static io.rafty.vertx.options.OptionBounds.require;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.options.OptionTable;
+import io.rafty.vertx.options.VertxVersion;
 import io.vertx.codegen.annotations.DataObject;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.json.JsonObject;
@@ -46,6 +47,10 @@ public final class RaftClientOptions {
   public static final long DEFAULT_REFRESH_INTERVAL = 10_000;
 
   private static final long HOUR = 3_600_000;
+
+  {
+    VertxVersion.requireFive();
+  }
 
   private List<String> servers = List.of();
   private String group = "";
@@ -246,7 +251,7 @@ public final class RaftClientOptions {
     return this;
   }
 
-  /** The most HTTP/1.1 connections to each server; exchanges use at most half of them, so none if this is 1. */
+  /** The most HTTP/1.1 connections to each server; streams use at most half of them, so none if this is 1. */
   public int getConnectionsPerServer() {
     return connectionsPerServer;
   }

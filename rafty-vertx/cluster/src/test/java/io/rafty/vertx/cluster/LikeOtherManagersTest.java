@@ -63,7 +63,8 @@ class LikeOtherManagersTest {
 
     String message = new VertxVersion("5.0.10").tooOld(missing).orElseThrow().getMessage();
 
-    assertTrue(message.matches("Vert.x 5.0.10 is too old: .* needs Vert.x 5.2 .*"), message);
+    assertTrue(message.matches("Vert.x 5.0.10 is too old: .* needs Vert.x 5.1 .*"), message);
+    assertTrue(new VertxVersion("5.1.0").tooOld(missing).isEmpty());
     assertTrue(VertxVersion.onClassPath().text().startsWith("5."));
     assertTrue(VertxVersion.onClassPath().tooOld(missing).isEmpty());
   }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.options;
 
+import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +19,14 @@ public record VertxVersion(String text) {
     }
   }
 
+  /**
+   * Throws an {@link IllegalStateException} on Vert.x 4, before a missing class can speak. It looks for a class, not at
+   * the version: that may be of another Vert.x, beside a relocated one.
+   */
+  public static void requireFive() {
+    naming(() -> VerticleBase.class);
+  }
+
   /** Does work that needs a recent Vert.x. Throws an {@link IllegalStateException} if this one is too old for it. */
   public static <T> T naming(Supplier<T> work) {
     try {
@@ -29,9 +38,9 @@ public record VertxVersion(String text) {
 
   /** Names this version if a class or method is missing because of it. Older versions that work are not refused. */
   public Optional<IllegalStateException> tooOld(Throwable failure) {
-    if (failure instanceof LinkageError && text.matches("([0-4]|5\\.[01])\\..*")) {
+    if (failure instanceof LinkageError && text.matches("([0-4]|5\\.0)\\..*")) {
       return Optional.of(new IllegalStateException("Vert.x " + text + " is too old: rafty-vertx needs Vert.x"
-        + " 5.2 or later. Raise the version of all io.vertx dependencies, or of their BOM", failure));
+        + " 5.1 or later. Raise the version of all io.vertx dependencies, or of their BOM", failure));
     }
     return Optional.empty();
   }

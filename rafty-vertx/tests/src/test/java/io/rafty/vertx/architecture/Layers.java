@@ -51,7 +51,7 @@ final class Layers {
     new Row(".message.*", API + VERTX + "java.util.."),
     new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
     new Row(".input..", BASE + "com.fasterxml.jackson.core.."),
-    new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.Vertx"),
+    new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
       + "io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
@@ -77,6 +77,7 @@ final class Layers {
     new Row(".cluster.internal.shared.*", DIRECTORY),
     new Row(".cluster.internal.*", DIRECTORY + ".cluster.internal.shared.*"),
     new Row(".cluster.internal.vertx.*", DIRECTORY + ".cluster.internal.ClusterNode"),
+    new Row(".cluster.provider.*", JDK + VERTX + ".cluster.RaftClusterManager"),
     new Row(".cluster.*", CLUSTER + ".cluster.."),
     new Row(".tool.*", TOOL + ".tool.."),
     new Row(".tool.migration.*", BASE + ".log.* .session.(MigratedCommand|SessionId)"),
@@ -99,6 +100,8 @@ final class Layers {
     new Row("..Sidecar", "io.vertx.core.internal..(VertxInternal|ContextInternal|VertxBootstrap|CloseFuture"
       + "|NameResolver) io.netty..(EventLoopGroup|Future)"),
     new Row("..HaBridge", "io.vertx.core.internal..(VertxInternal|DeploymentManager|DeploymentContext)"),
+    // how Vert.x takes a service
+    new Row("..ManagerProvider", "io.vertx.core.internal.VertxBootstrap"),
     // one marks a buffer, the other reaches its array
     new Row("..ReproducibleChunk .entries.Bytes", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // asks DNS
