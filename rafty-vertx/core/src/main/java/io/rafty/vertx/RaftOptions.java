@@ -216,7 +216,7 @@ public final class RaftOptions {
     return this;
   }
 
-  /** Addresses of servers to contact first, {@code host:port} each. If empty, a new server founds a cluster of one. */
+  /** Addresses of servers to contact first, {@code host:port} each. If empty, a new server bootstraps alone. */
   public List<String> getPeers() {
     return peers;
   }
@@ -350,9 +350,9 @@ public final class RaftOptions {
   }
 
   /**
-   * Most full messages with entries that a leader sends to one follower without waiting for an answer. Up to 256
-   * smaller ones share the room of these while no queue builds, unless this is 1. The default is lowered in a heap
-   * below 256 MiB.
+   * Most full messages with entries that a leader sends to one follower without waiting for an answer. Unless this is
+   * 1, up to 256 small messages may use the same bytes, as long as answers come promptly. The default is lowered in a
+   * heap below 256 MiB.
    */
   public int getMaxAppendsInFlight() {
     return maxAppendsInFlight;
@@ -427,7 +427,8 @@ public final class RaftOptions {
   /**
    * The most voters, for clusters whose servers come and go; odd, and the same on all servers. The leader then decides
    * who votes: with 5, clusters of 1 to 6 members have 1, 2, 3, 3, 5 and 5 voters, and the vote of a member that is
-   * removed or silent passes to a learner. With 0, the number of voters is left to the operator.
+   * removed or silent passes to a learner. With 0, the leader gives newcomers up to five votes, and moves
+   * only those of servers that have long been silent.
    */
   public int getMaxVoters() {
     return maxVoters;
