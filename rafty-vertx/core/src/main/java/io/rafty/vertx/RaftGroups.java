@@ -215,7 +215,7 @@ public final class RaftGroups extends VerticleBase {
 
   /** Not at a fixed rate: after a pause of this process, that would leave the other servers no time to answer. */
   private void repeat(Runnable pulse) {
-    vertx.setTimer(options.getMaxElectionTimeout(), due -> {
+    vertx.setTimer(shared.map(open -> open.roster.patience()).orElse(1) * options.getMaxElectionTimeout(), due -> {
       repeat(pulse);
       pulse.run();
     });

@@ -23,8 +23,14 @@ final class Neighbours {
   /** What the answers mean. */
   interface Listener {
 
-    /** {@code prompt} is false if the answer took so long that it may be out of date. */
-    void answered(String server, Answer answer, boolean prompt);
+    /** A server has answered, after so many milliseconds. */
+    void answered(String server, Answer answer, long millis);
+
+    /** A question has failed or is overdue, or a server is asked no more. */
+    void silent(String server);
+
+    /** By which factor timeouts are stretched now. */
+    int patience();
 
     /** A server answers again, after it has not for a while. */
     void isBack(String server);
@@ -64,6 +70,7 @@ final class Neighbours {
       boolean unused = !servers.contains(each.getKey()) && each.getValue().open.isComplete();
       if (unused) {
         each.getValue().peer.close();
+        listener.silent(each.getKey());
       }
       return unused;
     });
@@ -76,7 +83,7 @@ final class Neighbours {
     }).toList();
   }
 
-  /** True if the last question to that server has failed, or its answer was late. */
+  /** True if the last question to that server has failed, or is overdue. */
   boolean isAway(String server) {
     Neighbour neighbour = known.get(server);
     return neighbour != null && neighbour.away;
@@ -97,7 +104,7 @@ final class Neighbours {
   private Future<?> ask(String server, Neighbour neighbour, List<Fact> order) {
     long began = env.now();
     Promise<Answer> answered = Promise.promise();
-    Env.Timer patience = env.schedule(AWAY * options.getMaxElectionTimeout(),
+    Env.Timer patience = env.schedule(AWAY * listener.patience() * options.getMaxElectionTimeout(),
       () -> answered.tryFail("no answer in time"));
     Question question = new Question(neighbour.process, neighbour.next, order);
     CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);
@@ -106,24 +113,26 @@ final class Neighbours {
         patience.cancel();
         // a late answer counts too, or a server that is always slow would never be heard
         if (end.succeeded()) {
-          heard(server, neighbour, end.result(), env.now() - began <= options.getMinElectionTimeout());
+          heard(server, neighbour, end.result(), env.now() - began);
           answered.tryComplete(end.result());
         } else {
           answered.tryFail(end.cause());
         }
       }));
-    return answered.future().onFailure(silent -> neighbour.away = true)
-      .compose(answer -> answer.more() ? ask(server, neighbour, List.of()).mapEmpty() : Future.succeededFuture());
+    return answered.future().onFailure(silent -> {
+      neighbour.away = true;
+      listener.silent(server);
+    }).compose(answer -> answer.more() ? ask(server, neighbour, List.of()).mapEmpty() : Future.succeededFuture());
   }
 
-  private void heard(String server, Neighbour neighbour, Answer answer, boolean prompt) {
+  private void heard(String server, Neighbour neighbour, Answer answer, long millis) {
     boolean restarted = neighbour.process != answer.process();
     neighbour.process = answer.process();
     neighbour.next = answer.next();
-    if (restarted || (neighbour.away && prompt)) {
+    if (restarted || neighbour.away) {
       neighbour.away = false;
       listener.isBack(server);
     }
-    listener.answered(server, answer, prompt);
+    listener.answered(server, answer, millis);
   }
 }

@@ -64,6 +64,7 @@ public final class Roster {
   private final Neighbours neighbours;
   private final Balance balance;
   private final Starts starts;
+  private final Congestion congestion;
   private final Future<?> opened;
 
   /** Completes when another server has told which groups were deleted meanwhile, or none is likely to. */
@@ -71,6 +72,7 @@ public final class Roster {
 
   private Set<String> servers = Set.of();
   private int leaderless;
+  private volatile int patience = 1;
   private volatile int leads;
   private volatile int groups;
   private volatile boolean closed;
@@ -91,7 +93,8 @@ public final class Roster {
     this.lives = new Lives(env, options, disks, journal, seats, deleted);
     this.neighbours = new Neighbours(env, options, others, new Answers());
     this.balance = new Balance(options.getMaxElectionTimeout());
-    this.starts = new Starts(vertx, options.getMaxElectionTimeout());
+    this.starts = new Starts(vertx, () -> patience * options.getMaxElectionTimeout());
+    this.congestion = new Congestion(options.getMinElectionTimeout());
     this.opened = lives.open().otherwiseEmpty();
     opened.onComplete(open -> {
       List<Future<?>> first = round();
@@ -132,6 +135,11 @@ public final class Roster {
     }
     env.schedule(options.getMaxElectionTimeout(), this::round);
     count();
+    int before = patience;
+    patience = congestion.round(groups);
+    if (patience != before) {
+      seats.values().forEach(seat -> seat.node().stretch(patience));
+    }
     Set<String> all = new HashSet<>(options.getPeers());
     for (Seat seat : List.copyOf(seats.values())) {
       lives.see(seat);
@@ -141,6 +149,11 @@ public final class Roster {
     lives.store();
     servers = all.stream().filter(this::isOther).collect(Collectors.toSet());
     return neighbours.ask(servers);
+  }
+
+  /** By which factor the timeouts of groups are stretched, because the server is overloaded. */
+  public int patience() {
+    return patience;
   }
 
   private void count() {
@@ -159,16 +172,18 @@ public final class Roster {
   }
 
   private boolean balances() {
-    return options.isBalanceLeaders() && !closed && !starts.isBusy() && leaderless <= Math.max(1, groups / FEW);
+    return options.isBalanceLeaders() && !closed && !starts.isBusy() && patience <= 2
+      && leaderless <= Math.max(1, groups / FEW);
   }
 
   private void vouch(Seat seat) {
     if (!seat.clusterId().isEmpty()) {
       waiting.remove(seat.name());
-    } else if (waiting.merge(seat.name(), 1, Integer::sum) > PATIENCE
-      || seat.options().getPeers().stream().anyMatch(neighbours::isAway)) {
+    } else {
       Map<String, String> members = new HashMap<>();
-      if (lives.works()) {
+      boolean due = waiting.merge(seat.name(), 1, Integer::sum) > PATIENCE * patience
+        || seat.options().getPeers().stream().anyMatch(neighbours::isAway);
+      if (due && lives.works()) {
         lives.register().vouchesAmong(seat.name(), peers)
           .forEach((server, id) -> members.put(server + GroupName.path(seat.name()), id));
       }
@@ -229,6 +244,9 @@ public final class Roster {
   private void sit(Seat seat, Promise<Void> started) {
     seats.put(seat.name(), seat);
     groups = seats.size();
+    if (patience > 1) {
+      seat.node().stretch(patience);
+    }
     seat.node().amongGroups(() -> new JsonObject().put("led", leads).put("all", groups));
     seat.node().whenStarted().onComplete(end -> context.runOnContext(hop -> started.tryComplete()));
   }
@@ -304,15 +322,17 @@ public final class Roster {
   private final class Answers implements Neighbours.Listener {
 
     @Override
-    public void answered(String server, Answer answer, boolean prompt) {
+    public void answered(String server, Answer answer, long millis) {
       if (closed || answer.process() == process) {
         return;
       }
+      congestion.answered(server, millis);
       lives.learn(answer.facts(), false);
       if (!answer.more() && answer.peers().equals(peers)) {
         lives.register().add(new Fact(Kind.HEARD, server, answer.id(), peers));
       }
-      if (prompt && answer.leads() >= 0) {
+      // a late count may be out of date
+      if (millis <= options.getMinElectionTimeout() && answer.leads() >= 0) {
         count();
         List<String> spare = !balances() ? List.of() : balance.spare(env.now(), server, answer.leads(),
           servers.size() + 1, name -> successor(name, server).isPresent());
@@ -323,6 +343,16 @@ public final class Roster {
 
     private Optional<String> successor(String name, String server) {
       return Optional.ofNullable(seats.get(name)).flatMap(seat -> seat.equalOn(server));
+    }
+
+    @Override
+    public void silent(String server) {
+      congestion.silent(server);
+    }
+
+    @Override
+    public int patience() {
+      return patience;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 
 /**
  * Lets the groups of a server start a few at a time. Thousands at once would fill the event loops for so long that
@@ -15,13 +16,13 @@ final class Starts {
   static final int AT_ONCE = 16;
 
   private final Vertx vertx;
-  private final long patience;
+  private final LongSupplier patience;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
   private boolean admitting;
 
   /** A start that takes longer than {@code patience} milliseconds, as with a large snapshot, holds up no other. */
-  Starts(Vertx vertx, long patience) {
+  Starts(Vertx vertx, LongSupplier patience) {
     this.vertx = vertx;
     this.patience = patience;
   }
@@ -31,7 +32,7 @@ final class Starts {
     Promise<Void> turn = Promise.promise();
     waiting.add(() -> {
       Promise<Void> done = Promise.promise();
-      long timer = vertx.setTimer(patience, late -> done.tryComplete());
+      long timer = vertx.setTimer(patience.getAsLong(), late -> done.tryComplete());
       over.onComplete(end -> done.tryComplete());
       done.future().onComplete(end -> {
         vertx.cancelTimer(timer);

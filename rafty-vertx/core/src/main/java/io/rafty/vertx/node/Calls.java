@@ -2,6 +2,7 @@ package io.rafty.vertx.node;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.LongSupplier;
 
 /**
  * Calls to other servers that wait for an answer. Each call ends once, by its answer or by its deadline; an answer that
@@ -13,21 +14,26 @@ public final class Calls {
   /** A call in progress. */
   public static final class Call {
 
-    private final long deadline;
+    private final long began;
     private Runnable expired;
     private boolean over;
 
-    private Call(long deadline, Runnable expired) {
-      this.deadline = deadline;
+    private Call(long began, Runnable expired) {
+      this.began = began;
       this.expired = expired;
     }
   }
 
-  private final long patience;
+  private final LongSupplier patience;
   private final Deque<Call> open = new ArrayDeque<>();
   private int count;
 
   public Calls(long patienceMillis) {
+    this(() -> patienceMillis);
+  }
+
+  /** A timeout that changes does so for the open calls too. */
+  public Calls(LongSupplier patienceMillis) {
     this.patience = patienceMillis;
   }
 
@@ -37,7 +43,7 @@ public final class Calls {
 
   /** Begins a call. Runs {@code expired} at its deadline, unless {@link #end} is called first. */
   public Call begin(long now, Runnable expired) {
-    Call call = new Call(now + patience, expired);
+    Call call = new Call(now, expired);
     open.add(call);
     count++;
     return call;
@@ -60,7 +66,7 @@ public final class Calls {
 
   /** Ends all calls whose deadline is over; with {@link Long#MAX_VALUE} all calls. */
   public void expire(long now) {
-    while (!open.isEmpty() && open.peek().deadline <= now) {
+    while (!open.isEmpty() && deadline() <= now) {
       Call call = open.remove();
       if (!call.over) {
         call.over = true;
@@ -71,6 +77,6 @@ public final class Calls {
   }
 
   public long deadline() {
-    return open.isEmpty() ? Long.MAX_VALUE : open.peek().deadline;
+    return open.isEmpty() ? Long.MAX_VALUE : open.peek().began + patience.getAsLong();
   }
 }

@@ -242,6 +242,13 @@ public final class RaftCore {
     leadership.ifPresent(leader -> handover.toLessBusy(memberId, leader));
   }
 
+  /** The election timeouts in the options are now so many times as long as they were set. */
+  public void stretched(long now, int factor) {
+    replica.now(now);
+    replica.stretched(factor);
+    electionTimer.stretched();
+  }
+
   /** Another server may be back. A group that has had no leader for long tries again at its usual pace. */
   public void encouraged(long now) {
     replica.now(now);

@@ -44,7 +44,8 @@ class BalanceTest {
   @CsvSource({"3, 60", "3, 61", "5, 103", "9, 100", "2, 3"})
   void leadersSpreadWithinAMinuteAndThenStay(int count, int groups) {
     List<Balance> servers = IntStream.range(0, count).mapToObj(each -> new Balance(TIMEOUT)).toList();
-    List<Map<String, Long>> led = IntStream.range(0, count).mapToObj(each -> groups(each == 0 ? groups : 0, 1)).toList();
+    List<Map<String, Long>> led = IntStream.range(0, count)
+      .mapToObj(each -> groups(each == 0 ? groups : 0, 1)).toList();
 
     IntStream.range(0, 60).forEach(second -> round(second * TIMEOUT, servers, led));
 

@@ -78,6 +78,7 @@ public final class LocalNode implements RaftNode {
   private final ReplicatedMachine requests;
   private final Env.Timer home;
   private Lifecycle lifecycle = Lifecycle.NEW;
+  private int stretched = 1;
   private Optional<NodeLoop> loop = Optional.empty();
   private Optional<StartRepair> repair = Optional.empty();
   /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
@@ -315,7 +316,7 @@ public final class LocalNode implements RaftNode {
     return started.future();
   }
 
-  /** Sets what the report says about all groups of the server. This and the next three: from any thread. */
+  /** Sets what the report says about all groups of the server. This and the next four: from any thread. */
   public void amongGroups(Supplier<JsonObject> counts) {
     env.execute(() -> inspection.amongGroups(counts));
   }
@@ -323,6 +324,21 @@ public final class LocalNode implements RaftNode {
   /** No cluster of this group can exist among the servers with these addresses and ids; empty if one may. */
   public void vouch(Map<String, String> others) {
     context.later(() -> loop.ifPresent(running -> running.peers().vouch(others)));
+  }
+
+  /**
+   * The server is overloaded: from now on, the election timeouts are so many times as long as they were set. All waits
+   * that follow from them read them anew, and only leases depend on them for safety, so these rule it out.
+   */
+  public void stretch(int factor) {
+    env.execute(() -> {
+      if (!options.isLeaseReads()) {
+        options.setMinElectionTimeout(options.getMinElectionTimeout() / stretched * factor)
+          .setMaxElectionTimeout(options.getMaxElectionTimeout() / stretched * factor);
+        stretched = factor;
+        context.later(() -> loop.ifPresent(running -> running.peers().stretched(factor)));
+      }
+    });
   }
 
   /** The server of that member leads fewer groups than this one. */

@@ -75,7 +75,7 @@ public final class Peers implements Feature {
     this.instrumentation = instrumentation;
     this.conditions = conditions;
     this.application = context.machine().application();
-    this.messages = new Calls(options.getMaxElectionTimeout());
+    this.messages = new Calls(options::getMaxElectionTimeout);
     this.commands = new Calls(options.getRequestTimeout());
     this.idleLeaders = idleLeaders;
     this.watch = new ClusterWatch(context, core, conditions, idleLeaders.isPresent());
@@ -296,6 +296,12 @@ public final class Peers implements Feature {
   /** See {@link RaftCore#lessBusy}. */
   public void lessBusy(String memberId) {
     core.lessBusy(env.now(), memberId);
+    context.wake();
+  }
+
+  /** See {@link RaftCore#stretched}. */
+  public void stretched(int factor) {
+    core.stretched(env.now(), factor);
     context.wake();
   }
 

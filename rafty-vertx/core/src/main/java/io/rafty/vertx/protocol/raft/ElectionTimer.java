@@ -172,7 +172,8 @@ public final class ElectionTimer {
   public void backOff() {
     if (Beat.backsOff(replica.options())) {
       usualDeadline = electionDeadline;
-      electionDeadline = replica.now() + ((electionDeadline - replica.now()) << Math.min(misses++, DOUBLINGS));
+      int doublings = Math.min(misses++, replica.stretched() > 1 ? 1 : DOUBLINGS);
+      electionDeadline = replica.now() + ((electionDeadline - replica.now()) << doublings);
     }
   }
 
@@ -181,6 +182,13 @@ public final class ElectionTimer {
     if (misses > 1) {
       electionDeadline = Math.min(electionDeadline,
         usualDeadline > replica.now() ? usualDeadline : replica.now() + replica.electionTimeout());
+    }
+  }
+
+  /** The timeouts have changed. A wait for an idle leader is long enough, and its next heartbeat renews it. */
+  public void stretched() {
+    if (times == 1 && questions == 0) {
+      renew();
     }
   }
 

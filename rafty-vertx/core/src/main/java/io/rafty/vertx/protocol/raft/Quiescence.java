@@ -103,9 +103,14 @@ final class Quiescence {
     return replica.now() - lastBusy >= brief && replica.now() - lastRequest >= idle ? slowdown : 1;
   }
 
-  /** Milliseconds between heartbeats. */
+  /** Milliseconds between heartbeats. An overloaded server sends fewer, but enough for followers that are not. */
   private long interval() {
-    return replica.options().getHeartbeatInterval() * (slow ? slowdown : 1);
+    long usual = replica.options().getHeartbeatInterval();
+    if (slow || replica.stretched() == 1) {
+      return usual * (slow ? slowdown : 1);
+    }
+    long followersWait = replica.options().getMinElectionTimeout() / replica.stretched();
+    return Math.max(usual, Math.min(usual * replica.stretched(), followersWait - usual));
   }
 
   /** From when on a heartbeat is due, after a message at that time. */

@@ -39,6 +39,7 @@ public final class Replica {
   private final List<Ready.Install> installs = new ArrayList<>();
   private long now;
   private long commitIndex;
+  private int stretched = 1;
   private long unreadableInTerm;
   private boolean storingChunk;
   private boolean identityChecked;
@@ -101,6 +102,15 @@ public final class Replica {
 
   boolean isUnreadableAsLeader() {
     return unreadableInTerm == term();
+  }
+
+  /** By which factor an overloaded server has stretched the election timeouts. */
+  int stretched() {
+    return stretched;
+  }
+
+  public void stretched(int factor) {
+    stretched = factor;
   }
 
   public Configuration configuration() {
