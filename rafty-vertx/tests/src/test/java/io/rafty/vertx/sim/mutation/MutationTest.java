@@ -21,7 +21,7 @@ class MutationTest {
       MembershipMutations.visitors(), StorageMutations.all(), SnapshotMutations.all(), ClientMutations.all(),
       ReadMutations.all(), FoundMutations.all(), ReviewMutations.all(), SessionMutations.all(),
       TurnoverMutations.all(), FieldMutations.all(), SlowLinkMutations.all(), GroupMutations.all(),
-      PlacementMutations.all(),
+      PlacementMutations.all(), ServiceMutations.all(),
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all())
       .flatMap(List::stream).toList());
 
