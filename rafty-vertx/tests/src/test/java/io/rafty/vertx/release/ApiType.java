@@ -34,10 +34,10 @@ final class ApiType {
   /** Names a type of an internal package. Of these, {@code Env} is a parameter of {@code RaftSharedData.create}. */
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
-      + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim"
+      + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
       + "|http\\.(names|wire|exchange|link)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
-      + "|(\\w+\\.)*internal)\\.");
+      + "|service\\.json|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
   private static final String ENV = ROOT + "node.Env";
