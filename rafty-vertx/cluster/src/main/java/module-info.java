@@ -8,5 +8,5 @@ module io.rafty.vertx.cluster {
 
   exports io.rafty.vertx.cluster;
 
-  provides io.vertx.core.spi.VertxServiceProvider with io.rafty.vertx.cluster.provider.ManagerProvider;
+  provides io.vertx.core.spi.VertxServiceProvider with io.rafty.vertx.cluster.internal.provider.ManagerProvider;
 }

@@ -30,6 +30,7 @@ class UpgradesPageTest {
     "the journal of groups", List.of("log/journal/JournalRecord"),
     "`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile"),
     "sessions in a snapshot", List.of("session/TableSnapshot"),
+    "the snapshot of a `Service`", List.of("service/Ledger"),
     "a folder in a snapshot", List.of("folders/FolderFormat"),
     "commands, results and snapshots of the key-value machine and of shared data", List.of("kv/KvCommand",
       "kv/KvResult", "kv/KvSnapshot", "shared/format/Command", "shared/format/SharedReply",

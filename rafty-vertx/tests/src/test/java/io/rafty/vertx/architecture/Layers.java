@@ -77,7 +77,7 @@ final class Layers {
     new Row(".cluster.internal.shared.*", DIRECTORY),
     new Row(".cluster.internal.*", DIRECTORY + ".cluster.internal.shared.*"),
     new Row(".cluster.internal.vertx.*", DIRECTORY + ".cluster.internal.ClusterNode"),
-    new Row(".cluster.provider.*", JDK + VERTX + ".cluster.RaftClusterManager"),
+    new Row(".cluster.internal.provider.*", JDK + VERTX + ".cluster.RaftClusterManager"),
     new Row(".cluster.*", CLUSTER + ".cluster.."),
     new Row(".tool.*", TOOL + ".tool.."),
     new Row(".tool.migration.*", BASE + ".log.* .session.(MigratedCommand|SessionId)"),

@@ -1,4 +1,4 @@
-package io.rafty.vertx.cluster.provider;
+package io.rafty.vertx.cluster.internal.provider;
 
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.vertx.core.internal.VertxBootstrap;

@@ -1,2 +1,2 @@
 /** How Vert.x finds the cluster manager on the class path. Not API. */
-package io.rafty.vertx.cluster.provider;
+package io.rafty.vertx.cluster.internal.provider;
