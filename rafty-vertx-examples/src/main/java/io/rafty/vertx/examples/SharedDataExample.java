@@ -1,8 +1,6 @@
 package io.rafty.vertx.examples;
 
 import io.rafty.vertx.Codec;
-import io.rafty.vertx.shared.MapChange;
-import io.rafty.vertx.shared.RaftMap;
 import io.rafty.vertx.shared.RaftSharedData;
 import io.rafty.vertx.shared.Registration;
 import io.rafty.vertx.shared.ServiceInstance;
@@ -36,16 +34,11 @@ final class SharedDataExample {
   // tag::watch[]
   /** A copy of the map on this server, which follows every change. */
   Future<TreeMap<String, String>> copy() {
-    return shared.getAsyncMap("carts", Codec.text()).compose(this::follow);
-  }
-
-  private Future<TreeMap<String, String>> follow(RaftMap<String, String> carts) {
-    return carts.state("").map(state -> {
-      TreeMap<String, String> copy = new TreeMap<>(state.entries());
-      carts.watch("", state.revision(), (MapChange<String, String> change) -> change.value()
-        .ifPresentOrElse(cart -> copy.put(change.key(), cart), () -> copy.remove(change.key())));
-      return copy;
-    });
+    TreeMap<String, String> copy = new TreeMap<>();
+    return shared.getAsyncMap("carts", Codec.text()).compose(carts -> carts.follow("", all -> {
+      copy.clear();
+      copy.putAll(all.entries());
+    }, change -> copy.compute(change.key(), (key, old) -> change.value().orElse(null)))).map(copy);
   }
   // end::watch[]
 

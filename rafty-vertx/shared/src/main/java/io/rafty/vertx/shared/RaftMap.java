@@ -43,6 +43,16 @@ public interface RaftMap<K, V> extends AsyncMap<K, V> {
   Future<Void> scanKeys(Function<List<K>, Future<?>> reader);
 
   /**
+   * Keeps a copy of the entries with a prefix correct: reports them all, and then each change, as {@link #watch(Object,
+   * long, Handler)} does. If it has missed changes, it does not end, but reports all entries again and goes on.
+   *
+   * @param stateHandler gets the entries that replace the whole copy; called as {@code changeHandler} is
+   * @return the watch, after the first entries were reported. Fails as {@link #watch(Object, Handler)}, or with what
+   *     {@code stateHandler} has thrown
+   */
+  Future<Watch> follow(K prefix, Handler<MapState<K, V>> stateHandler, Handler<MapChange<K, V>> changeHandler);
+
+  /**
    * Reports each change that is made after this call has succeeded, as {@link #watch(Object, long, Handler)} does.
    *
    * @return the watch, when it is active. Fails as {@link io.rafty.vertx.RaftNode#read}, or with {@code FULL} if there
@@ -53,8 +63,8 @@ public interface RaftMap<K, V> extends AsyncMap<K, V> {
   /**
    * Reports each change after a revision, exactly once and in order, when this server learns that it is committed;
    * without a leader, it learns of none. Changes are not queued: the handler gets the next ones after it has returned.
-   * The cluster keeps the latest 10,000 changes of all maps, up to 4 MiB. If the handler is too slow and misses some of
-   * them, the watch fails with {@code WATCHER_LAGS}. Revisions are the same on every server.
+   * The cluster keeps the latest 10,000 changes of all maps, up to 4 MiB. If the watch misses some of this map, it
+   * fails with {@code WATCHER_LAGS}; {@link #follow} does not. Revisions are the same on every server.
    *
    * @param prefix  the prefix of the keys to watch, of up to 512 bytes; empty for all
    * @param handler called on the context of the {@link RaftSharedData}; it must not block, and if it throws, the watch

@@ -12,7 +12,7 @@ public interface Watch {
    * Completes when the watch ends. Succeeds after {@link #close()}. Fails with {@link SharedDataException}: {@code
    * WATCHER_LAGS} if the watch has missed changes, {@code FULL} if the {@link RaftSharedData} has 10,000 others, or
    * {@code CLOSED} if that was closed; or with the exception that the handler has thrown. Completes on the context of
-   * the {@link RaftSharedData}.
+   * the {@link RaftSharedData}. A failure is logged if this method was never called.
    */
   Future<Void> ended();
 

@@ -229,29 +229,51 @@ public final class SharedMap<K, V> implements RaftMap<K, V> {
   public Future<Watch> watch(K prefix, Handler<MapChange<K, V>> handler) {
     Caller caller = Caller.current(access.env());
     return access.enter(() -> access.read(new Query.Revision()).compose(latest -> {
-      MapWatch watch = newWatch(sought(prefix, Limits.NAME_BYTES), latest.number(), handler).beginWithinLimit();
-      return watch.ended().failed() ? Future.failedFuture(watch.ended().cause())
-        : Future.succeededFuture(caller.closing(watch));
+      MapWatch watch = newWatch(prefix, latest.number(), handler).beginWithinLimit();
+      return unlessFailed(caller, watch);
     }));
   }
 
   @Override
+  public Future<Watch> follow(K prefix, Handler<MapState<K, V>> stateHandler, Handler<MapChange<K, V>> changeHandler) {
+    Caller caller = Caller.current(access.env());
+    return access.enter(() -> read(sought(prefix, Limits.NAME_BYTES)).compose(first -> {
+      FollowingWatch<K, V> watch = new FollowingWatch<>(access, this, prefix, stateHandler, changeHandler);
+      watch.begin(Optional.of(first));
+      return unlessFailed(caller, watch);
+    }));
+  }
+
+  private Future<Watch> unlessFailed(Caller caller, Watch watch) {
+    return watch.ended().failed() ? Future.failedFuture(watch.ended().cause())
+      : Future.succeededFuture(handOut(caller, watch));
+  }
+
+  private Watch handOut(Caller caller, Watch watch) {
+    return HeededWatch.of(access, caller, "map '" + name.substring(KIND.length()) + "'", watch);
+  }
+
+  @Override
   public Watch watch(K prefix, long afterRevision, Handler<MapChange<K, V>> handler) {
-    return begin(newWatch(sought(prefix, Limits.NAME_BYTES), afterRevision, handler));
+    return begin(newWatch(prefix, afterRevision, handler));
   }
 
   @Override
   public Watch watchAll(long afterRevision, Handler<MapChange<K, V>> handler) {
-    return begin(newWatch("", afterRevision, handler));
+    return begin(watchOfKeys("", afterRevision, handler));
   }
 
-  private MapWatch newWatch(String prefix, long afterRevision, Handler<MapChange<K, V>> handler) {
+  MapWatch newWatch(K prefix, long afterRevision, Handler<MapChange<K, V>> handler) {
+    return watchOfKeys(sought(prefix, Limits.NAME_BYTES), afterRevision, handler);
+  }
+
+  private MapWatch watchOfKeys(String prefix, long afterRevision, Handler<MapChange<K, V>> handler) {
     return new MapWatch(access, name, prefix, afterRevision, change -> handler.handle(mapChange(change)));
   }
 
   private Watch begin(MapWatch watch) {
     access.env().execute(watch::beginWithinLimit);
-    return Caller.current(access.env()).closing(watch);
+    return handOut(Caller.current(access.env()), watch);
   }
 
   private MapChange<K, V> mapChange(Change change) {

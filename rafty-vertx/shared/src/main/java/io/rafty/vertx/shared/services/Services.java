@@ -12,6 +12,8 @@ import io.rafty.vertx.shared.access.LeaseKeeper;
 import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Limits;
+import io.rafty.vertx.shared.maps.FollowingWatch;
+import io.rafty.vertx.shared.maps.HeededWatch;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -19,6 +21,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** The registry: a map with one entry for each instance, whose key is the service and the id. */
 public final class Services implements ServiceRegistry {
@@ -71,9 +75,16 @@ public final class Services implements ServiceRegistry {
 
   @Override
   public Watch watch(String service, Handler<List<ServiceInstance>> handler) {
-    ServiceWatch watch = new ServiceWatch(access, map, prefix(service), entries ->
-      handler.handle(instances(service, entries)));
-    access.env().execute(watch::begin);
-    return Caller.current(access.env()).closing(watch);
+    Map<String, JsonObject> entries = new TreeMap<>();
+    FollowingWatch<String, JsonObject> watch = new FollowingWatch<>(access, map, prefix(service), state -> {
+      entries.clear();
+      entries.putAll(state.entries());
+      handler.handle(instances(service, entries));
+    }, change -> {
+      change.value().ifPresentOrElse(value -> entries.put(change.key(), value), () -> entries.remove(change.key()));
+      handler.handle(instances(service, entries));
+    });
+    access.env().execute(() -> watch.begin(Optional.empty()));
+    return HeededWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
   }
 }

@@ -4,7 +4,9 @@ import io.rafty.vertx.shared.format.Change;
 import io.rafty.vertx.shared.format.Limits;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -15,7 +17,16 @@ final class History {
   record Part(List<Change> changes, long through) {
   }
 
+  private static final int MOST_MAPS = 1000;
+
   private final TreeMap<Long, Change> changes = new TreeMap<>();
+  /**
+   * By map, the oldest first: its latest change that was dropped. So a burst in one map ends no watch of another. This
+   * is not replicated, since only this server's watchers depend on it.
+   */
+  private final Map<String, Long> droppedOf = new LinkedHashMap<>();
+  /** Up to this revision, changes of any map may have been dropped. */
+  private long droppedOfAll;
   private long dropped;
   private long bytes;
 
@@ -26,6 +37,11 @@ final class History {
       Change oldest = changes.pollFirstEntry().getValue();
       bytes -= oldest.size();
       dropped = oldest.revision();
+      droppedOf.remove(oldest.map());
+      droppedOf.put(oldest.map(), dropped);
+      if (droppedOf.size() > MOST_MAPS) {
+        droppedOfAll = droppedOf.remove(droppedOf.keySet().iterator().next());
+      }
     }
   }
 
@@ -45,11 +61,12 @@ final class History {
 
   void droppedUpTo(long revision) {
     dropped = revision;
+    droppedOfAll = revision;
   }
 
-  /** The changes of a map after a revision; empty if some changes since then were dropped. */
+  /** The changes of a map after a revision; empty if some of its changes since then were dropped. */
   Optional<Part> after(long revision, String map, String prefix, long latest) {
-    if (revision < dropped) {
+    if (revision < droppedOf.getOrDefault(map, droppedOfAll)) {
       return Optional.empty();
     }
     List<Change> found = new ArrayList<>();

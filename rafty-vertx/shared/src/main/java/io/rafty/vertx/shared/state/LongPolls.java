@@ -66,8 +66,10 @@ public final class LongPolls implements CommonState.Observer {
 
   public Future<Buffer> ask(State state, Query.Changes query) {
     Poll before = polls.get(query.poller());
-    boolean again = before != null && before.query.equals(query);
-    return ask(state, new Poll(query.poller(), query, again ? seen(state, before) : query.revision()));
+    // The client's revision may have advanced, by the answer to the poll before that one.
+    boolean again = before != null && before.query instanceof Query.Changes open && open.map().equals(query.map())
+      && open.prefix().equals(query.prefix()) && open.revision() <= query.revision();
+    return ask(state, new Poll(query.poller(), query, Math.max(query.revision(), again ? seen(state, before) : 0)));
   }
 
   public Future<Buffer> ask(State state, Query.Token query) {

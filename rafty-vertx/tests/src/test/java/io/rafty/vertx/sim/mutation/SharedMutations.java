@@ -121,7 +121,7 @@ final class SharedMutations {
       seen("A registration that was lost is not ended when it is closed", "Found here", "access/LeaseKeeper",
         "return current.map(held -> access",
         "return current.filter(HeldLease::valid).map(held -> access", "discovery"),
-      seen("Watchers of a service do not hear who goes", "Discovery", "services/ServiceWatch",
+      seen("Watchers of a service do not hear who goes", "Discovery", "services/Services",
         "() -> entries.remove(change.key())", "() -> { }", "discovery"));
   }
 

@@ -1,75 +1,77 @@
-package io.rafty.vertx.shared.services;
+package io.rafty.vertx.shared.maps;
 
+import io.rafty.vertx.RaftException;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.shared.MapChange;
 import io.rafty.vertx.shared.MapState;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.shared.SharedDataException.Reason;
 import io.rafty.vertx.shared.Watch;
 import io.rafty.vertx.shared.access.StateAccess;
-import io.rafty.vertx.shared.maps.SharedMap;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
-import io.vertx.core.json.JsonObject;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /** Reads all entries with a prefix, then watches them. Reads them again if it has missed changes. */
-final class ServiceWatch implements Watch {
+public final class FollowingWatch<K, V> implements Watch {
 
   private static final long RETRY_MILLIS = 300;
 
   private final StateAccess access;
-  private final SharedMap<String, JsonObject> map;
-  private final String prefix;
-  private final Handler<Map<String, JsonObject>> handler;
+  private final SharedMap<K, V> map;
+  private final K prefix;
+  private final Handler<MapState<K, V>> stateHandler;
+  private final Handler<MapChange<K, V>> changeHandler;
   private final Promise<Void> ended;
   private final Runnable closing = this::closed;
   private volatile Optional<Watch> watch = Optional.empty();
 
-  ServiceWatch(StateAccess access, SharedMap<String, JsonObject> map, String prefix,
-               Handler<Map<String, JsonObject>> handler) {
+  public FollowingWatch(StateAccess access, SharedMap<K, V> map, K prefix, Handler<MapState<K, V>> stateHandler,
+                        Handler<MapChange<K, V>> changeHandler) {
     this.access = access;
     this.map = map;
     this.prefix = prefix;
-    this.handler = handler;
+    this.stateHandler = stateHandler;
+    this.changeHandler = changeHandler;
     this.ended = access.env().promise();
   }
 
-  /** Called on the context of the {@code RaftSharedData}. */
-  void begin() {
+  /** Called on the context of the {@code RaftSharedData}, with the first state if that has been read. */
+  public void begin(Optional<MapState<K, V>> first) {
     access.addCloseHook(closing);
     ended.future().onComplete(over -> access.removeCloseHook(closing));
-    read();
+    first.ifPresentOrElse(this::from, this::read);
   }
 
   private void closed() {
     ended.tryFail(StateAccess.closedFailure());
   }
 
+  /** An outage passes, but a value that the codec refuses stays. */
   private void read() {
     if (!ended.future().isComplete()) {
-      map.state(prefix).onSuccess(this::from).onFailure(failure -> access.later(RETRY_MILLIS, this::read));
+      map.state(prefix).onSuccess(this::from).onFailure(failure -> {
+        if (failure instanceof RaftException) {
+          access.later(RETRY_MILLIS, this::read);
+        } else {
+          ended.tryFail(failure);
+        }
+      });
     }
   }
 
-  private void from(MapState<String, JsonObject> state) {
+  private void from(MapState<K, V> state) {
+    if (!ended.future().isComplete()) {
+      Guard.pass(stateHandler::handle, state).ifPresentOrElse(ended::tryFail, () -> watchFrom(state.revision()));
+    }
+  }
+
+  private void watchFrom(long revision) {
     if (ended.future().isComplete()) {
       return;
     }
-    TreeMap<String, JsonObject> entries = new TreeMap<>(state.entries());
-    Optional<Throwable> thrown = Guard.pass(handler::handle, entries);
-    if (thrown.isPresent()) {
-      ended.tryFail(thrown.get());
-      return;
-    }
-    Watch changes = map.watch(prefix, state.revision(), change -> {
-      change.value().ifPresentOrElse(value -> entries.put(change.key(), value), () -> entries.remove(change.key()));
-      if (!ended.future().isComplete()) {
-        handler.handle(entries);
-      }
-    });
+    Watch changes = map.newWatch(prefix, revision, changeHandler).beginWithinLimit();
     watch = Optional.of(changes);
     changes.ended().onFailure(failure -> {
       if (failure instanceof SharedDataException lags && lags.reason() == Reason.WATCHER_LAGS) {
