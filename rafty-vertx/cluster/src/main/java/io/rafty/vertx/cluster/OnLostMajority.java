@@ -1,12 +1,12 @@
 package io.rafty.vertx.cluster;
 
-/** What nodes do when half or more of the voters stay away. The event bus between them works in either case. */
+/** What becomes of shared data and HA when half or more of the voters stay away. The event bus goes on anyway. */
 public enum OnLostMajority {
 
   /**
-   * Wait for the missing nodes. Meanwhile locks, counters and maps fail, HA verticles are undeployed, no node can join,
-   * and new consumers are only known on their own node. If too many voters were killed, all other nodes must be
-   * restarted; only the survivor of two nodes continues by itself, once the other is restarted at its address.
+   * Wait until the missing nodes are back, or provably gone: another process answers at their address, or DNS has not
+   * listed them for longer than a lease. Meanwhile locks, counters and maps fail, and HA verticles are undeployed. If
+   * they are gone, the survivors continue with their newest copy, which may lack the last writes.
    */
   WAIT,
 

@@ -14,7 +14,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 
-/** The options of a {@link RaftClusterManager}. With the defaults, the nodes on this machine form a cluster. */
+/** The options of a {@link RaftClusterManager}. By default, one program's nodes on this machine form a cluster. */
 @DataObject
 public final class RaftClusterOptions {
 
@@ -23,6 +23,9 @@ public final class RaftClusterOptions {
 
   /** Default of {@link #getPort()}. */
   public static final int DEFAULT_PORT = 7700;
+
+  /** Default of {@link #getPublicPort()}. */
+  public static final int DEFAULT_PUBLIC_PORT = 0;
 
   /** Default of {@link #getLoopbackPorts()}. */
   public static final int DEFAULT_LOOPBACK_PORTS = 16;
@@ -54,6 +57,7 @@ public final class RaftClusterOptions {
   private String host = "";
   private String publicHost = "";
   private int port = DEFAULT_PORT;
+  private int publicPort = DEFAULT_PUBLIC_PORT;
   private int loopbackPorts = DEFAULT_LOOPBACK_PORTS;
   private int expectedNodes = DEFAULT_EXPECTED_NODES;
   private int maxVoters = DEFAULT_MAX_VOTERS;
@@ -100,6 +104,8 @@ public final class RaftClusterOptions {
     requireHost("publicHost", publicHost);
     require(!Hosts.isAllInterfaces(publicHost), "publicHost", "'" + publicHost + "'", "a host that others can reach");
     table().check();
+    require(publicPort == 0 || !dns.isEmpty() || !peers.isEmpty(), "publicPort", publicPort,
+      "0 unless option 'dns' or 'peers' is set");
     require(maxVoters > 0 && maxVoters % 2 == 1, "maxVoters", maxVoters, "an odd number, such as 3, 5 or 7");
     sharedData.validate();
     // what the Raft nodes get as it is
@@ -121,6 +127,7 @@ public final class RaftClusterOptions {
     host = table.text("host", from.host);
     publicHost = table.text("publicHost", from.publicHost);
     port = table.integer("port", from.port, from.peers.isEmpty() ? 1 : 0, 65_535);
+    publicPort = table.integer("publicPort", from.publicPort, 0, 65_535);
     int mostPorts = from.dns.isEmpty() && from.peers.isEmpty() ? Math.min(1000, 65_536 - port) : 1000;
     loopbackPorts = table.integer("loopbackPorts", from.loopbackPorts, 1, mostPorts);
     int mostNodes = from.peers.isEmpty() ? 1000 : from.peers.size();
@@ -144,7 +151,10 @@ public final class RaftClusterOptions {
     require(value.matches(NAME + "|" + IPV6), option, "'" + value + "'", "a host name or IP address without a port");
   }
 
-  /** The name of the cluster. Nodes with another name are ignored; with the default, also those of another DNS name. */
+  /**
+   * The name of the cluster. Nodes with another name are ignored. With the default, so are those of another DNS name;
+   * or of another program, if {@code dns}, {@code peers} and {@code port} have their defaults too.
+   */
   public String getClusterName() {
     return clusterName;
   }
@@ -221,6 +231,20 @@ public final class RaftClusterOptions {
     return this;
   }
 
+  /**
+   * The port at which other nodes reach this one, if it is published under another number; with {@code dns}, that of
+   * all nodes. With 0, it is {@link #getPort()}, unless the node finds itself in {@code peers} at its public host.
+   */
+  public int getPublicPort() {
+    return publicPort;
+  }
+
+  /** Sets {@link #getPublicPort()}. */
+  public RaftClusterOptions setPublicPort(int publicPort) {
+    this.publicPort = publicPort;
+    return this;
+  }
+
   /** Without a DNS name and peers: how many ports, from {@link #getPort()} on, the nodes on this machine use. */
   public int getLoopbackPorts() {
     return loopbackPorts;
@@ -234,8 +258,8 @@ public final class RaftClusterOptions {
 
   /**
    * How many nodes must find each other to found a cluster. With more than half of all nodes, a cut network at the
-   * start cannot lead to two clusters. With 0, any number will do once all addresses have answered, or more than half
-   * of the {@code peers}. With {@code dns}, nodes start beside dead addresses only if these are fewer than this.
+   * start cannot lead to two clusters. If it is set, shared data and HA start beside dead addresses after half of
+   * {@code joinTimeout}; with {@code dns}, nodes start at all only if those are fewer than this.
    */
   public int getExpectedNodes() {
     return expectedNodes;
@@ -284,8 +308,8 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * Milliseconds after which the start fails if the node has not joined a cluster. For half of this time, a discovered
-   * address that does not answer keeps the node from founding a cluster.
+   * Milliseconds after which the start fails if the node has not joined a cluster. For at least half of this time, a
+   * discovered address that does not answer keeps a new cluster from using shared data and HA.
    */
   public long getJoinTimeout() {
     return joinTimeout;

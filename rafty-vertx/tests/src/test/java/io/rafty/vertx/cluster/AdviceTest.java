@@ -8,29 +8,51 @@ import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the log of a cluster manager tells an operator to do. */
 class AdviceTest {
 
   private final Fleet fleet = new Fleet(1);
 
-  @Test
-  void theSurvivorOfTwoDoesNotAskForAStopThatLosesItsData() {
-    List<SimNode> two = fleet.start(2);
-    fleet.settle();
-    fleet.kill(two.get(1));
-    String log = logAfterAWhile();
-    assertTrue(log.contains("start it again at the same address"), log);
-  }
-
-  @Test
-  void theSurvivorOfThreeSaysWhatAStopCosts() {
+  @ParameterizedTest
+  @ValueSource(strings = {"start nodes there", "take them out of DNS"})
+  void eitherAdviceOfASurvivorBringsItsDataBack(String advice) {
     List<SimNode> three = fleet.start(3);
     fleet.settle();
-    three.subList(1, 3).forEach(fleet::kill);
+    List<SimNode> dead = three.subList(1, 3);
+    dead.forEach(node -> fleet.data.mayLoseLastWrites(node));
+    dead.forEach(node -> fleet.list(node.address));
+    dead.forEach(fleet::kill);
     String log = logAfterAWhile();
-    assertTrue(log.contains("loses the shared data"), log);
-    assertFalse(log.contains("at the same address"), log);
+    assertTrue(log.contains(advice), log);
+
+    dead.stream().map(node -> node.address).forEach(advice.startsWith("start") ? fleet::startAt : fleet::unlist);
+
+    fleet.settle();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"take them out of DNS", "remove option 'expectedNodes'"})
+  void eitherAdviceBesideDeadAddressesLetsTheNodesStart(String advice) {
+    List<String> dead = List.of("x:7700", "y:7700");
+    dead.forEach(fleet::list);
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    fleet.options.setExpectedNodes(2);
+    List<SimNode> two = fleet.start(2);
+    String log = logAfterAWhile();
+    assertTrue(log.contains(advice), log);
+
+    if (advice.contains("DNS")) {
+      dead.forEach(fleet::unlist);
+    } else {
+      fleet.options.setExpectedNodes(0);
+      two.forEach(fleet::kill);
+      two.forEach(node -> fleet.startAt(node.address));
+    }
+
+    fleet.settle();
   }
 
   @Test

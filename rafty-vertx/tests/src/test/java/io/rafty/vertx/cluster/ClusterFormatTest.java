@@ -9,6 +9,7 @@ import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.Registration;
+import io.rafty.vertx.cluster.internal.group.Application;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Presence;
@@ -35,10 +36,11 @@ class ClusterFormatTest {
   private static final List<Command> COMMANDS = List.of(new Command.Enroll("a", 2, "a.1", "host:7700"),
     new Command.Update("a", 2, 1, CHANGES), new Command.Remove("b", 5),
     new Command.Plan(DataPlan.NONE, new DataPlan("origin", true)));
-  private static final Presence PRESENCE = new Presence("shop", "shop.svc", "a", "10.0.0.2", true, false, false,
-    List.of(
-      new Presence.Seat(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700", 8, 9, List.of("a.1")),
-      new Presence.Seat(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, List.of())));
+  private static final Presence PRESENCE = new Presence(new Application("shop", "shop.svc", ""), "a", "10.0.0.2", true,
+    false, false, Presence.Standing.NEW, List.of(
+      new Presence.Seat(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700", 8, 9, 0, false,
+        List.of("a.1")),
+      new Presence.Seat(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, 0, false, List.of())));
 
   @Test
   void commandsSnapshotsAndRollCallsKeepTheirFormat() throws IOException {

@@ -2,7 +2,6 @@ package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.Waiting.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -114,7 +113,7 @@ class DataGroupTest {
       fleet.swapFolders(peers.get(0), "lost");
       SimNode empty = fleet.startAt(peers.get(0));
       fleet.run(3 * Fleet.NODE_TIMEOUT);
-      assertFalse(empty.joined());
+      refuses(peers.get(1), empty);
       SimNode second = fleet.startAt(peers.get(1));
       fleet.awaitJoins();
       refuses(peers.get(2), second);
@@ -273,7 +272,8 @@ class DataGroupTest {
       List<SimNode> two = start(2);
       counts(1, fleet.any(two));
       fleet.kill(two.get(0));
-      pass(1);
+      fleet.list(two.get(0).address);
+      pass(4);
       refuses(two.get(0).address, two.get(1));
       SimNode restarted = fleet.startAt(two.get(0).address);
       fleet.awaitJoins();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -45,6 +46,9 @@ final class Fleet {
   /** The live nodes by address, the oldest first. */
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
   private final Set<String> used = new HashSet<>();
+  /** Addresses in DNS at which no node of this application runs. */
+  private final Set<String> ghosts = new TreeSet<>();
+  private final Set<String> foreign = new HashSet<>();
   private final Set<String> switchedOff = new HashSet<>();
   /** Until when connections from one address to another are refused. */
   private final Map<List<String>, Long> rejected = new HashMap<>();
@@ -208,7 +212,32 @@ final class Fleet {
   }
 
   Future<List<String>> lookUp(SimNode asker) {
-    return wrongDns.map(dns -> dns.apply(asker)).orElseGet(() -> addresses(nodes()));
+    return wrongDns.map(dns -> dns.apply(asker)).orElseGet(this::listing);
+  }
+
+  /** What DNS answers when it is well. */
+  Future<List<String>> listing() {
+    return Future.succeededFuture(Stream.concat(nodes.keySet().stream(), ghosts.stream()).distinct().toList());
+  }
+
+  /** Keeps an address in DNS, as that of a pod which never starts, or whose machine is off. */
+  void list(String address) {
+    ghosts.add(address);
+  }
+
+  void unlist(String address) {
+    ghosts.remove(address);
+  }
+
+  /** A node of another application answers at this address from now on, and DNS lists it. */
+  void startForeign(String address) {
+    happens("another application", address);
+    foreign.add(address);
+    list(address);
+  }
+
+  boolean isForeign(String address) {
+    return foreign.contains(address);
   }
 
   static Future<List<String>> addresses(List<SimNode> nodes) {

@@ -12,6 +12,7 @@ import io.rafty.vertx.Depth;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Timing;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
@@ -43,11 +44,10 @@ class FleetTest {
   }
 
   @Test
-  void aVoterThatIsCutOffDoesNotDesertItsClusterForAnother() {
+  void aVoterThatIsCutOffDoesNotDesertItsDataForAnother() {
     List<SimNode> own = clusterOf(3);
     SimNode cutOff = own.get(2);
-    String clusterId = members(cutOff).clusterId();
-    fleet.data.unusedUntil(60_000);
+    String clusterId = dataOf(cutOff);
     Function<SimNode, Future<List<String>>> apart = asker -> Fleet.addresses(fleet.nodes().stream()
       .filter(node -> own.contains(node) == own.contains(asker)).toList());
     fleet.dns(1, apart);
@@ -61,7 +61,11 @@ class FleetTest {
     fleet.dns(1, asker -> asker == cutOff ? Fleet.addresses(fleet.nodes()) : apart.apply(asker));
     fleet.run(4 * NODE_TIMEOUT);
 
-    assertEquals(clusterId, members(cutOff).clusterId());
+    assertEquals(clusterId, dataOf(cutOff));
+  }
+
+  private static String dataOf(SimNode node) {
+    return node.host.state(DataGroup.NAME).orElseThrow().configuration().clusterId();
   }
 
   @Test
@@ -169,6 +173,7 @@ class FleetTest {
     List<SimNode> nodes = clusterOf(2);
     long count = count(nodes.get(1));
     fleet.kill(nodes.get(1));
+    fleet.list(nodes.get(1).address);
     fleet.run(6 * NODE_TIMEOUT);
     assertEquals(Set.of("n1"), receivers(nodes.get(0)));
     assertHasNoMajority(nodes.get(0));
@@ -187,20 +192,6 @@ class FleetTest {
     fleet.awaitJoins();
     fleet.run(2 * Timing.of(fleet.options).tick());
     assertEquals(Set.of("n1"), receivers(restarted));
-  }
-
-  @Test
-  void newNodesDoNotFoundAClusterBesideOneThatWaits() {
-    List<SimNode> nodes = clusterOf(5);
-    nodes.subList(2, 5).forEach(fleet::kill);
-    List<SimNode> newcomers = fleet.start(3);
-    fleet.run(6 * NODE_TIMEOUT);
-    assertTrue(newcomers.stream().noneMatch(SimNode::joined));
-    assertEquals(Set.of("n1", "n2"), receivers(nodes.get(0)));
-
-    nodes.subList(0, 2).forEach(fleet.data::discard);
-    nodes.subList(0, 2).forEach(SimNode::leave);
-    fleet.settle();
   }
 
   @Test

@@ -28,7 +28,8 @@ class FoundingTest {
 
   @ParameterizedTest(name = "with expectedNodes {0}")
   @ValueSource(ints = {0, 2})
-  void newNodesWaitForOneThatRefusesThemAndNameIt(int expectedNodes) {
+  void newNodesBeginNoDataBesideOneThatRefusesThemAndNameIt(int expectedNodes) {
+    fleet.data.neverApart();
     SimNode old = fleet.start(1).get(0);
     fleet.settle();
     fleet.options.setExpectedNodes(expectedNodes);
@@ -36,14 +37,15 @@ class FoundingTest {
     fresh.forEach(node -> fleet.reject(node, old));
     fresh.forEach(node -> fleet.reject(old, node));
 
-    fleet.run(5 * NODE_TIMEOUT);
+    fleet.run(2 * NODE_TIMEOUT);
+    fresh.forEach(node -> node.run(() -> fleet.data.count(node)));
+    fleet.run(3 * NODE_TIMEOUT);
 
     for (SimNode node : fresh) {
       String trouble = node.manager.overview().trouble();
       assertTrue(trouble.contains("waits for [" + old.address + "]"), trouble);
     }
     fleet.settle();
-    assertEquals(1, fleet.rosters.founded());
   }
 
   @Test
@@ -61,8 +63,8 @@ class FoundingTest {
   }
 
   @ParameterizedTest(name = "{0} old nodes and {1} new ones, with expectedNodes {2}")
-  @CsvSource({"1, 1, 0", "1, 2, 0", "2, 9, 0", "1, 1, 1", "2, 2, 2", "3, 7, 2"})
-  void nodesThatAreLockedOutNeverBecomeReadyByThemselves(int running, int added, int expectedNodes) {
+  @CsvSource({"1, 1, 1", "2, 2, 2", "3, 7, 2"})
+  void withExpectedNodesThoseThatAreLockedOutNeverBecomeReady(int running, int added, int expectedNodes) {
     fleet.options.setJoinTimeout(2 * DEFAULT_JOIN_TIMEOUT).setExpectedNodes(expectedNodes);
     SimNode old = fleet.start(running).get(0);
     fleet.settle();
@@ -72,20 +74,49 @@ class FoundingTest {
     fleet.run(2 * DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
 
     String trouble = fresh.get(0).manager.overview().trouble();
-    assertTrue(trouble.contains(old.address) && trouble.contains("'expectedNodes' to " + (running + 1)), trouble);
+    assertTrue(trouble.contains(old.address) && trouble.contains("remove option 'expectedNodes'"), trouble);
     fleet.settle();
     assertEquals(1, fleet.rosters.founded());
   }
 
+  @ParameterizedTest(name = "{0} old nodes and {1} new ones")
+  @CsvSource({"1, 1", "1, 2", "2, 5"})
+  void nodesThatAreLockedOutHaveAnEventBusButNeverDataOfTheirOwn(int running, int added) {
+    fleet.data.neverApart();
+    SimNode old = fleet.start(running).get(0);
+    fleet.settle();
+    List<SimNode> fresh = fleet.start(added);
+    fleet.isolate(fresh);
+
+    fleet.run(2 * NODE_TIMEOUT);
+    fresh.forEach(node -> assertEquals("", node.manager.overview().trouble()));
+    fleet.run(DEFAULT_JOIN_TIMEOUT);
+
+    String refusal = fresh.get(0).await(fleet.data::count).cause().getMessage();
+    assertTrue(refusal.contains(old.address), refusal);
+    assertEquals(refusal, fresh.get(0).manager.overview().trouble());
+    fleet.settle();
+  }
+
+  @Test
+  void aNodeOfAnotherApplicationIsNotWaitedFor() {
+    fleet.startForeign("other:7700");
+    SimNode node = fleet.start(1).get(0);
+
+    fleet.run(NODE_TIMEOUT / 2);
+
+    assertTrue(node.joined() && node.await(fleet.data::count).succeeded());
+  }
+
   @ParameterizedTest(name = "with expectedNodes {0}, they start: {1}")
   @CsvSource({"0, false", "2, true"})
-  void halfOfThePeersStartOnlyIfNoMoreAreExpected(int expectedNodes, boolean start) {
+  void halfOfThePeersBeginDataOnlyIfNoMoreAreExpected(int expectedNodes, boolean start) {
     fleet.options.setExpectedNodes(expectedNodes);
     List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700", "d:7700");
 
     fleet.run(DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
 
-    two.forEach(node -> assertEquals(start, node.joined()));
+    two.forEach(node -> assertEquals(start, node.await(fleet.data::count).succeeded()));
   }
 
   @Test
@@ -97,7 +128,7 @@ class FoundingTest {
 
     fleet.run(DEFAULT_JOIN_TIMEOUT / 2 + NODE_TIMEOUT);
 
-    assertTrue(nodes.stream().allMatch(SimNode::joined));
+    assertTrue(nodes.stream().allMatch(node -> node.await(fleet.data::count).succeeded()));
   }
 
   @Test
@@ -113,14 +144,16 @@ class FoundingTest {
   }
 
   @Test
-  void aColdStartWithADeadAddressSucceedsAfterHalfOfTheJoinTimeout() {
+  void besideADeadPeerTheEventBusStartsSoonAndTheDataAfterHalfOfTheJoinTimeout() {
     List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700");
 
-    fleet.run(DEFAULT_JOIN_TIMEOUT / 2 - 1000);
-    assertTrue(two.stream().noneMatch(SimNode::joined));
     fleet.run(NODE_TIMEOUT);
-
+    assertTrue(two.stream().noneMatch(SimNode::joined));
+    fleet.run(NODE_TIMEOUT * 3 / 4);
     assertTrue(two.stream().allMatch(SimNode::joined));
+
+    assertEquals(1, two.get(0).await(fleet.data::count).await());
+    assertTrue(fleet.now() > DEFAULT_JOIN_TIMEOUT / 2);
     assertTrue(Stories.last(100, fleet.world).contains("founds a cluster without [c:7700]"));
   }
 

@@ -36,12 +36,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How real managers find and admit each other, and what a newcomer reads when they do not. */
 class HttpHostTest {
@@ -193,6 +196,36 @@ class HttpHostTest {
     refused(options.setSecurity(new SecurityOptions().setSecretPath("no-such-file")), "no-such-file");
     talk(first, nodes.start(options.setSecurity(secret("right"))), HERE + ":" + (options.getPort() + 1));
     assertEquals(List.of(), log.with("rightright"));
+  }
+
+  @Test
+  void theAdviceBesideAnotherApplicationWithASecretWorks() throws IOException {
+    RaftClusterOptions options = loopback(2);
+    nodes.start(options.setSecurity(secret("bank")));
+    refused(options.setSecurity(secret("mail")), "set another option 'clusterName' here");
+
+    Vertx mail = nodes.start(options.setClusterName("mail"));
+
+    assertEquals(1, overview(mail).nodes().size());
+    assertEquals(1, await(mail.sharedData().getCounter("visits").compose(Counter::incrementAndGet)));
+  }
+
+  @ParameterizedTest(name = "with option publicPort: {0}")
+  @ValueSource(booleans = {true, false})
+  void aNodeIsReachedAtAPortThatIsPublishedUnderAnotherNumber(boolean told) throws IOException {
+    List<Integer> ports = FreePorts.take(3);
+    NetClient client = plain.createNetClient();
+    await(plain.createNetServer().connectHandler(caller -> {
+      caller.pause();
+      client.connect(ports.get(1), HERE).onFailure(refused -> caller.close())
+        .compose(called -> Future.join(caller.pipeTo(called), called.pipeTo(caller)));
+    }).listen(ports.get(2), HERE));
+    String published = HERE + ":" + ports.get(2);
+    RaftClusterOptions options = new RaftClusterOptions().setHost(HERE).setPublicHost(HERE)
+      .setPeers(Stream.of(HERE + ":" + ports.get(0), published).limit(told ? 1 : 2).toList());
+
+    Vertx first = nodes.start(options.setPort(ports.get(0)));
+    talk(first, nodes.start(options.setPort(ports.get(1)).setPublicPort(told ? ports.get(2) : 0)), published);
   }
 
   @Test

@@ -20,7 +20,8 @@ import java.util.TreeSet;
  * Uses one counter, one map and one lock on all nodes, and judges the results.
  *
  * <p>One allowance: clusters that were founded apart, or anew under {@code CONTINUE}, each have their own data.
- * When they merge, that of any one may stay in service; {@link MergeTest} checks which. The rest must be kept.
+ * When they merge, that of any one may stay in service; {@link MergeTest} checks which. The rest must be kept. And
+ * if an ordeal kills a majority, it may allow the loss of the last writes, but never a second holder of the lock.
  */
 final class LocksAndCounters {
 
@@ -33,9 +34,26 @@ final class LocksAndCounters {
 
   private static final class Ledger {
     private final NavigableSet<Long> counts = new TreeSet<>(Set.of(0L));
-    private final NavigableMap<Long, Holder> holders = new TreeMap<>();
+    private NavigableMap<Long, Holder> holders = new TreeMap<>();
     /** Those whose write was acknowledged. */
     private final Set<String> keys = new TreeSet<>();
+    /** What each node has had, and so outlives any gap. */
+    private Set<String> settledKeys = Set.of();
+    private long settledCount;
+
+    private void settle() {
+      settledKeys = Set.copyOf(keys);
+      settledCount = counts.last();
+    }
+
+    private Ledger afterGap() {
+      Ledger next = new Ledger();
+      next.holders = holders;
+      next.keys.addAll(settledKeys);
+      next.counts.add(settledCount);
+      next.settle();
+      return next;
+    }
   }
 
   private final Fleet fleet;
@@ -48,6 +66,10 @@ final class LocksAndCounters {
   private final Map<String, String> origins = new HashMap<>();
   /** The origins of the data that an operator has given up. */
   private final Set<String> discarded = new HashSet<>();
+  /** By the history of the data: the time of its latest gap. */
+  private final Map<String, Long> gaps = new HashMap<>();
+  private boolean majorityDied;
+  private boolean allCopiesDied;
   private long firstUse;
   private long increments;
   private long writes;
@@ -70,6 +92,27 @@ final class LocksAndCounters {
   /** Withdraws the allowance: all results must fit one history. */
   void neverApart() {
     together = true;
+  }
+
+  boolean mayBeApart() {
+    return !together;
+  }
+
+  /** Until the next peace. If no other node has a copy, all of the data may be lost. */
+  void mayLoseLastWrites(SimNode victim) {
+    majorityDied = true;
+    origin(victim).filter(origin -> fleet.staying().stream().noneMatch(other -> other != victim
+      && other.host.state(DataGroup.NAME).filter(state -> state.configuration().isVoter(state.id())).isPresent()
+      && origin(other).equals(Optional.of(origin)))).ifPresent(origin -> {
+        discarded.add(origin);
+        allCopiesDied = true;
+      });
+  }
+
+  void everyNodeHasAll() {
+    fleet.nodes().stream().filter(node -> origin(node).isPresent()).findFirst().map(this::ledger)
+      .ifPresent(Ledger::settle);
+    majorityDied = false;
   }
 
   boolean inUse() {
@@ -190,10 +233,18 @@ final class LocksAndCounters {
       Birth birth = births.get(data.origin());
       // Data without a value gives way in a merger.
       origins.merge(birth.directory, data.origin(), (first, now) -> hasValues(first) ? first : now);
-      fleet.check(!birth.replaces && origins.get(birth.directory).equals(data.origin()), Guarantee.LOCKS_AND_COUNTERS,
-        () -> "the cluster of " + node + " has lost its data");
+      fleet.check(!birth.replaces && origins.get(birth.directory).equals(data.origin()) || allCopiesDied,
+        Guarantee.LOCKS_AND_COUNTERS, () -> "the cluster of " + node + " has lost its data");
     }
-    String history = waits ? data.origin() : data.text();
-    return ledgers.computeIfAbsent(together ? "the only one" : history, first -> new Ledger());
+    String history = together ? "the only one" : waits ? data.origin() : data.text();
+    ledgers.computeIfAbsent(history, first -> new Ledger());
+    data.gap().filter(gap -> gap > gaps.getOrDefault(history, 0L)).ifPresent(gap -> {
+      fleet.coverage.count("continued after a gap");
+      fleet.check(majorityDied || !hasValues(data.origin()), Guarantee.LOCKS_AND_COUNTERS,
+        () -> node + " continues without a majority that lives");
+      gaps.put(history, gap);
+      ledgers.put(history, ledgers.get(history).afterGap());
+    });
+    return ledgers.get(history);
   }
 }

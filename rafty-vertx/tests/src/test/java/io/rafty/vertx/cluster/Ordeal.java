@@ -5,7 +5,9 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.Network.Weather;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -228,6 +230,137 @@ enum Ordeal {
         begin(fleet, 0);
       }
     }
+  },
+
+  /** All but a few are killed at once. Each comes back at its address or another, or another application gets it. */
+  MASSACRE {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.neverApart();
+      begin(fleet, fleet.random.nextInt(2, 8));
+      for (int round = 0; round < 2; round++) {
+        fleet.run(moment(fleet, 5000));
+        List<SimNode> victims = fleet.some(fleet.nodes().size() - fleet.random.nextInt(1, 3));
+        // so that the survivors lack the last entries, and perhaps the grant of a lock
+        fleet.isolate(fleet.some(fleet.random.nextInt(3)));
+        fleet.run(moment(fleet, 2000));
+        victims.stream().filter(victim -> mayDie(fleet, victim)).forEach(fleet::kill);
+        fleet.heal();
+        for (SimNode victim : victims) {
+          fleet.run(moment(fleet, 6000));
+          int fate = fleet.random.nextInt(4);
+          if (fate == 0) {
+            fleet.startForeign(victim.address);
+          }
+          if (fate < 2) {
+            fleet.start(1);
+          } else {
+            fleet.startAt(victim.address);
+          }
+        }
+        fleet.run(moment(fleet, 15_000));
+        begin(fleet, 0);
+      }
+    }
+  },
+
+  /** The same with data folders, which come back at any address: nothing may be lost. */
+  MASSACRE_WITH_FOLDERS {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.options.setDataFolder("data");
+      fleet.data.neverApart();
+      begin(fleet, fleet.random.nextInt(2, 7));
+      for (int round = 0; round < 2; round++) {
+        fleet.run(moment(fleet, 5000));
+        List<SimNode> victims = fleet.some(fleet.random.nextInt(fleet.nodes().size() / 2, fleet.nodes().size()));
+        victims.forEach(fleet::kill);
+        for (SimNode victim : victims) {
+          fleet.run(moment(fleet, 12_000));
+          String address = fleet.random.nextBoolean() ? victim.address : "m" + victim.address;
+          fleet.swapFolders(victim.address, address);
+          fleet.startAt(address);
+        }
+        begin(fleet, 0);
+      }
+    }
+  },
+
+  /** All faults and any deaths, with default options. */
+  HAVOC {
+    @Override
+    void inflict(Fleet fleet) {
+      begin(fleet, fleet.random.nextInt(2, 8));
+      new Storm(fleet, victim -> fleet.staying().size() > 1 && mayDie(fleet, victim)).rage(10);
+      fleet.heal();
+      // If DNS has never shown a node that has died, a change must prove that it is not stale.
+      fleet.start(1);
+      fleet.run(fleet.data.inUse() && fleet.leader(DataGroup.NAME).isEmpty() ? 6 * NODE_TIMEOUT : 0);
+    }
+  },
+
+  /** Long cuts while DNS is stale or fails, and the larger side renews its nodes. The smaller must not go on. */
+  BLIND_SPLIT {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.neverApart();
+      fleet.data.unusedUntil(moment(fleet, 40_000));
+      begin(fleet, fleet.random.nextInt(1, 4));
+      Future<List<String>> early = fleet.listing();
+      int dns = fleet.random.nextInt(3);
+      fleet.dns(1, asker -> dns == 1 ? early : fleet.listing());
+      fleet.start(fleet.random.nextInt(2, 5));
+      fleet.awaitJoins();
+      fleet.run(2 * NODE_TIMEOUT);
+      List<SimNode> side = fleet.some((Math.min(5, fleet.nodes().size()) - 1) / 2);
+      fleet.isolate(side);
+      if (dns == 2) {
+        fleet.dns(moment(fleet, 8000), asker -> Future.failedFuture("no answer"));
+      }
+      for (SimNode old : dns == 0 ? fleet.staying() : List.<SimNode>of()) {
+        if (!side.contains(old)) {
+          SimNode next = fleet.start(1).get(0);
+          fleet.isolate(side);
+          fleet.runUntil(4 * NODE_TIMEOUT, next::joined);
+          fleet.run(2 * NODE_TIMEOUT);
+          old.leave();
+        }
+      }
+      fleet.run(fleet.random.nextInt(15_000, 90_000));
+    }
+  },
+
+  /** Most nodes stand still, and must keep their votes: for long while DNS lists them, and briefly while not. */
+  STANDSTILL {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.neverApart();
+      begin(fleet, fleet.random.nextInt(3, 7));
+      List<SimNode> awake = fleet.some(1);
+      boolean listed = fleet.random.nextBoolean();
+      fleet.dns(1, asker -> listed ? fleet.listing() : Fleet.addresses(awake));
+      fleet.run(fleet.random.nextInt(20_000));
+      long millis = fleet.random.nextInt(listed ? 40_000 : 10_000);
+      fleet.nodes().stream().filter(node -> !awake.contains(node)).forEach(node -> node.freeze(millis));
+      fleet.start(listed ? fleet.random.nextInt(3) : 0);
+      fleet.run(millis + NODE_TIMEOUT);
+    }
+  },
+
+  /** DNS lists a pod that never starts. The event bus must heal beside it; shared data begins once it is deleted. */
+  GHOST {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.unusedUntil(Long.MAX_VALUE);
+      fleet.list("ghost:7700");
+      fleet.startForeign("other:7700");
+      begin(fleet, fleet.random.nextInt(1, 6));
+      new Storm(fleet, victim -> fleet.staying().size() > 1).rage(8);
+      begin(fleet, 0);
+      fleet.unlist("ghost:7700");
+      fleet.data.unusedUntil(fleet.now());
+      fleet.run(moment(fleet, 5000));
+    }
   };
 
   abstract void inflict(Fleet fleet);
@@ -237,6 +370,14 @@ enum Ordeal {
     fleet.work();
     inflict(fleet);
     fleet.settle();
+  }
+
+  /** Always true. Tells the judges if this death may cost a majority. */
+  private static boolean mayDie(Fleet fleet, SimNode victim) {
+    if (!fleet.voters.canSpare(victim)) {
+      fleet.data.mayLoseLastWrites(victim);
+    }
+    return true;
   }
 
   private static void begin(Fleet fleet, int nodes) {

@@ -12,7 +12,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What must hold after the faults: one cluster of exactly the live nodes, in which everything works. */
+/**
+ * What must hold within a bound after any faults: one cluster of exactly the live nodes, in which everything works. A
+ * person only chooses between the data of clusters that were founded apart.
+ */
 final class Peace {
 
   private static final long PATIENCE = 12 * Fleet.NODE_TIMEOUT;
@@ -32,6 +35,7 @@ final class Peace {
       fleet.run(Fleet.NODE_TIMEOUT / 2);
       fleet.await(Guarantee.HEALS, PATIENCE, this::complaint);
     }
+    fleet.data.everyNodeHasAll();
     for (SimNode node : fleet.some(2)) {
       SimNode other = fleet.any(fleet.nodes());
       fleet.check(other.info().equals(succeeds(node, asker -> asker.manager.nodeInfo(other.id))), Guarantee.HEALS,
@@ -56,6 +60,7 @@ final class Peace {
     calmSince = calm ? calmSince : fleet.now();
     if (fleet.now() - calmSince > 2 * Fleet.NODE_TIMEOUT) {
       fleet.data.checkKept();
+      fleet.check(fleet.data.mayBeApart(), Guarantee.HEALS, () -> aside.get(true) + " wait for a person");
       boolean restart = fleet.random.nextBoolean();
       fleet.happens(restart ? "discards the data set aside" : "discards the data in service", "the operator");
       aside.get(restart).forEach(fleet.data::discard);
@@ -89,6 +94,9 @@ final class Peace {
       return Optional.of(node + " is not in the cluster: " + node.manager.overview().trouble());
     }
     List<String> listed = node.manager.view().now().nodes();
+    if (node.manager.cluster().isEmpty() && fleet.data.inUse()) {
+      return Optional.of(node + " is in doubt, and would run no HA verticle");
+    }
     return node.told.equals(live) && Set.copyOf(listed).equals(live) ? Optional.empty()
       : Optional.of(node + " lists " + listed + " and was told of " + node.told + ", but " + live + " are alive");
   }

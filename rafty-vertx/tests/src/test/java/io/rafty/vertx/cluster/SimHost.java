@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Application;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
@@ -82,6 +83,10 @@ final class SimHost implements Host {
 
   @Override
   public Future<Presence> ask(String address) {
+    if (fleet.isForeign(address)) {
+      return Future.future(answer -> env.schedule(1,
+        () -> answer.complete(Presence.ofStranger(new Application("another", "", "")))));
+    }
     return call(address, there -> Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
   }
 

@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster;
 
 import io.rafty.vertx.sim.Network.Weather;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ final class Storm {
 
   private final Fleet fleet;
   private final Predicate<SimNode> mayEnd;
+  private long nextOmission;
 
   /** {@code mayEnd} also decides who leaves: behind a cut, leaving is dying. */
   Storm(Fleet fleet, Predicate<SimNode> mayEnd) {
@@ -72,9 +74,18 @@ final class Storm {
       .forEach(other -> cut.accept(outward ? victim : other, outward ? other : victim));
   }
 
+  /**
+   * Stale DNS keeps one answer for as long as it likes. Before that it may omit running nodes, but for less than a
+   * lease: a node that is unlisted and silent for longer is gone by definition.
+   */
   private void spoilDns(List<SimNode> listed) {
     boolean fails = fleet.random.nextBoolean();
+    long omitsUntil = fleet.now() < nextOmission ? 0 : fleet.now() + 9000;
+    nextOmission = Math.max(nextOmission, omitsUntil + 3 * Fleet.NODE_TIMEOUT);
+    List<Future<List<String>>> stale = new ArrayList<>();
+    fleet.after(Math.max(0, omitsUntil - fleet.now()), () -> stale.add(fleet.listing()));
     fleet.happens(fails ? "DNS fails" : "DNS is stale", listed);
-    fleet.dns(Ordeal.moment(fleet, 8000), asker -> fails ? Future.failedFuture("no answer") : Fleet.addresses(listed));
+    fleet.dns(Ordeal.moment(fleet, 8000), asker -> fails ? Future.failedFuture("no answer")
+      : stale.isEmpty() ? Fleet.addresses(listed) : stale.get(0));
   }
 }

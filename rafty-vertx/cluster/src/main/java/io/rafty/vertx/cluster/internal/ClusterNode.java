@@ -7,6 +7,7 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.ClusterOverview;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.directory.Certainty;
 import io.rafty.vertx.cluster.internal.directory.Change;
 import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.Directory;
@@ -16,6 +17,7 @@ import io.rafty.vertx.cluster.internal.directory.Lookout;
 import io.rafty.vertx.cluster.internal.directory.Lookups;
 import io.rafty.vertx.cluster.internal.directory.Registration;
 import io.rafty.vertx.cluster.internal.directory.View;
+import io.rafty.vertx.cluster.internal.group.Application;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Failures;
 import io.rafty.vertx.cluster.internal.group.Group;
@@ -52,6 +54,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private final Group<Directory> group;
   private final Founding founding;
   private final Enrollment enrollment;
+  private final Certainty certainty;
   private final View view;
   private final Lookups lookups;
   private final Lookout lookout;
@@ -62,13 +65,13 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private Optional<Future<Void>> leaving = Optional.empty();
   private boolean left;
   private Optional<Long> listedSince = Optional.empty();
-  private List<String> discovered = List.of();
   private Optional<String> lastMet = Optional.empty();
   private long nextMeeting = Long.MIN_VALUE;
   private String discoveryFailure = "";
   private String obstacle = "discovery has not answered";
   private int ticksWithoutMajority;
   private int ticksWithTwoNodes;
+  private int ticksInDoubt;
   private int isolations;
 
   public ClusterNode(String id, Host host, RaftClusterOptions options, View.Observer observer) {
@@ -78,12 +81,13 @@ public final class ClusterNode implements Group.Owner<Directory> {
     this.group = new Group<>(Directory.GROUP, self, false, this);
     this.founding = new Founding(self);
     this.enrollment = new Enrollment(self, this::changed);
+    this.certainty = new Certainty(self, enrollment);
     this.view = new View(self, enrollment.registrations(), observer, this::changed);
     this.lookups = new Lookups(self, enrollment::listedAt);
     this.lookout = new Lookout(self, view);
     this.reaper = new Reaper(self, this::expel);
-    this.data = new DataGroup(self, enrollment::listedAt, this::changed);
-    this.locks = new NodeLocks(host, data::current);
+    this.data = new DataGroup(self, enrollment::listedAt, certainty, this::changed);
+    this.locks = new NodeLocks(host, data::current, data::locksBarredFor);
   }
 
   public Self self() {
@@ -122,14 +126,16 @@ public final class ClusterNode implements Group.Owner<Directory> {
       return Failures.left().getMessage();
     }
     if (view.connected()) {
-      return data.ready() ? "" : data.unavailable().getMessage();
+      return !data.ready() ? data.unavailable().getMessage() : certainty.doubt()
+        .filter(why -> view.directory().maps().getOrDefault(Directory.HA_GROUPS, Map.of()).containsKey(self.id()))
+        .map(why -> "this node runs no HA verticles: " + why).orElse("");
     }
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
     return listedSince.isPresent() || group.note().isEmpty() ? Failures.noMajority().getMessage()
-      : "a cluster answers, but has not admitted this node: check the firewall and option 'publicHost' ("
-        + group.note() + ")";
+      : "a cluster answers, but has not admitted this node: check the firewall, and that it is reached at "
+        + self.address() + ", or set options 'publicHost' and 'publicPort' (" + group.note() + ")";
   }
 
   private void tick() {
@@ -147,6 +153,21 @@ public final class ClusterNode implements Group.Owner<Directory> {
       () -> own.machine().nodes().stream().map(node -> node.enrolled().memberId()).toList()));
     group.replica().filter(own -> own.hasMajority() && own.node().state().isLeader()).ifPresent(this::expelReplaced);
     adviseOnTwoNodes();
+    reportDoubt();
+  }
+
+  /** Only after a while: most doubts end with the next roll call. */
+  private void reportDoubt() {
+    long patience = options.getNodeTimeout() / self.timing().tick();
+    if (certainty.doubt().isPresent() && ++ticksInDoubt == patience) {
+      host.log(Env.Level.WARNING, "the event bus works, but this cluster begins no shared data and runs no HA"
+        + " verticles: " + certainty.doubt().get());
+    } else if (certainty.doubt().isEmpty() && view.connected()) {
+      if (ticksInDoubt >= patience) {
+        host.log(Env.Level.INFO, "no other cluster can be running, so shared data and HA verticles wait no longer");
+      }
+      ticksInDoubt = 0;
+    }
   }
 
   /** Only after a while: most clusters have two nodes for a moment. Two on a developer's machine are fine. */
@@ -154,8 +175,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
     ticksWithTwoNodes = view.directory().nodes().size() == 2 ? ticksWithTwoNodes + 1 : 0;
     if (ticksWithTwoNodes == options.getNodeTimeout() / self.timing().tick()
       && !self.continues() && !self.binding().onLoopback()) {
-      host.log(Env.Level.WARNING, "the cluster has two nodes, and loses its majority if one dies. Start a third, if"
-        + " only as a witness: a clustered Vert.x instance without verticles");
+      host.log(Env.Level.WARNING, "the cluster has two nodes. If one dies, shared data and HA verticles wait until it"
+        + " is replaced. Start a third, if only as a witness: a clustered Vert.x instance without verticles");
     }
   }
 
@@ -164,6 +185,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (left) {
       return;
     }
+    certainty.follow(group.replica());
     if (group.hasMajority()) {
       enrollment.maintain(group.replica().orElseThrow());
     } else if (ticksWithoutMajority > 1 || group.replica().filter(enrollment::isListedAt).isEmpty()) {
@@ -224,6 +246,11 @@ public final class ClusterNode implements Group.Owner<Directory> {
     return new Directory();
   }
 
+  @Override
+  public boolean expendable() {
+    return true;
+  }
+
   /** Selectors must have a new consumer one round trip later, also after a burst of changes. */
   @Override
   public void tune(RaftOptions raftOptions) {
@@ -233,12 +260,17 @@ public final class ClusterNode implements Group.Owner<Directory> {
   /** A node that has been listed does not wait for discovery: DNS may be on the other side of a cut. */
   @Override
   public Future<List<String>> candidates() {
+    long asked = host.env().now();
     Future<?> discovery = host.discover().andThen((addresses, failure) -> {
-      discovered = failure == null ? addresses : discovered;
+      if (failure == null) {
+        self.fates().discovered(addresses, asked);
+      } else {
+        self.fates().discoveryFailed();
+      }
       discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage());
     });
     return (listedSince.isEmpty() ? discovery : host.atMost(self.timing().tick(), discovery))
-      .map(over -> Stream.concat(Stream.concat(discovered.stream(), lastMet.stream()),
+      .map(over -> Stream.concat(Stream.concat(self.fates().listing().stream(), lastMet.stream()),
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
   }
 
@@ -260,6 +292,15 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   @Override
+  public void surveyed(RollCall roll) {
+    certainty.called(roll);
+    if (cluster().isPresent() && data.ready()) {
+      self.fates().keepOnly(Stream.concat(group.replica().stream(), data.group().replica().stream())
+        .map(Replica::configuration));
+    }
+  }
+
+  @Override
   public void called(RollCall roll) {
     self.learnAddress(roll);
     view.called(roll);
@@ -269,7 +310,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       && members.stream().allMatch(other -> other.durable() != self.durable())) {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
         + " is '" + options.getDataFolder() + "', unlike in the cluster"));
-    } else if (group.vacant() && founds()) {
+    } else if (group.vacant() && !left) {
       founding.obstacle(roll, listedSince.isPresent()).ifPresentOrElse(why -> obstacle = why, () -> found(roll));
     }
   }
@@ -277,25 +318,18 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private void found(RollCall roll) {
     if (!roll.silent().isEmpty()) {
       host.log(Env.Level.WARNING, "this node founds a cluster without " + roll.silent() + ", from where no answer has"
-        + " come. If a cluster runs there, each has its own locks and maps until they meet");
+        + " come. If a cluster runs there, each has its own event bus until they meet");
     }
-    group.found(ClusterId.newOrigin(host));
-  }
-
-  /**
-   * A former member that finds no cluster may merely be cut off. But if all nodes have given up theirs for another
-   * one that is gone, there is none to wait for.
-   */
-  private boolean founds() {
-    return !left && (listedSince.isEmpty() || self.continues()
-      || group.yielded() && view.allAnswer());
+    ClusterId cluster = ClusterId.create(host, ClusterId.newOrigin(host));
+    // A former member that finds no cluster may merely be cut off.
+    boolean sure = self.continues() || roll.silent().isEmpty() && listedSince.isEmpty();
+    group.found(sure ? cluster : cluster.inDoubt(0));
   }
 
   public Presence presence(String callerHost) {
-    founding.heardFrom(callerHost);
-    return new Presence(options.getClusterName(), options.getDns(), self.id(), callerHost, founds(),
-      self.durable(), data.holdsOtherData(),
-      Stream.concat(group.seat().stream(), data.seat().stream()).toList());
+    self.fates().heardFrom(callerHost);
+    return new Presence(Application.of(options), self.id(), callerHost, !left, self.durable(), data.holdsOtherData(),
+      certainty.standing(), Stream.concat(group.seat().stream(), data.seat().stream()).toList());
   }
 
   public Future<Void> addRegistration(String address, RegistrationInfo info) {
@@ -356,9 +390,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
     return enrollment.write(change).compose(written -> latest()).mapEmpty();
   }
 
-  /** The cluster that lists this node; empty while the node is isolated. */
+  /** The cluster that lists this node; empty while the node is isolated, or another cluster may be running. */
   public Optional<ClusterId> cluster() {
-    return enrollment.listedAt().filter(own -> view.connected()).map(Replica::cluster);
+    return enrollment.listedAt().filter(own -> view.connected() && !own.inDoubt()).map(Replica::cluster);
   }
 
   public Future<RaftSharedData> sharedData() {

@@ -8,6 +8,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Application;
 import io.rafty.vertx.cluster.internal.group.Binding;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
@@ -31,6 +32,7 @@ import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;
@@ -46,6 +48,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -58,6 +61,9 @@ public final class HttpHost implements Host {
   private static final String PRESENCE = "/presence";
   private static final String RELAYED_TO = "of";
   private static final String WATCHED = "watch";
+  private static final String CLUSTER_NAME = "clusterName";
+  private static final String DNS = "dns";
+  private static final String PROGRAM = "program";
   private static final int MOST_RELAYED = 64;
   private static final int MOST_REPORTED = 100;
 
@@ -143,6 +149,7 @@ public final class HttpHost implements Host {
       + (binding.onLoopback() ? "on this machine only, since neither option 'dns' nor 'peers' is set"
       : "at " + options.getDns() + String.join(", ", options.getPeers())));
     SecurityOptions security = options.getSecurity();
+    ports.routers().peers().get(PRESENCE).handler(this::dismissStranger);
     ports.routers().peers().get(PRESENCE).handler(SecretGate.servers(ports.security())).handler(context -> {
       if (security.getSecretPath().isEmpty() && context.request().headers().contains("Authorization")) {
         // The caller might give up its cluster for this one, whose leader it would then refuse.
@@ -161,6 +168,16 @@ public final class HttpHost implements Host {
     } else {
       router.mountPeers(ports.routers().peers());
     }
+  }
+
+  /** Needs no secret: a node of another application lacks it, and would take a refusal for its own mistake. */
+  private void dismissStranger(RoutingContext context) {
+    MultiMap query = context.queryParams();
+    Application own = Application.of(options);
+    Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new Application(name,
+        Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), "")))
+      .filter(caller -> own.reasonToIgnore(caller).isPresent())
+      .ifPresentOrElse(caller -> context.json(Presence.ofStranger(own.maskedFor(caller)).toJson()), context::next);
   }
 
   private static void present(ClusterNode node, RoutingContext context) {
@@ -218,8 +235,8 @@ public final class HttpHost implements Host {
       return Future.succeededFuture(options.getPeers());
     }
     if (lookup.isComplete()) {
-      lookup = resolver.apply(options.getDns())
-        .map(ips -> ips.stream().map(ip -> Hosts.address(ip, options.getPort())).toList())
+      int port = options.getPublicPort() > 0 ? options.getPublicPort() : options.getPort();
+      lookup = resolver.apply(options.getDns()).map(ips -> ips.stream().map(ip -> Hosts.address(ip, port)).toList())
         .recover(failure -> Future.failedFuture(new ClusterException(ClusterException.Reason.NOT_JOINED, "DNS has no"
           + " address for '" + options.getDns() + "' (" + failure.getMessage() + "): check option 'dns'. In Kubernetes,"
           + " the Service must be headless, with publishNotReadyAddresses")));
@@ -229,7 +246,9 @@ public final class HttpHost implements Host {
 
   @Override
   public Future<Presence> ask(String address) {
-    return presence(address, "")
+    Application own = Application.of(options);
+    return presence(address, "?" + parameter(CLUSTER_NAME, own.clusterName()) + "&" + parameter(DNS, own.dns()) + "&"
+      + parameter(PROGRAM, own.program()))
       // TLS 1.3 refuses a certificate after the handshake, and the alert that says so may be lost
       .recover(failure -> Future.failedFuture(!options.getSecurity().isTls() || !hungUpOnNewcomer(failure) ? failure
         : new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " has closed the connection after the"
@@ -242,12 +261,16 @@ public final class HttpHost implements Host {
   /** A node of release 2da5714d answers at once. */
   @Override
   public Future<Presence> watch(String address, String nodeId) {
-    return presence(address, "?" + WATCHED + "=" + URLEncoder.encode(nodeId, StandardCharsets.UTF_8));
+    return presence(address, "?" + parameter(WATCHED, nodeId));
   }
 
   @Override
   public Future<Presence> askThrough(String relay, String address) {
-    return presence(relay, "?" + RELAYED_TO + "=" + URLEncoder.encode(address, StandardCharsets.UTF_8));
+    return presence(relay, "?" + parameter(RELAYED_TO, address));
+  }
+
+  private static String parameter(String name, String value) {
+    return name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
   private Future<Presence> presence(String address, String query) {

@@ -151,11 +151,6 @@ public final class View {
     }
   }
 
-  /** True if no listed node has missed the last roll call. */
-  public boolean allAnswer() {
-    return silent.isEmpty();
-  }
-
   private void silence(Predicate<Listing> isSilent) {
     Set<Command.Enroll> next = new HashSet<>();
     directory.nodes().stream().filter(node -> !node.id().equals(self.id())).filter(isSilent)

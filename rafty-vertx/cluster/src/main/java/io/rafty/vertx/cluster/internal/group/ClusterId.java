@@ -1,11 +1,13 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The id of a Raft cluster, which also tells its age and descent.
+ * The id of a Raft cluster, which also tells its age and descent. Its random first part may end with marks, which
+ * release 590f2758 takes for more randomness.
  *
  * @param origin    random; a cluster that continues another after a lost majority has the same
  * @param foundedAt by the founder's wall clock; of two equally large clusters that meet, the older one stays
@@ -16,6 +18,8 @@ public record ClusterId(String text, String origin, long foundedAt) {
     Comparator.comparingLong(ClusterId::foundedAt).thenComparing(ClusterId::text);
 
   private static final Pattern FORM = Pattern.compile("\\w+\\.(\\w+)\\.(\\d{1,18})");
+  private static final Pattern DOUBT = Pattern.compile("^\\w*_d(\\d{1,9})[_.]");
+  private static final Pattern GAP = Pattern.compile("^\\w*_g(\\d{1,18})[_.]");
 
   public static String newOrigin(Host host) {
     return Long.toUnsignedString(host.env().random().nextLong(), Character.MAX_RADIX);
@@ -39,6 +43,34 @@ public record ClusterId(String text, String origin, long foundedAt) {
 
   /** For a cluster that has all of this one's log: it keeps its rank among other clusters. */
   ClusterId heir(Host host) {
-    return parse(newOrigin(host) + "." + origin + "." + (foundedAt + 1));
+    return parse(newOrigin(host) + gap().map(time -> "_g" + time).orElse("") + "." + origin + "." + (foundedAt + 1));
+  }
+
+  /** Marks a cluster beside which another may run. It stands for one of that size; for none if it is new. */
+  public ClusterId inDoubt(long size) {
+    return marked("_d" + size);
+  }
+
+  /** The size that {@link #inDoubt} was given. */
+  Optional<Long> doubt() {
+    return mark(DOUBT);
+  }
+
+  /** Marks a cluster whose log may lack the last entries of the one before. */
+  ClusterId afterGap() {
+    return marked("_g" + foundedAt);
+  }
+
+  /** When the latest gap in this cluster's history was, by the wall clock of the node that continued. */
+  public Optional<Long> gap() {
+    return mark(GAP);
+  }
+
+  private ClusterId marked(String mark) {
+    return parse(text.replaceFirst("\\.", mark + "."));
+  }
+
+  private Optional<Long> mark(Pattern kind) {
+    return kind.matcher(text).results().findFirst().map(found -> Long.parseLong(found.group(1)));
   }
 }

@@ -40,7 +40,12 @@ public final class Group<M extends StateMachine> {
     /** Whether this node may join that cluster. */
     boolean accepts(ClusterId cluster);
 
-    /** Any roll call is over. With a majority, it has asked only the nodes that are not members. */
+    /** True if the group holds nothing that can be lost. It then goes on without a majority, in doubt. */
+    default boolean expendable() {
+      return false;
+    }
+
+    /** Any roll call is over. With a majority and without doubt, it has asked only the nodes that are not members. */
     default void surveyed(RollCall roll) {
     }
 
@@ -66,6 +71,9 @@ public final class Group<M extends StateMachine> {
   private final LostMajority lostMajority;
   private final Merger merger;
   private Optional<Replica<M>> replica = Optional.empty();
+  /** The cluster for which the latest replica was started. */
+  private Optional<ClusterId> sought = Optional.empty();
+  private boolean refounding;
   private List<String> seeds = List.of();
   /** Not complete while one replica gives way to the next. */
   private Future<Void> transition = Future.succeededFuture();
@@ -75,7 +83,6 @@ public final class Group<M extends StateMachine> {
   private long nextCall;
   private long nextSurvey;
   private boolean calling;
-  private boolean yielded;
   private boolean closed;
 
   /** With {@code durable}, the replica is in the data folder: it keeps its id, and is never given up. */
@@ -86,7 +93,7 @@ public final class Group<M extends StateMachine> {
     this.timing = self.timing();
     this.durable = durable;
     this.owner = owner;
-    this.lostMajority = new LostMajority(self, name);
+    this.lostMajority = new LostMajority(self, name, owner.expendable());
     this.merger = new Merger(self, name, owner::accepts);
     this.nextContact = host.env().now();
     this.nextCall = nextContact;
@@ -102,11 +109,6 @@ public final class Group<M extends StateMachine> {
     return replica.isEmpty() && transition.isComplete() && !closed;
   }
 
-  /** True if this node has given up its cluster for another one, and has been in none since. */
-  public boolean yielded() {
-    return yielded;
-  }
-
   public boolean hasMajority() {
     return replica.filter(Replica::hasMajority).isPresent();
   }
@@ -116,8 +118,20 @@ public final class Group<M extends StateMachine> {
     return replica.filter(own -> own.counts() || durable && !own.cluster().text().isEmpty());
   }
 
+  /** Also while the group is founded anew, or another survivor would do the same. */
   public Optional<Seat> seat() {
-    return holder().map(own -> own.seat(name));
+    return holder().map(own -> own.seat(name))
+      .or(() -> sought.filter(next -> refounding).map(next -> Seat.reserved(name, next)));
+  }
+
+  /** The cluster of a replica, also before it has read that in its log. */
+  public ClusterId clusterOf(Replica<M> own) {
+    return sought.filter(next -> own.cluster().text().isEmpty() || refounding).orElse(own.cluster());
+  }
+
+  /** Why the group does not go on without its majority, with advice; may be empty. */
+  public String obstacle() {
+    return lostMajority.obstacle();
   }
 
   /** What the replica waits for, or why the last one has failed; may be empty. */
@@ -147,8 +161,7 @@ public final class Group<M extends StateMachine> {
   private void confirm() {
     nextContact = host.env().now() + timing.contact();
     replica.ifPresent(own -> own.confirm().onSuccess(confirmed -> {
-      yielded &= !hasMajority();
-      lostMajority.regained();
+      lostMajority.regained(own);
       host.env().execute(owner::changed);
     }));
   }
@@ -156,24 +169,33 @@ public final class Group<M extends StateMachine> {
   /** With a majority, only strangers are asked: they may have founded another cluster by mistake. */
   private void call(boolean lost) {
     calling = true;
-    nextSurvey = host.env().now() + timing.nodeTimeout();
     Optional<Replica<M>> caller = replica;
+    boolean all = lost || caller.filter(Replica::inDoubt).isPresent();
+    nextSurvey = host.env().now()
+      + caller.filter(Replica::inDoubt).map(this::pauseInDoubt).orElse(timing.nodeTimeout());
+    caller.ifPresent(own -> self.fates().know(own.configuration()));
     Future<List<String>> candidates = owner.candidates();
     // Without a replica there is nobody else to ask, however slow discovery is.
     (caller.isEmpty() ? candidates : host.atMost(timing.answer(), candidates)).transform(over -> {
       Set<String> addresses = new TreeSet<>(candidates.succeeded() ? candidates.result() : List.of());
       caller.stream().flatMap(own -> own.configuration().everybody().stream()).map(Replica::nodeAddress)
-        .forEach(lost ? addresses::add : addresses::remove);
+        .forEach(all ? addresses::add : addresses::remove);
+      addresses.addAll(all ? self.fates().addresses() : Set.of());
       addresses.remove("");
       return RollCall.take(host, self.options(), addresses,
         presence -> caller.isEmpty() && presence.seat(name).filter(this::isOpen).isPresent());
     }).onSuccess(roll -> {
       calling = false;
+      self.fates().called(roll);
       nextCall = host.env().now() + Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size());
       if (!closed && replica.equals(caller) && transition.isComplete()) {
         decide(roll, lost && !hasMajority());
       }
     });
+  }
+
+  private long pauseInDoubt(Replica<M> own) {
+    return Math.min(timing.nodeTimeout(), Math.max(timing.answer(), timing.tick() * own.nodesWithAddress().size()));
   }
 
   private boolean isOpen(Seat seat) {
@@ -187,7 +209,9 @@ public final class Group<M extends StateMachine> {
       owner.called(whole);
     }
     RollCall roll = merger.amongAlike(whole);
-    Optional<Seat> best = roll.seats(name).filter(this::isOpen).min(Seat.BY_RANK);
+    List<Seat> open = roll.seats(name).filter(this::isOpen).toList();
+    Optional<Seat> best = open.stream().filter(seat -> open.stream().noneMatch(other -> other.supersedes(seat)))
+      .min(Seat.BY_RANK);
     if (vacant()) {
       best.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
@@ -205,7 +229,6 @@ public final class Group<M extends StateMachine> {
 
   private void yieldTo(String leader, Replica<M> own) {
     merger.isReachedBy(leader).onSuccess(reached -> replica.filter(same -> reached && same == own).ifPresent(same -> {
-      yielded = true;
       merger.takeAlong(own, leader);
       abandon("there is a larger or older cluster at " + leader);
     }));
@@ -219,6 +242,7 @@ public final class Group<M extends StateMachine> {
       .distinct().limit(3).toList();
     // Without seeds, a Raft node would found a cluster.
     if (!addresses.isEmpty()) {
+      sought = Optional.of(seat.cluster());
       resume(addresses);
     }
   }
@@ -235,17 +259,20 @@ public final class Group<M extends StateMachine> {
     }
   }
 
-  public void found(String origin) {
+  public void found(ClusterId cluster) {
+    sought = Optional.of(cluster);
     change(() -> memberId().compose(id -> {
       Storage storage = storage();
-      return storage.found(ClusterId.create(host, origin), founder(id))
+      return storage.found(cluster, founder(id))
         .compose(founded -> start(id, durable ? storage() : storage, List.of()));
     }));
   }
 
   private void foundAnew(Replica<M> own, RollCall roll, String why) {
     host.log(Env.Level.WARNING, "this node founds group '" + name + "' anew from its log: " + why);
-    ClusterId next = lostMajority.hasWholeLog(own, roll) ? own.cluster().heir(host) : own.cluster().successor(host);
+    ClusterId next = lostMajority.next(own, roll);
+    sought = Optional.of(next);
+    refounding = true;
     replica = Optional.empty();
     change(() -> own.node().stop().compose(stopped -> own.storage().passedTo(next))
       .compose(storage -> storage.found(next, founder(own.id()))
@@ -276,6 +303,7 @@ public final class Group<M extends StateMachine> {
         host.log(Env.Level.WARNING, "the replica of group '" + name + "' cannot start: " + failure);
       }
       nextCall = host.env().now() + (cause == null ? 0 : timing.nodeTimeout());
+      refounding = false;
       done.complete();
       confirm();
       owner.changed();
@@ -284,7 +312,7 @@ public final class Group<M extends StateMachine> {
 
   private Future<Void> start(String id, Storage storage, List<String> addresses) {
     seeds = addresses.stream().map(this::memberAddress).toList();
-    RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.address()))
+    RaftOptions options = timing.raftOptions().setNodeId(id).setAddress(memberAddress(self.useAddress()))
       .setMaxVoters(self.options().getMaxVoters()).setZone(self.options().getZone()).setTailBytes(LOG_BYTES)
       .setMaxCommandBytes(self.binding().maxCommandBytes())
       .setSnapshots(new SnapshotOptions().setLogBytes(LOG_BYTES));
@@ -292,7 +320,7 @@ public final class Group<M extends StateMachine> {
     Replica<M> own = new Replica<>(host.env(), timing, owner.newMachine(), storage,
       machines -> host.serve(name, options, storage, machines, () -> seeds));
     replica = Optional.of(own);
-    lostMajority.regained();
+    lostMajority.regained(own);
     own.node().onEvent(event -> host.env().execute(() -> happened(own, event)));
     own.node().ended().onFailure(cause -> replica.filter(own::equals).ifPresent(failed -> {
       failure = String.valueOf(cause.getMessage());
@@ -312,6 +340,10 @@ public final class Group<M extends StateMachine> {
     } else if (event instanceof RaftEvent.LeaderChanged) {
       confirm();
     } else if (event instanceof RaftEvent.ConfigurationChanged) {
+      self.fates().know(own.configuration());
+      if (own.inDoubt() && own.node().state().isLeader()) {
+        surveySoon();
+      }
       owner.changed();
     }
   }

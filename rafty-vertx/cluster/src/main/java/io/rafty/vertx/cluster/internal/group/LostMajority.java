@@ -5,7 +5,6 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -13,27 +12,37 @@ import java.util.function.Predicate;
 /** What a replica in memory does without a majority, given who answers: wait, give up, or found the group anew. */
 final class LostMajority {
 
-  private static final Comparator<Seat> BY_LOG = Comparator.comparingLong(Seat::commitIndex)
-    .thenComparingLong(Seat::lastIndex).thenComparing(Seat::memberId);
-
   private final Self self;
+  private final Fates fates;
   private final String group;
   private final long nodeTimeout;
   private final boolean continues;
+  private final boolean expendable;
   /** Counts from the first roll call, and not from the last contact: this process may have stood still. */
   private Optional<Long> since = Optional.empty();
-  private boolean advised;
+  private String obstacle = "";
 
-  LostMajority(Self self, String group) {
+  /** An {@code expendable} group has nothing that can be lost, so it waits only for a while. */
+  LostMajority(Self self, String group, boolean expendable) {
     this.self = self;
+    this.fates = self.fates();
     this.group = group;
     this.nodeTimeout = self.options().getNodeTimeout();
     this.continues = self.continues();
+    this.expendable = expendable;
   }
 
-  void regained() {
+  void regained(Replica<?> own) {
+    if (since.isPresent()) {
+      fates.reached(own.nodeAddresses());
+    }
     since = Optional.empty();
-    advised = false;
+    obstacle = "";
+  }
+
+  /** Why the group is not founded anew, with advice; may be empty. */
+  String obstacle() {
+    return obstacle;
   }
 
   /**
@@ -55,18 +64,22 @@ final class LostMajority {
         .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (best.isEmpty() || lasts()));
     }
     // This node's own answer may still name a leader, if the process stood still during the roll call.
-    // Under CONTINUE, a cluster of the same origin may be a stale splinter, and this one may soon have a leader again.
+    // In doubt or under CONTINUE, a cluster of the same origin may be a splinter, and this one may soon have a leader.
     return best.filter(seat -> !seat.cluster().equals(own.cluster()))
-      .filter(seat -> !continues && seat.cluster().origin().equals(own.cluster().origin())
+      .filter(seat -> !continues && seat.isKinOf(own.cluster())
+        && (!seat.inDoubt() || lasts() || hasLostMajorityTo(seat.cluster(), own, roll))
         || lasts() && (continues || hasLostMajorityTo(seat.cluster(), own, roll)))
       .map(seat -> "the cluster continues at " + seat.leader());
   }
 
-  /** True if so many voters have moved to the other cluster that the rest can never elect a leader. */
+  /** True if so many voters are gone, or have moved to the other cluster, that the rest can never elect a leader. */
   private boolean hasLostMajorityTo(ClusterId other, Replica<?> own, RollCall roll) {
     List<String> moved = roll.seats(group).filter(seat -> seat.cluster().equals(other))
       .map(seat -> Replica.nodeId(seat.memberId())).toList();
-    return !Quorum.of(own.configuration(), id -> !moved.contains(Replica.nodeId(id)));
+    List<String> gone = own.configuration().everybody().stream().filter(member -> fates.isGone(member, roll))
+      .map(Member::id).toList();
+    return own.configuration().everybody().stream().anyMatch(member -> moved.contains(Replica.nodeId(member.id())))
+      && !Quorum.of(own.configuration(), id -> !moved.contains(Replica.nodeId(id)) && !gone.contains(id));
   }
 
   /** Why this replica, and no other, should found the group anew, if so. */
@@ -75,52 +88,57 @@ final class LostMajority {
     Configuration members = own.configuration();
     Predicate<String> answers = id -> id.equals(own.id())
       || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
-    if (!own.counts() || Quorum.of(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)) {
+    if (!own.counts() || Quorum.of(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)
+      || !continues && roll.seats(group).anyMatch(seat -> seat.isKinOf(own.cluster())
+      && ClusterId.OLDEST_FIRST.compare(own.cluster(), seat.cluster()) < 0)) {
       return Optional.empty();
     }
-    List<Member> missing = members.everybody().stream().filter(member -> !answers.test(member.id())).toList();
     if (isSoleHeir(own, roll)) {
-      return Optional.of("the only other node was restarted");
+      return Optional.of("the only other voter is gone");
     }
-    if (!lasts()) {
+    List<String> addresses = members.everybody().stream()
+      .filter(member -> members.isVoter(member.id()) && !answers.test(member.id())).map(Replica::nodeAddress).toList();
+    Optional<String> doubt = fates.doubt(fates.missing(members, roll), roll);
+    if (doubt.isPresent() && !(lasts() && (continues || expendable))) {
+      advise(doubt.get());
       return Optional.empty();
     }
-    List<String> addresses = missing.stream().filter(member -> members.isVoter(member.id()))
-      .map(Replica::nodeAddress).toList();
-    if (!continues && !advised) {
-      advised = true;
-      self.host().log(Env.Level.WARNING, "group '" + group + "' has no majority without the nodes at " + addresses
-        + ", and waits for them. " + (members.everybody().size() == 2
-        ? "If the other node was killed, start it again at the same address. Failing that," : "If they were killed,")
-        + " stop all remaining nodes, then start them again, which loses the shared data unless it is in a"
-        + " 'dataFolder'. See also option 'onLostMajority'");
-    }
-    return Optional.of("the nodes at " + addresses + " do not answer, and option 'onLostMajority' is CONTINUE")
-      .filter(why -> continues && fellows.stream().allMatch(seat -> BY_LOG.compare(seat, own.seat(group)) < 0));
+    Seat seat = own.seat(group);
+    return Optional.of("the voters at " + addresses + (doubt.isEmpty() ? " are gone" : " do not answer")
+        + (expendable ? "" : ". THE LAST WRITES TO THE SHARED DATA MAY BE MISSING, and all locks are lost"))
+      .filter(why -> fellows.stream().allMatch(seat::hasNewerLogThan));
   }
 
-  /** Under {@code CONTINUE}, the other one of two may have gone on alone before it was restarted. */
-  boolean hasWholeLog(Replica<?> own, RollCall roll) {
-    return !continues && isSoleHeir(own, roll);
+  private void advise(String doubt) {
+    if (!continues && !expendable && lasts() && !doubt.equals(obstacle)) {
+      obstacle = doubt;
+      self.host().log(Env.Level.WARNING, "the shared data has no majority, and " + doubt);
+    }
+  }
+
+  /** The id with which the group goes on. Under {@code CONTINUE}, the other one of two may have gone on alone. */
+  ClusterId next(Replica<?> own, RollCall roll) {
+    if (continues) {
+      return own.cluster().successor(self.host());
+    }
+    boolean whole = isSoleHeir(own, roll);
+    ClusterId next = whole ? own.cluster().heir(self.host()) : own.cluster().successor(self.host());
+    if (expendable) {
+      return whole && !own.inDoubt() ? next : next.inDoubt(own.weight());
+    }
+    return whole ? next : next.afterGap();
   }
 
   /**
-   * Each of two voters has every committed entry, so nothing is lost if the other one is certainly gone. With a third
-   * member, it may have passed votes on first; but not if a leader has since found another server at its address.
+   * Each of two voters has every committed entry, so nothing is lost if the other one is gone. With a third member, it
+   * may have passed votes on first; but not if a leader has since found another server at its address.
    */
   private boolean isSoleHeir(Replica<?> own, RollCall roll) {
     Configuration members = own.configuration();
     return !members.joint() && members.voters().size() == 2 && members.isVoter(own.id())
       && members.members().stream().filter(other -> other.role().votes() && !other.id().equals(own.id()))
-        .allMatch(other -> other.address().isEmpty() || members.members().size() == 2
-          && wasRestarted(other, own.cluster(), roll));
-  }
-
-  /** True if another process has taken the member's address, and belongs to no cluster or to an unrelated one. */
-  private boolean wasRestarted(Member member, ClusterId cluster, RollCall roll) {
-    return Optional.ofNullable(roll.answers().get(Replica.nodeAddress(member)))
-      .filter(there -> !Replica.nodeId(member.id()).equals(there.nodeId())
-        && there.seat(group).filter(seat -> seat.cluster().origin().equals(cluster.origin())).isEmpty()).isPresent();
+        .allMatch(other -> other.address().isEmpty() || members.members().size() == 2 && fates.isGone(other, roll)
+          && roll.seats(group).noneMatch(seat -> seat.isKinOf(own.cluster())) && fellows(own, roll).isEmpty());
   }
 
   private List<Seat> fellows(Replica<?> own, RollCall roll) {

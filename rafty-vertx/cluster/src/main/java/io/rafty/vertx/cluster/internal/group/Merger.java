@@ -30,7 +30,7 @@ final class Merger {
       .filter(address -> !alike.containsKey(address) && roll.answers().get(address).seat(group).isPresent())
       .findFirst().ifPresent(address -> warn(address, "only one of the two has option 'dataFolder': set it on all"
         + " nodes or on none"));
-    return new RollCall(roll.asked(), alike, roll.refusals(), roll.silent());
+    return new RollCall(roll.asked(), alike, roll.strangers(), roll.refusals(), roll.silent());
   }
 
   /** Nodes of a cluster that should give way may not discover this one, whose nodes need not be among their peers. */
@@ -47,7 +47,7 @@ final class Merger {
       .onSuccess(proved -> {
         if (!proved) {
           warn(leader, "that node and this one at " + self.address() + " do not reach each other: check the firewall,"
-            + " and options 'publicHost' and 'security' of both. The clusters merge once they do");
+            + " and options 'publicHost', 'publicPort' and 'security' of both. The clusters merge once they do");
         }
       });
   }

@@ -1,7 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.input.WrittenText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
@@ -16,25 +15,64 @@ import java.util.Optional;
  * @param durable    whether the node has a data folder
  * @param aside      whether the node keeps other shared data than its cluster, and so takes no copy of that
  */
-public record Presence(String clusterName, String dns, String nodeId, String callerHost, boolean founds,
-                       boolean durable, boolean aside, List<Seat> seats) {
+public record Presence(Application application, String nodeId, String callerHost, boolean founds, boolean durable,
+                       boolean aside, Standing standing, List<Seat> seats) {
+
+  /** What a node in a cluster in doubt knows of its last cluster that was not. */
+  public enum Standing {
+    /** There is no doubt, or no such cluster. */
+    NEW,
+    /** Most voters of that cluster are in this one. */
+    MAJORITY,
+    /** Each of its members answers, or is gone. */
+    ACCOUNTED,
+    /** It may still be running. */
+    MINORITY
+  }
 
   /**
    * The node's replica in a group.
    *
-   * @param size    the number of members
-   * @param leader  the address of the leader's node; empty without a majority
-   * @param members the ids of all members, if this replica leads; otherwise empty
+   * @param size     the number of members; in doubt, that of the cluster which it continues
+   * @param leader   the address of the leader's node; empty without a majority
+   * @param lastTerm of the last entry; 0 with a majority, on disk, and from release 590f2758
+   * @param members  the ids of all members, if this replica leads; otherwise empty
    */
   public record Seat(String group, ClusterId cluster, long size, String memberId, String leader, long commitIndex,
-                     long lastIndex, List<String> members) {
+                     long lastIndex, long lastTerm, boolean inDoubt, List<String> members) {
 
     /** Of two clusters that meet, the larger one stays, so that a stray node cannot harm it; or else the older one. */
     static final Comparator<Seat> BY_RANK = Comparator.comparingLong(Seat::size).reversed()
       .thenComparing(Seat::cluster, ClusterId.OLDEST_FIRST);
 
+    private static final Comparator<Seat> BY_COMMIT = Comparator.comparingLong(Seat::commitIndex)
+      .thenComparingLong(Seat::lastIndex).thenComparing(Seat::memberId);
+    private static final Comparator<Seat> BY_LOG = Comparator.comparingLong(Seat::lastTerm)
+      .thenComparingLong(Seat::lastIndex).thenComparing(Seat::memberId);
+
+    /** The seat of a replica that is not running yet. */
+    public static Seat reserved(String group, ClusterId cluster) {
+      return new Seat(group, cluster, 0, "", "", 0, 0, 0, false, List.of());
+    }
+
     boolean outranks(Seat other) {
-      return !cluster.equals(other.cluster) && BY_RANK.compare(this, other) < 0;
+      return !cluster.equals(other.cluster) && !other.supersedes(this)
+        && (supersedes(other) || BY_RANK.compare(this, other) < 0);
+    }
+
+    /** True if the other is a splinter of this cluster, whatever their sizes: HA verticles run only here. */
+    boolean supersedes(Seat other) {
+      return !inDoubt && other.inDoubt && isKinOf(other.cluster);
+    }
+
+    /** True if one of the two clusters continues the other, or both a third. */
+    boolean isKinOf(ClusterId other) {
+      return !cluster.equals(other) && cluster.origin().equals(other.origin());
+    }
+
+    /** As in an election (Raft paper, section 5.4.1), if both terms are known. */
+    boolean hasNewerLogThan(Seat other) {
+      return (lastTerm == 0 || other.lastTerm == 0 ? BY_COMMIT : BY_LOG).compare(this, other) > 0;
     }
 
     boolean hasLeader() {
@@ -42,31 +80,30 @@ public record Presence(String clusterName, String dns, String nodeId, String cal
     }
 
     public JsonObject toJson() {
-      return JsonObject.of("group", group, "cluster", cluster.text(), "size", size, "memberId", memberId,
+      JsonObject json = JsonObject.of("group", group, "cluster", cluster.text(), "size", size, "memberId", memberId,
         "leader", leader, "commitIndex", commitIndex, "lastIndex", lastIndex, "members", new JsonArray(members));
+      if (lastTerm > 0) {
+        json.put("lastTerm", lastTerm);
+      }
+      return inDoubt ? json.put("inDoubt", true) : json;
     }
 
     public static Seat of(Fields json) {
       return new Seat(json.text("group"), ClusterId.parse(json.text("cluster")), json.number("size"),
         json.text("memberId"), json.text("leader"), json.number("commitIndex"), json.number("lastIndex"),
+        json.has("lastTerm") ? json.number("lastTerm") : 0, json.has("inDoubt") && json.flag("inDoubt"),
         json.texts("members"));
     }
   }
 
-  /** Why the node belongs to another application, if so. A pod may have got the address of one that has stopped. */
-  public Optional<String> reasonToIgnore(RaftClusterOptions own) {
-    if (!WrittenText.visible(clusterName).equals(WrittenText.visible(own.getClusterName()))) {
-      return Optional.of("its option 'clusterName' is not '" + own.getClusterName() + "'");
-    }
-    boolean same = !WrittenText.visible(clusterName).equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME)
-      || mayBeShortFor(dns, own.getDns()) || mayBeShortFor(own.getDns(), dns);
-    return same ? Optional.empty() : Optional.of("its option 'dns' is not '" + own.getDns() + "'. If both names stand"
-      + " for one application, set option 'clusterName' on all nodes");
+  /** All that a node of another application is told. */
+  public static Presence ofStranger(Application masked) {
+    return new Presence(masked, "", "", false, false, false, Standing.NEW, List.of());
   }
 
-  /** Search domains complete a short name. */
-  private static boolean mayBeShortFor(String name, String longer) {
-    return name.isEmpty() || (longer + ".").regionMatches(true, 0, name + ".", 0, name.length() + 1);
+  /** Why the node belongs to another application, if so. */
+  public Optional<String> reasonToIgnore(RaftClusterOptions own) {
+    return Application.of(own).reasonToIgnore(application);
   }
 
   public Optional<Seat> seat(String group) {
@@ -74,14 +111,23 @@ public record Presence(String clusterName, String dns, String nodeId, String cal
   }
 
   public JsonObject toJson() {
-    JsonObject json = JsonObject.of("clusterName", clusterName, "dns", dns, "nodeId", nodeId, "callerHost", callerHost,
-      "founds", founds, "durable", durable, "seats", Fields.array(seats, Seat::toJson));
+    JsonObject json = JsonObject.of("clusterName", application.clusterName(), "dns", application.dns(),
+      "nodeId", nodeId, "callerHost", callerHost, "founds", founds, "durable", durable,
+      "seats", Fields.array(seats, Seat::toJson));
+    if (!application.program().isEmpty()) {
+      json.put("program", application.program());
+    }
+    if (standing != Standing.NEW) {
+      json.put("standing", standing.name());
+    }
     return aside ? json.put("aside", true) : json;
   }
 
   public static Presence of(Fields json) {
-    return new Presence(json.text("clusterName"), json.text("dns"), json.text("nodeId"), json.text("callerHost"),
-      json.flag("founds"), json.flag("durable"), json.has("aside") && json.flag("aside"),
-      json.list("seats", Seat::of));
+    Application application = new Application(json.text("clusterName"), json.text("dns"),
+      json.has("program") ? json.text("program") : "");
+    return new Presence(application, json.text("nodeId"), json.text("callerHost"), json.flag("founds"),
+      json.flag("durable"), json.has("aside") && json.flag("aside"),
+      json.has("standing") ? Standing.valueOf(json.text("standing")) : Standing.NEW, json.list("seats", Seat::of));
   }
 }

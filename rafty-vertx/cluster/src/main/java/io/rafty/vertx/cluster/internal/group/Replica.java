@@ -56,6 +56,7 @@ public final class Replica<M extends StateMachine> {
   private ClusterId cluster = ClusterId.parse(Configuration.NO_CLUSTER);
   private long confirmedAt;
   private boolean established;
+  private boolean inDoubt;
 
   public Replica(Env env, Timing timing, M machine, Storage storage, Function<StateMachines, RaftNode> create) {
     this.env = env;
@@ -117,8 +118,23 @@ public final class Replica<M extends StateMachine> {
   public ClusterId cluster() {
     if (!cluster.text().equals(configuration().clusterId())) {
       cluster = ClusterId.parse(configuration().clusterId());
+      inDoubt = cluster.doubt().isPresent();
     }
     return cluster;
+  }
+
+  /** True if another cluster may run beside this one. */
+  public boolean inDoubt() {
+    return !cluster().text().isEmpty() && inDoubt;
+  }
+
+  public void endDoubt() {
+    inDoubt = false;
+  }
+
+  /** The size by which this cluster ranks among others. */
+  long weight() {
+    return inDoubt() ? cluster.doubt().orElseThrow() : configuration().members().size();
   }
 
   /** Succeeds when the state machine has all that was acknowledged before this call. */
@@ -166,7 +182,8 @@ public final class Replica<M extends StateMachine> {
     NodeState state = node.state();
     String leader = state.leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)
       .map(Replica::nodeAddress).orElse("");
-    return new Seat(group, cluster(), configuration().members().size(), id(), leader, state.commitIndex(),
-      state.lastIndex(), state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
+    return new Seat(group, cluster(), weight(), id(), leader, state.commitIndex(), state.lastIndex(),
+      leader.isEmpty() ? storage.termInMemory(state.lastIndex()) : 0, inDoubt(),
+      state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
   }
 }

@@ -5,8 +5,6 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,12 +17,14 @@ import java.util.stream.Stream;
 /**
  * Who answers at some addresses. This works without a leader, and across clusters.
  *
- * @param answers  by address; only those of nodes of the same application
- * @param refusals why nodes have denied access
- * @param silent   the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
- *                 only on the loopback does a failure prove that no node is there
+ * @param answers   by address; only those of nodes of the same application
+ * @param strangers the addresses at which a node of another application has answered
+ * @param refusals  by address: why nodes have denied access
+ * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
+ *                  only on the loopback does a failure prove that no node is there
  */
-public record RollCall(Set<String> asked, Map<String, Presence> answers, List<String> refusals, Set<String> silent) {
+public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<String> strangers,
+                       Map<String, String> refusals, Set<String> silent) {
 
   private static final Pattern LOOPBACK = Pattern.compile("(127(\\.\\d+){3}|localhost|\\[::1]):\\d+");
 
@@ -36,15 +36,18 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, List<St
   public static Future<RollCall> take(Host host, RaftClusterOptions options, Set<String> addresses,
                                       Predicate<Presence> enough) {
     Timing timing = Timing.of(options);
-    RollCall roll = new RollCall(addresses, new TreeMap<>(), new ArrayList<>(), new TreeSet<>(addresses));
+    RollCall roll = new RollCall(addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
+      new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
       if (failure == null || failure instanceof RejectedException || LOOPBACK.matcher(address).matches()) {
         roll.silent.remove(address);
       }
       if (failure instanceof RejectedException) {
-        roll.refusals.add(failure.getMessage());
-      } else if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
+        roll.refusals.put(address, failure.getMessage());
+      } else if (failure == null && presence.reasonToIgnore(options).isPresent()) {
+        roll.strangers.add(address);
+      } else if (failure == null) {
         roll.answers.put(address, presence);
         if (enough.test(presence)) {
           decided.tryComplete();
@@ -52,8 +55,8 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, List<St
       }
     })).toList()).onComplete(end -> decided.tryComplete());
     return host.atMost(timing.answer(), decided.future().compose(soon -> host.atMost(timing.tick(), all)))
-      .map(over -> new RollCall(addresses, new TreeMap<>(roll.answers), List.copyOf(roll.refusals),
-        new TreeSet<>(roll.silent)));
+      .map(over -> new RollCall(addresses, new TreeMap<>(roll.answers), Set.copyOf(roll.strangers),
+        new TreeMap<>(roll.refusals), new TreeSet<>(roll.silent)));
   }
 
   public Stream<Seat> seats(String group) {

@@ -52,6 +52,17 @@ public record Storage(Log log, SnapshotStore snapshots, Optional<DataFolder> fol
     }).eventually(log::close);
   }
 
+  /** The term of the last entry, which has that index; 0 unless the storage is in memory, and so answers at once. */
+  long termInMemory(long lastIndex) {
+    if (!log.inMemory() || lastIndex == 0) {
+      return 0;
+    }
+    Future<Long> term = log.read(lastIndex, 1, Long.MAX_VALUE).compose(last -> !last.isEmpty()
+      ? Future.succeededFuture(last.get(0).term()) : snapshots.newest().map(Optional::orElseThrow)
+      .compose(reader -> reader.close().map(reader.meta().lastIncludedTerm())));
+    return term.succeeded() ? term.result() : 0;
+  }
+
   /** For storage in memory: the same content, with a snapshot that names another cluster. */
   Future<Storage> passedTo(ClusterId cluster) {
     SnapshotStore copy = InMemorySnapshots.create();

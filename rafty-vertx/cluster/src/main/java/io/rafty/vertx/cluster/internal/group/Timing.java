@@ -30,6 +30,11 @@ public record Timing(long nodeTimeout) {
     return nodeTimeout * 2 / 5;
   }
 
+  /** How long a silent address keeps nodes from founding an event bus. A running cluster calls more often. */
+  public long silence() {
+    return nodeTimeout + answer();
+  }
+
   /** Without a majority for so long, a node is isolated. The other half is for undeploying its HA verticles. */
   long isolation() {
     return nodeTimeout / 2;

@@ -15,10 +15,14 @@ final class DataAccess {
   /** More than a cluster can use, and few enough that tokens stay exact in JavaScript. */
   private static final long TOKENS_PER_MILLI = 1000;
 
+  /** Wall clocks may differ by this many milliseconds, and a node still knows that a gap is recent. */
+  private static final long CLOCK_SKEW = 60_000;
+
   private final Self self;
   private final ClusterId cluster;
   private final Runnable opened;
   private final RaftSharedData data;
+  private final long locksFrom;
   private Replica<?> replica;
   private Future<Void> raised;
 
@@ -34,6 +38,14 @@ final class DataAccess {
     }
     this.data = RaftSharedData.acrossNodes(self.host().env(), () -> replica.node(), options);
     this.raised = raiseTokens();
+    long lease = options.getLeaseMillis();
+    this.locksFrom = self.host().env().now() + cluster.gap()
+      .map(gap -> Math.min(lease, gap + lease + CLOCK_SKEW - self.host().wallClock())).orElse(0L);
+  }
+
+  /** The milliseconds until locks have run out that were granted or renewed in entries which are missing. */
+  long locksBarredFor() {
+    return Math.max(0, locksFrom - self.host().env().now());
   }
 
   RaftSharedData data() {
@@ -50,11 +62,12 @@ final class DataAccess {
 
   /**
    * Moves to a replica if its log has all that was acknowledged so far. Under {@code WAIT}, each log of the same origin
-   * has, so the lease is renewed while a new replica still copies. Under {@code CONTINUE}, only the same cluster has.
+   * has, unless there is a gap between them; so the lease is renewed while a new replica still copies. Under {@code
+   * CONTINUE}, only the same cluster has.
    */
-  boolean moveTo(Replica<?> next) {
+  boolean moveTo(Replica<?> next, ClusterId its) {
     boolean continues = self.continues() ? next.cluster().equals(cluster)
-      : next.cluster().text().isEmpty() || next.cluster().origin().equals(cluster.origin());
+      : its.origin().equals(cluster.origin()) && its.gap().equals(cluster.gap());
     replica = continues ? next : replica;
     return continues;
   }

@@ -8,6 +8,7 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.directory.Certainty;
 import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
@@ -75,6 +76,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Host host;
   private final Supplier<Optional<Replica<Directory>>> directory;
   private final Group<SharedStateMachine> group;
+  private final Certainty certainty;
   private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
@@ -96,13 +98,16 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Why no node founds the group, although none has a replica; may be empty. */
   private String obstacle = "";
   private String warnedOf = "";
+  /** The application has asked for the data. */
+  private boolean wanted;
   private boolean closed;
 
   /** {@code directory} is empty while the node is not listed. {@code opened} is called when a replica is usable. */
-  public DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, Runnable opened) {
+  public DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, Certainty certainty, Runnable opened) {
     this.self = self;
     this.host = self.host();
     this.directory = directory;
+    this.certainty = certainty;
     this.opened = opened;
     this.durable = self.durable();
     this.group = new Group<>(NAME, self, durable, this);
@@ -119,7 +124,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Also while the replica is reading the folder, or others would conclude that there is no data. */
   public Optional<Seat> seat() {
     return group.seat()
-      .or(() -> stored.map(origin -> new Seat(NAME, ClusterId.parse(origin), 0, "", "", 0, 0, List.of())));
+      .or(() -> stored.map(origin -> Seat.reserved(NAME, ClusterId.parse(origin))));
   }
 
   /** Reads the data folder, if there is one. */
@@ -169,10 +174,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return otherData().isPresent() && state() != State.YIELDING;
   }
 
-  /** True if the cluster has no shared data, or this node has an up-to-date copy. */
+  /** True if this node has an up-to-date copy; or if there is no shared data, and none is wanted that cannot begin. */
   public boolean ready() {
     return switch (state()) {
-      case UNUSED, FORMING -> stored.isEmpty();
+      case UNUSED, FORMING -> stored.isEmpty() && !(wanted && certainty.doubt().isPresent());
       case SERVING -> true;
       case WAITING, OFFERING, SET_ASIDE, YIELDING, CLOSED -> false;
     };
@@ -186,6 +191,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** The shared data for one operation. Callers are served in order. */
   public Future<RaftSharedData> current() {
+    wanted = true;
     if (waiting.isEmpty() && usable().isPresent()) {
       return Future.succeededFuture(usable().get());
     }
@@ -197,10 +203,18 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, MOST_WAITING
         + " calls wait for this node's copy of the shared data: retry later"));
     }
-    Caller caller = new Caller(host.env().now() + 2 * self.options().getNodeTimeout(), Promise.promise());
+    // A verticle that uses the data in its start must not fail shortly before the options allow that.
+    long patience = 2 * self.options().getNodeTimeout()
+      + (!plan.open() && certainty.endsInTime() ? self.options().getJoinTimeout() / 2 : 0);
+    Caller caller = new Caller(host.env().now() + patience, Promise.promise());
     waiting.add(caller);
     changed();
     return caller.promise.future();
+  }
+
+  /** For how many more milliseconds no lock may be granted. */
+  public long locksBarredFor() {
+    return access.map(DataAccess::locksBarredFor).orElse(0L);
   }
 
   private Optional<RaftSharedData> usable() {
@@ -229,6 +243,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   private String trouble() {
+    if (!plan.open() && certainty.doubt().isPresent()) {
+      return certainty.doubt().get();
+    }
     if (group.replica().isEmpty()) {
       return obstacle.isEmpty() ? Failures.noMajority().getMessage() : obstacle;
     }
@@ -239,7 +256,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     return "this node reaches no majority of its voters, last seen at " + members.everybody().stream()
       .filter(member -> members.isVoter(member.id())).map(Replica::nodeAddress).toList()
-      + "; retry later, and check the network and those nodes";
+      + "; " + (durable ? "check the network, and start the nodes that have their folders" : group.obstacle().isEmpty()
+      ? "retry later, and check the network and those nodes" : group.obstacle());
   }
 
   public void tick() {
@@ -287,7 +305,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     boolean aside = state() == State.SET_ASIDE;
     Optional<Replica<SharedStateMachine>> own = group.replica();
     if (access.filter(open -> aside || !accepts(open.cluster())
-      || own.filter(next -> !open.moveTo(next) && next.established()).isPresent()).isPresent()) {
+      || own.filter(next -> !open.moveTo(next, group.clusterOf(next)) && next.established()).isPresent()).isPresent()) {
       access.get().data().close();
       access = Optional.empty();
     }
@@ -356,7 +374,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       group.abandon("the cluster has other shared data, and that of this node was never in use");
     } else if (plan.wasBegunBy(mark) && group.vacant()) {
       mark = ClusterId.newOrigin(host);
-      group.found(plan.origin());
+      group.found(ClusterId.create(host, plan.origin()));
+    } else if (!plan.open() && certainty.doubt().isPresent()) {
+      // Another cluster may begin or open data of its own.
+      plannedAt = host.env().now();
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
       // Until its configuration is committed, the group would still die with its founder.
       proposeAfter(group.replica().get()::commitConfiguration, plan, new DataPlan(plan.origin(), true));
@@ -414,7 +435,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     boolean nowhere = group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
       && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
-    obstacle = nowhere ? reasonNotToBegin() : "";
+    obstacle = nowhere ? certainty.doubt().orElseGet(() -> reasonNotToBegin(roll)) : "";
     if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
@@ -424,11 +445,15 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   /** Absent nodes may have the data on their disks, or still grant its locks behind a cut network. */
-  private String reasonNotToBegin() {
+  private String reasonNotToBegin(RollCall roll) {
     RaftClusterOptions options = self.options();
     boolean founderAway = durable && addresses().size() < nodesAtPlan;
-    if (founderAway || plan.open() && (durable || !self.continues())) {
+    if (founderAway || plan.open() && durable) {
       return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
+    }
+    if (plan.open() && !self.continues()) {
+      return self.fates().doubt(self.fates().missing(roll), roll)
+        .map(why -> "all nodes that have it are away, and " + why).orElse("");
     }
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes()
       : Quorum.majority(options.getPeers().size());

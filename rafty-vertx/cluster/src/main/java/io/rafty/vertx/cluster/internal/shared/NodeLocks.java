@@ -11,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The locks that this node holds. Logs those that are lost, and lets a closing node wait for their holders. */
@@ -18,24 +19,40 @@ public final class NodeLocks {
 
   private final Host host;
   private final Supplier<Future<RaftSharedData>> data;
+  private final LongSupplier barredFor;
   private final Set<Held> held = new HashSet<>();
   private final Promise<Void> allReleased = Promise.promise();
   private boolean closing;
 
-  public NodeLocks(Host host, Supplier<Future<RaftSharedData>> data) {
+  /** {@code barredFor} tells for how many more milliseconds the data must grant no lock. */
+  public NodeLocks(Host host, Supplier<Future<RaftSharedData>> data, LongSupplier barredFor) {
+    this.barredFor = barredFor;
     this.host = host;
     this.data = data;
   }
 
   /** Must be called, and the lock released, on the node's thread. */
   public Future<FencedLock> lock(String name, long timeoutMillis) {
-    return data.get().compose(shared -> shared.getLockWithTimeout(name, timeoutMillis)).compose(lock -> {
+    return request(name, timeoutMillis).compose(lock -> {
       if (closing) {
         lock.release();
         return Future.failedFuture(Failures.left());
       }
       return Future.succeededFuture(hold(name, lock));
     }, failure -> Future.failedFuture(inTheWordsOfVertx(name, failure)));
+  }
+
+  private Future<FencedLock> request(String name, long timeoutMillis) {
+    return data.get().compose(shared -> {
+      long barred = barredFor.getAsLong();
+      if (barred == 0 || timeoutMillis < 0) {
+        return shared.getLockWithTimeout(name, timeoutMillis);
+      }
+      return Future.<Void>future(over -> host.env().schedule(Math.max(1, Math.min(barred, timeoutMillis)),
+        over::complete)).compose(over -> barred <= timeoutMillis ? request(name, timeoutMillis - barred)
+        : Future.failedFuture(new SharedDataException(Reason.TIMEOUT, "most voters have died, and may have granted it;"
+        + " retry in " + (barred - timeoutMillis) + " ms, when their leases have run out")));
+    });
   }
 
   /** Vert.x has no type for a busy lock, so applications know it by these words. */

@@ -152,7 +152,10 @@ final class HighAvailability {
     Duty duty = duty(key);
     duty.deployment = Optional.of(deployment);
     duty.pending = Pending.LISTING;
-    return node.write(duty.ownedBy(Optional.of(id))).onFailure(failure -> {
+    Future<Void> listed = node.cluster().isPresent() ? node.write(duty.ownedBy(Optional.of(id)))
+      : Future.failedFuture(new ClusterException(ClusterException.Reason.NO_MAJORITY, "HA deployment " + deployment
+      + " is undone: " + node.overview().trouble()));
+    return listed.onFailure(failure -> {
       // by its key, since it may have been undeployed and forgotten meanwhile
       duty(key).pending = Pending.WITHDRAWAL;
       host.env().execute(this::review);
@@ -208,7 +211,7 @@ final class HighAvailability {
     for (Duty duty : duties(each -> !mayRun(each) && !each.stopping)) {
       duty.deployment.filter(vertx.deployments()::contains).ifPresent(deployment -> {
         host.log(Env.Level.INFO, "HA deployment " + deployment + " is undeployed, because this node "
-          + (node.cluster().isPresent() ? "does not own it" : "is isolated"));
+          + (node.cluster().isPresent() ? "does not own it" : "has no certain majority"));
         duty.stopping = true;
         vertx.undeploy(deployment).onSuccess(byThisCall -> {
           duty.stopping = false;

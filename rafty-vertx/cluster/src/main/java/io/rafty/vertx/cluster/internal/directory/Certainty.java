@@ -1,0 +1,108 @@
+package io.rafty.vertx.cluster.internal.directory;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.group.Fates;
+import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.Presence.Standing;
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.quorum.Quorum;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Knows whether this cluster is the only one of its application. A directory that was founded or continued beside
+ * silent addresses is in doubt: its event bus works, but it begins no shared data and runs no HA verticle. The doubt
+ * ends for good with an entry in the directory, which any member writes that has seen the proof.
+ */
+public final class Certainty {
+
+  private static final String MAP = "__rafty.certain";
+  private static final String KEY = "cluster";
+  private static final String UNSETTLED = "it waits until all nodes have joined one cluster: retry later";
+
+  private final Self self;
+  private final Fates fates;
+  private final Enrollment enrollment;
+  private Optional<Replica<Directory>> replica = Optional.empty();
+  /** The members of the last cluster of this node that was not in doubt. They may go on without it. */
+  private Configuration former = Configuration.NONE;
+  private List<String> missing = List.of();
+  private boolean accounted;
+  private boolean endsInTime;
+  private String reason = UNSETTLED;
+
+  public Certainty(Self self, Enrollment enrollment) {
+    this.self = self;
+    this.fates = self.fates();
+    this.enrollment = enrollment;
+  }
+
+  /** Called whenever the replica may have changed. */
+  public void follow(Optional<Replica<Directory>> current) {
+    replica = current;
+    current.filter(Replica::inDoubt)
+      .filter(own -> own.cluster().text().equals(own.machine().maps().getOrDefault(MAP, Map.of()).get(KEY)))
+      .ifPresent(Replica::endDoubt);
+    current.filter(own -> !own.inDoubt() && own.counts()).ifPresent(own -> {
+      former = own.configuration();
+      missing = List.of();
+      accounted = false;
+      reason = UNSETTLED;
+    });
+  }
+
+  /** Why another cluster may be running, with advice; empty if none can. */
+  public Optional<String> doubt() {
+    return replica.filter(Replica::inDoubt).map(own -> reason);
+  }
+
+  /** True if the options end the doubt within half of the join timeout. */
+  public boolean endsInTime() {
+    return doubt().isPresent() && (endsInTime || reason.equals(UNSETTLED));
+  }
+
+  public Standing standing() {
+    if (doubt().isEmpty() || former.members().isEmpty()) {
+      return Standing.NEW;
+    }
+    List<String> here = replica.orElseThrow().nodesWithAddress();
+    return Quorum.of(former, id -> here.contains(Replica.nodeId(id))) ? Standing.MAJORITY
+      : accounted ? Standing.ACCOUNTED : Standing.MINORITY;
+  }
+
+  /** Ends the doubt, if this roll call allows it. */
+  public void called(RollCall roll) {
+    replica.filter(Replica::inDoubt).ifPresent(own -> {
+      missing = fates.missing(former, roll);
+      accounted = missing.isEmpty();
+      obstacle(own, roll).ifPresentOrElse(why -> reason = why,
+        () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text()))));
+    });
+  }
+
+  private Optional<String> obstacle(Replica<Directory> own, RollCall roll) {
+    List<Presence> others = roll.answers().values().stream()
+      .filter(there -> !there.nodeId().equals(self.id()) && there.durable() == self.durable()).toList();
+    Set<Standing> standings = EnumSet.of(standing());
+    others.forEach(there -> standings.add(there.standing()));
+    // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
+    boolean outvoted = standings.contains(Standing.MAJORITY) && !standings.contains(Standing.ACCOUNTED);
+    List<String> silent = fates.unanswered(roll);
+    RaftClusterOptions options = self.options();
+    endsInTime = !standings.contains(Standing.MINORITY) && !silent.isEmpty()
+      && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
+    boolean waived = outvoted || endsInTime && fates.silentFor(silent, options.getJoinTimeout() / 2);
+    Optional<String> hidden = fates.doubt(standing() == Standing.MINORITY ? missing : List.of(), roll);
+    boolean settled = !standings.contains(Standing.MINORITY) && own.hasMajority()
+      && own.nodesWithAddress().stream().allMatch(id -> id.equals(self.id()) || roll.present().contains(id))
+      && others.stream().flatMap(there -> there.seat(Directory.GROUP).stream())
+      .allMatch(seat -> seat.cluster().equals(own.cluster()));
+    return settled ? hidden.filter(why -> !waived) : hidden.or(() -> Optional.of(UNSETTLED));
+  }
+}

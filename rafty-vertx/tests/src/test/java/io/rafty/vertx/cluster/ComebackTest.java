@@ -1,0 +1,163 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.sim.Stories;
+import io.vertx.core.Future;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How simulated nodes come back after most of them have died, and when they must not. */
+class ComebackTest {
+
+  private static final long LEASE = SharedDataOptions.DEFAULT_LEASE_MILLIS;
+
+  private final Fleet fleet = new Fleet(1);
+
+  @Test
+  void twoOfThreeThatRestartAreReadyWithinANodeTimeoutAndTheLossIsAnnounced() {
+    List<SimNode> three = clusterOf(3);
+    long counted = count(three.get(0));
+
+    kill(three.subList(1, 3));
+    three.subList(1, 3).forEach(dead -> fleet.startAt(dead.address));
+    fleet.run(NODE_TIMEOUT);
+
+    assertAllReady();
+    assertEquals(counted + 1, count(fleet.nodes().get(2)));
+    assertTrue(Stories.last(100, fleet.world).contains("LAST WRITES TO THE SHARED DATA MAY BE MISSING"));
+  }
+
+  @Test
+  void theNewestCopyAmongTheSurvivorsGoesOn() {
+    clusterOf(5);
+    SimNode leader = fleet.leader(DataGroup.NAME).orElseThrow();
+    List<SimNode> followers = fleet.nodes().stream().filter(node -> node != leader).toList();
+    fleet.isolate(followers.subList(3, 4));
+    long counted = count(leader);
+    fleet.run(10);
+
+    kill(List.of(leader, followers.get(1), followers.get(2)));
+    fleet.heal();
+    fleet.run(5 * NODE_TIMEOUT);
+
+    assertEquals(counted + 1, count(followers.get(3)));
+  }
+
+  @Test
+  void aLockThatNoSurvivorKnowsOfRunsOutBeforeItIsGrantedAgain() {
+    clusterOf(3);
+    SimNode holder = fleet.start(1).get(0);
+    fleet.settle();
+    SimNode leader = fleet.leader(DataGroup.NAME).orElseThrow();
+    List<SimNode> others = fleet.nodes().stream().filter(node -> node != leader && node != holder).toList();
+    fleet.isolate(others.subList(0, 1));
+    FencedLock first = holder.await(node -> fleet.data.lock(node, 0)).await();
+    kill(List.of(leader, others.get(1)));
+    fleet.heal();
+    SimNode next = fleet.startAt(leader.address);
+    fleet.startAt(others.get(1).address);
+    fleet.run(NODE_TIMEOUT);
+
+    String early = next.await(node -> fleet.data.lock(node, 100)).cause().getMessage();
+    FencedLock second = next.await(node -> fleet.data.lock(node, 3 * LEASE)).await();
+
+    assertTrue(early.startsWith("Timed out waiting to get lock") && early.contains("leases have run out"), early);
+    assertFalse(first.isHeld());
+    assertTrue(second.token() > first.token());
+  }
+
+  @Test
+  void oneOfTwoIsReplacedAtANewAddressWithoutALoss() {
+    List<SimNode> two = clusterOf(2);
+    long counted = count(two.get(1));
+
+    fleet.kill(two.get(1));
+    SimNode replacement = fleet.start(1).get(0);
+    fleet.run(LEASE + 2 * NODE_TIMEOUT);
+
+    assertAllReady();
+    assertEquals(counted + 1, count(replacement));
+  }
+
+  @Test
+  void silentVotersThatAreListedKeepTheDataAndHaWaitingButNotTheEventBus() {
+    List<SimNode> five = clusterOf(5);
+    five.subList(2, 5).forEach(node -> fleet.list(node.address));
+    kill(five.subList(2, 5));
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.run(12 * NODE_TIMEOUT);
+
+    assertEquals(3, newcomer.told.size());
+    fleet.nodes().forEach(node -> assertTrue(node.connected() && node.manager.cluster().isEmpty()));
+    String refusal = five.get(0).await(fleet.data::count).cause().getMessage();
+    assertTrue(refusal.contains("it waits for") && refusal.contains(five.get(4).address), refusal);
+
+    five.subList(2, 5).forEach(node -> fleet.unlist(node.address));
+    fleet.settle();
+  }
+
+  @Test
+  void dnsThatFailsProvesNothing() {
+    List<SimNode> three = clusterOf(3);
+    fleet.dns(1, asker -> Future.failedFuture("no answer"));
+    kill(three.subList(1, 3));
+    fleet.run(12 * NODE_TIMEOUT);
+
+    String refusal = three.get(0).await(fleet.data::count).cause().getMessage();
+    assertTrue(refusal.contains("until DNS lists this node"), refusal);
+    fleet.settle();
+  }
+
+  @Test
+  void afterALongOutageAMajorityRunsHaVerticlesBesideADeadAddress() {
+    List<SimNode> three = clusterOf(3);
+    fleet.list("dead:7700");
+    three.forEach(node -> fleet.isolate(List.of(node)));
+    fleet.run(4 * NODE_TIMEOUT);
+    three.forEach(node -> assertTrue(node.connected() && node.manager.cluster().isEmpty()));
+
+    fleet.settle();
+  }
+
+  @Test
+  void aMinorityThatHasGrownLargerJoinsTheMajorityAndNotTheOtherWayRound() {
+    List<SimNode> three = clusterOf(3);
+    fleet.isolate(three.subList(0, 1));
+    fleet.run(3 * NODE_TIMEOUT);
+    List<SimNode> grown = fleet.start(3);
+    fleet.isolate(three.subList(1, 3));
+    fleet.awaitJoins();
+    Object before = three.get(1).manager.cluster().orElseThrow();
+
+    fleet.settle();
+
+    assertEquals(before, grown.get(0).manager.cluster().orElseThrow());
+  }
+
+  private List<SimNode> clusterOf(int size) {
+    fleet.data.neverApart();
+    List<SimNode> nodes = fleet.start(size);
+    fleet.settle();
+    return nodes;
+  }
+
+  private void kill(List<SimNode> victims) {
+    victims.forEach(fleet.data::mayLoseLastWrites);
+    victims.forEach(fleet::kill);
+  }
+
+  private long count(SimNode node) {
+    return node.await(fleet.data::count).await();
+  }
+
+  private void assertAllReady() {
+    fleet.nodes().forEach(node -> assertEquals("", node.manager.overview().trouble()));
+  }
+}
