@@ -3,7 +3,7 @@ kind: ConfigMap
 metadata:
   name: greetings
 data:
-  # expectedNodes is more than half of replicas, so that only one side of a cut network can found a cluster
+  # expectedNodes is more than half of replicas, so that new pods which are locked out do not become ready
   # If you install this in several namespaces, give each its own clusterName: pods inherit each other's addresses.
   rafty-cluster.json: '{"clusterName": "greetings", "dns": "greetings-nodes", "expectedNodes": 2}'
 ---

@@ -8,7 +8,8 @@ import java.util.Optional;
  * The cluster as one node sees it, for operators. An isolated node shows what it knew last.
  *
  * @param nodeId     the id of that node
- * @param trouble    why the node is not ready; empty if it has joined, is up to date, and is not isolated
+ * @param trouble    why the node is not ready; empty if it has joined, is not isolated, and has the shared data and HA
+ *                   that the application uses
  * @param nodes      in the order in which they joined
  * @param addresses  the number of event bus addresses with a consumer; may be a second old
  * @param isolations how often that node has been isolated, or taken for dead

@@ -14,7 +14,7 @@ final class FleetMutations {
   }
 
   static List<Mutation> all() {
-    return Stream.concat(ofTheDirectory().stream(), ofComingAndGoing().stream()).toList();
+    return Stream.of(ofTheDirectory(), ofComingAndGoing(), ofComingBack()).flatMap(List::stream).toList();
   }
 
   private static List<Mutation> ofTheDirectory() {
@@ -39,8 +39,8 @@ final class FleetMutations {
         "", "SPLIT", "OWN_ORDER|HEALS"),
       bug("a snapshot lacks a consumer", "directory/Directory", "int from = 0;", "int from = 1;", "CHURN",
         "OWN_ORDER|CONSUMER_FOUND"),
-      bug("a minority continues under WAIT", "group/LostMajority", "why -> continues && fellows", "why -> fellows",
-        "SPLIT", "LOCKS_AND_COUNTERS"),
+      bug("a minority continues under WAIT", "group/LostMajority", "(continues || expendable && !isMerelySlow",
+        "(true || expendable && !isMerelySlow", "SPLIT", "LOCKS_AND_COUNTERS"),
       bug("an isolated node sends to silent nodes", "ClusterNode", "view.called(roll);", "", "SPLIT",
         "BUS_WITHOUT_MAJORITY"),
       bug("the leader does not wait for the node timeout", "group/Reaper", ">= timing.nodeTimeout()", ">= 0", "SPLIT",
@@ -61,10 +61,10 @@ final class FleetMutations {
         "RUSH", "HEALS"),
       bug("a refused connection is taken for no node", "group/RollCall", "LOOPBACK.matcher(address).matches()", "true",
         "AUTOSCALING", "LOCKS_AND_COUNTERS"),
-      bug("a node that calls is taken for dead", "ClusterNode", "founding.heardFrom(callerHost);", "", "AUTOSCALING",
-        "LOCKS_AND_COUNTERS"),
-      bug("a long silence is taken for no node", "directory/Founding",
-        "roll.silent().size() >= options.getExpectedNodes()", "false", "AUTOSCALING", "LOCKS_AND_COUNTERS"),
+      bug("a node that calls is taken for dead", "ClusterNode", "self.fates().heardFrom(callerHost);", "",
+        "AUTOSCALING", "LOCKS_AND_COUNTERS"),
+      bug("a long silence is taken for no node", "ClusterNode", "sure ? cluster : cluster.inDoubt(0)", "cluster",
+        "AUTOSCALING", "LOCKS_AND_COUNTERS"),
       bug("a merger discards data", "shared/DataGroup", "(durable || origin.equals(used))", "durable", "MERGER",
         "LOCKS_AND_COUNTERS"),
       bug("messages go to a process that has ended", "ClusterNode", "lookout.tick();", "", "CHURN", "IN_TIME"),
@@ -84,9 +84,23 @@ final class FleetMutations {
       bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "ROLLING",
         "HEALS"),
       bug("any node that leaves ends the data", "shared/DataGroup", "nodes -> wasLast()", "nodes -> true", "ROLLING",
-        "STAYS_READY"),
-      bug("the survivor of two waits for a displaced voter", "group/LostMajority", "other.address().isEmpty() || ", "",
-        "PAIR", "HEALS"));
+        "STAYS_READY"));
+  }
+
+  private static List<Mutation> ofComingBack() {
+    return List.of(
+      bug("a new life proves nothing", "group/Fates", "roll.answers().containsKey(address) || ", "", "MASSACRE",
+        "HEALS"),
+      bug("an unlisted node is never gone", "group/Fates", "return life != null &&", "return false &&", "MASSACRE",
+        "HEALS"),
+      bug("stale DNS proves a death", "group/Fates", "this.wasListed = listing.contains(address)",
+        "this.wasListed = true", "BLIND_SPLIT", "LOCKS_AND_COUNTERS|HEALS"),
+      bug("an unknown silent address hides no cluster", "group/Fates", "awaited.addAll(unanswered(roll));", "",
+        "BLIND_SPLIT", "LOCKS_AND_COUNTERS|HEALS"),
+      bug("a lock outlives a gap", "shared/DataAccess", " && its.gap().equals(cluster.gap())", "", "MASSACRE",
+        "LOCKS_AND_COUNTERS"),
+      bug("the event bus waits for a silent majority", "group/LostMajority", "|| expendable && !isMerelySlow",
+        "|| false && !isMerelySlow", "GHOST", "HEALS"));
   }
 
   private static Mutation bug(String name, String file, String text, String instead, String ordeal, String guarantees) {

@@ -56,6 +56,7 @@ public final class Fates {
   private Optional<Long> listedAt = Optional.empty();
   /** The addresses at which this node has answered itself, or is a member. */
   private final Set<String> own = new TreeSet<>();
+  private long slowestAnswer;
 
   Fates(String ownId, Host host, RaftClusterOptions options) {
     this.ownId = ownId;
@@ -133,6 +134,19 @@ public final class Fates {
         own.add(address);
       }
     }
+  }
+
+  /** An answer has come after so many milliseconds, perhaps too late for its roll call. Slow is not dead. */
+  void answered(String address, long millis) {
+    slowestAnswer = Math.max(slowestAnswer, millis);
+    calls.computeIfPresent(address, (same, call) -> new Call(call.time, false, 0));
+  }
+
+  /** The milliseconds of the slowest answer since the last call of this method. */
+  long takeSlowestAnswer() {
+    long slowest = slowestAnswer;
+    slowestAnswer = 0;
+    return slowest;
   }
 
   /** A node has called from this host. It is alive, even if a firewall keeps this one from calling back. */

@@ -182,12 +182,14 @@ public final class Group<M extends StateMachine> {
         .forEach(all ? addresses::add : addresses::remove);
       addresses.addAll(all ? self.fates().addresses() : Set.of());
       addresses.remove("");
-      return RollCall.take(host, self.options(), addresses,
+      return RollCall.take(self, addresses,
         presence -> caller.isEmpty() && presence.seat(name).filter(this::isOpen).isPresent());
     }).onSuccess(roll -> {
       calling = false;
       self.fates().called(roll);
-      nextCall = host.env().now() + Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size());
+      // Slow answers show busy machines, which more questions would keep from regaining their majority.
+      nextCall = host.env().now() + Math.max(Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size()),
+        Math.min(timing.isolation(), 2 * self.fates().takeSlowestAnswer()));
       if (!closed && replica.equals(caller) && transition.isComplete()) {
         decide(roll, lost && !hasMajority());
       }

@@ -99,7 +99,7 @@ final class LostMajority {
     List<String> addresses = members.everybody().stream()
       .filter(member -> members.isVoter(member.id()) && !answers.test(member.id())).map(Replica::nodeAddress).toList();
     Optional<String> doubt = fates.doubt(fates.missing(members, roll), roll);
-    if (doubt.isPresent() && !(lasts() && (continues || expendable))) {
+    if (doubt.isPresent() && !(lasts() && (continues || expendable && !isMerelySlow(members, answers, roll)))) {
       advise(doubt.get());
       return Optional.empty();
     }
@@ -107,6 +107,15 @@ final class LostMajority {
     return Optional.of("the voters at " + addresses + (doubt.isEmpty() ? " are gone" : " do not answer")
         + (expendable ? "" : ". THE LAST WRITES TO THE SHARED DATA MAY BE MISSING, and all locks are lost"))
       .filter(why -> fellows.stream().allMatch(seat::hasNewerLogThan));
+  }
+
+  /** True if the voters that answer, or were heard a moment ago, are a majority. */
+  private boolean isMerelySlow(Configuration members, Predicate<String> answers, RollCall roll) {
+    List<String> slow = members.everybody().stream()
+      .filter(member -> roll.silent().contains(Replica.nodeAddress(member))
+        && !fates.silentFor(List.of(Replica.nodeAddress(member)), nodeTimeout - self.timing().answer()))
+      .map(Member::id).toList();
+    return Quorum.of(members, answers.or(slow::contains));
   }
 
   private void advise(String doubt) {

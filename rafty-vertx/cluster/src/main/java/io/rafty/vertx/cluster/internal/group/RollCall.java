@@ -33,9 +33,11 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<Str
    *
    * @param enough true for an answer after which slow ones are not worth a long wait
    */
-  public static Future<RollCall> take(Host host, RaftClusterOptions options, Set<String> addresses,
-                                      Predicate<Presence> enough) {
-    Timing timing = Timing.of(options);
+  static Future<RollCall> take(Self self, Set<String> addresses, Predicate<Presence> enough) {
+    Host host = self.host();
+    RaftClusterOptions options = self.options();
+    Timing timing = self.timing();
+    long begin = host.env().now();
     RollCall roll = new RollCall(addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
       new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
@@ -49,6 +51,7 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<Str
         roll.strangers.add(address);
       } else if (failure == null) {
         roll.answers.put(address, presence);
+        self.fates().answered(address, host.env().now() - begin);
         if (enough.test(presence)) {
           decided.tryComplete();
         }
