@@ -153,7 +153,9 @@ final class Consumers {
   Future<List<RegistrationInfo>> lookUp(SimNode node, String address) {
     long asked = ++clock;
     BooleanSupplier connected = node.staysConnected();
-    return node.inTime("a lookup", LONGEST_LOOKUP, node.manager.registrations(address)).onSuccess(found -> {
+    // a node that has stood still takes itself for busy, and is isolated later
+    long longest = node.awakeSince(fleet.now() - Fleet.NODE_TIMEOUT) ? LONGEST_LOOKUP : Fleet.NODE_TIMEOUT * 9 / 10;
+    return node.inTime("a lookup", longest, node.manager.registrations(address)).onSuccess(found -> {
       node.registrationsChanged(address, found);
       if (!connected.getAsBoolean()) {
         fleet.coverage.count("lookup without a majority");

@@ -140,6 +140,20 @@ class FleetTest {
   }
 
   @Test
+  void aNodeThatIsShortOfProcessorTimeStaysAMemberButRunsNoHaVerticleWithoutProof() {
+    SimNode busy = clusterOf(3).get(2);
+    BooleanSupplier connected = busy.staysConnected();
+    busy.freeze(500);
+    fleet.run(600);
+    fleet.isolate(List.of(busy));
+    fleet.run(NODE_TIMEOUT / 2);
+    assertTrue(busy.manager.cluster().isEmpty());
+
+    fleet.settle();
+    assertTrue(connected.getAsBoolean());
+  }
+
+  @Test
   void aNodeThatWakesUpToReadItsOwnRemovalIsIsolatedFirst() {
     clusterOf(5);
     SimNode leader = fleet.leader(Directory.GROUP).orElseThrow();

@@ -69,6 +69,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private long nextMeeting = Long.MIN_VALUE;
   private String discoveryFailure = "";
   private String obstacle = "discovery has not answered";
+  /** Ticks have come late, so this machine is short of processor time. */
+  private long busyUntil = Long.MIN_VALUE;
   private int ticksWithoutMajority;
   private int ticksWithTwoNodes;
   private int ticksInDoubt;
@@ -142,7 +144,12 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (left) {
       return;
     }
-    host.env().schedule(self.timing().tick(), this::tick);
+    long due = host.env().now() + self.timing().tick();
+    host.env().schedule(self.timing().tick(), () -> {
+      busyUntil = host.env().now() - due > self.timing().tick() ? host.env().now() + options.getNodeTimeout()
+        : busyUntil;
+      tick();
+    });
     ticksWithoutMajority = group.hasMajority() ? 0 : ticksWithoutMajority + 1;
     group.tick();
     changed();
@@ -188,7 +195,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
     certainty.follow(group.replica());
     if (group.hasMajority()) {
       enrollment.maintain(group.replica().orElseThrow());
-    } else if (ticksWithoutMajority > 1 || group.replica().filter(enrollment::isListedAt).isEmpty()) {
+    } else if (ticksWithoutMajority > 1 && !isMerelyBusy()
+      || group.replica().filter(enrollment::isListedAt).isEmpty()) {
       // A process that has stood still gets one tick to prove its majority, unless it reads that it was removed.
       enrollment.suspend();
     }
@@ -204,6 +212,13 @@ public final class ClusterNode implements Group.Owner<Directory> {
       || !data.isCopying() && host.env().now() - listedSince.get() > options.getNodeTimeout())) {
       joined.tryComplete();
     }
+  }
+
+  /** A busy node stays a member for as long as the others cannot have taken it for dead. Its HA verticles do not. */
+  private boolean isMerelyBusy() {
+    long now = host.env().now();
+    return now < busyUntil
+      && group.replica().filter(own -> own.confirmedAfter(now - self.timing().isolationWhenBusy())).isPresent();
   }
 
   private void connect(Replica<Directory> replica) {
@@ -287,12 +302,18 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   @Override
+  public Optional<List<String>> shortlist() {
+    return founding.shortlist();
+  }
+
+  @Override
   public boolean accepts(ClusterId cluster) {
     return !joined.future().failed();
   }
 
   @Override
   public void surveyed(RollCall roll) {
+    founding.surveyed(roll);
     certainty.called(roll);
     if (cluster().isPresent() && data.ready()) {
       self.fates().keepOnly(Stream.concat(group.replica().stream(), data.group().replica().stream())
@@ -392,7 +413,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   /** The cluster that lists this node; empty while the node is isolated, or another cluster may be running. */
   public Optional<ClusterId> cluster() {
-    return enrollment.listedAt().filter(own -> view.connected() && !own.inDoubt()).map(Replica::cluster);
+    return enrollment.listedAt().filter(own -> view.connected() && ticksWithoutMajority <= 1 && !own.inDoubt())
+      .map(Replica::cluster);
   }
 
   public Future<RaftSharedData> sharedData() {

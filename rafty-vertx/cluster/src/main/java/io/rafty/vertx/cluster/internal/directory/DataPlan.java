@@ -25,6 +25,20 @@ public record DataPlan(String origin, boolean open) {
     return new DataPlan(cluster.foundedAt() + "_" + mark, false);
   }
 
+  /** A mark for the node at this address. It begins with a hint, by which others find the founder. */
+  public static String mark(String address, String random) {
+    return hint(address) + random;
+  }
+
+  /** True if the node at this address has probably founded the data. */
+  public boolean hintsAt(String address) {
+    return origin.contains("_" + hint(address));
+  }
+
+  private static String hint(String address) {
+    return Integer.toHexString(address.hashCode()) + "x";
+  }
+
   public boolean wasBegunBy(String mark) {
     return origin.endsWith("_" + mark);
   }

@@ -1,8 +1,10 @@
 package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.RollCall;
 import io.rafty.vertx.cluster.internal.group.Self;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +19,9 @@ public final class Founding {
   private final Self self;
   private Set<String> present = Set.of();
   private long unchangedSince;
+  /** The node that should found the cluster instead of this one, and until when it is the only one to be asked. */
+  private Optional<String> founder = Optional.empty();
+  private long trustedUntil;
 
   public Founding(Self self) {
     this.self = self;
@@ -50,9 +55,21 @@ public final class Founding {
     }
     Optional<String> smaller = roll.answers().entrySet().stream().filter(answer -> answer.getValue().founds())
       .findFirst().filter(answer -> !answer.getValue().nodeId().equals(self.id())).map(Map.Entry::getKey);
+    founder = smaller.filter(address -> present.size() > Group.FEW_NODES);
+    trustedUntil = now + options.getNodeTimeout();
     return unexpected(roll, wasMember).or(() -> silence(roll))
       .or(() -> smaller.map(address -> "the node at " + address + " has not founded the cluster: see its log"))
       .or(() -> Optional.of("nodes keep coming and going").filter(why -> now - unchangedSince < patience(roll)));
+  }
+
+  /** The address of the node that is about to found the cluster, if there are many. */
+  public Optional<List<String>> shortlist() {
+    return founder.filter(address -> self.host().env().now() < trustedUntil).map(List::of);
+  }
+
+  /** A founder that has gone is not waited for. */
+  public void surveyed(RollCall roll) {
+    founder = founder.filter(roll.answers()::containsKey);
   }
 
   /** Who sets {@code expectedNodes} prefers no cluster to a second one, whose ready nodes let the old be stopped. */

@@ -37,6 +37,9 @@ public final class Group<M extends StateMachine> {
     /** The addresses at which replicas may be. */
     Future<List<String>> candidates();
 
+    /** For a node without a replica: the few addresses that will probably do, if it need not ask all. */
+    Optional<List<String>> shortlist();
+
     /** Whether this node may join that cluster. */
     boolean accepts(ClusterId cluster);
 
@@ -49,12 +52,15 @@ public final class Group<M extends StateMachine> {
     default void surveyed(RollCall roll) {
     }
 
-    /** A roll call without a majority is over. The owner may found a cluster now; otherwise the group decides. */
+    /** A full roll call without a majority is over. The owner may found a cluster; otherwise the group decides. */
     void called(RollCall roll);
 
     /** The replica has proved a majority, has other members, or is gone. */
     void changed();
   }
+
+  /** Beyond so many nodes, all must not keep asking all: that would cost a busy cluster its heartbeats. */
+  public static final int FEW_NODES = 5;
 
   /** The log is in memory, and every new node replays it. */
   private static final long LOG_BYTES = 4 << 20;
@@ -170,11 +176,12 @@ public final class Group<M extends StateMachine> {
   private void call(boolean lost) {
     calling = true;
     Optional<Replica<M>> caller = replica;
-    boolean all = lost || caller.filter(Replica::inDoubt).isPresent();
+    Optional<List<String>> shortlist = caller.isEmpty() ? owner.shortlist() : Optional.empty();
+    boolean all = shortlist.isEmpty() && (lost || caller.filter(Replica::inDoubt).isPresent());
     nextSurvey = host.env().now()
       + caller.filter(Replica::inDoubt).map(this::pauseInDoubt).orElse(timing.nodeTimeout());
     caller.ifPresent(own -> self.fates().know(own.configuration()));
-    Future<List<String>> candidates = owner.candidates();
+    Future<List<String>> candidates = shortlist.map(Future::succeededFuture).orElseGet(owner::candidates);
     // Without a replica there is nobody else to ask, however slow discovery is.
     (caller.isEmpty() ? candidates : host.atMost(timing.answer(), candidates)).transform(over -> {
       Set<String> addresses = new TreeSet<>(candidates.succeeded() ? candidates.result() : List.of());
@@ -191,7 +198,7 @@ public final class Group<M extends StateMachine> {
       nextCall = host.env().now() + Math.max(Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size()),
         Math.min(timing.isolation(), 2 * self.fates().takeSlowestAnswer()));
       if (!closed && replica.equals(caller) && transition.isComplete()) {
-        decide(roll, lost && !hasMajority());
+        decide(roll, lost && !hasMajority() && shortlist.isEmpty());
       }
     });
   }

@@ -61,7 +61,8 @@ final class LostMajority {
     if (!own.counts()) {
       // A replica knows no cluster while its first snapshot arrives, but it knows the leader.
       return Optional.of("it was not admitted: " + own.node().state().note())
-        .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty() && (best.isEmpty() || lasts()));
+        .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty()
+          && (best.isEmpty() && roll.silent().isEmpty() || lasts()));
     }
     // This node's own answer may still name a leader, if the process stood still during the roll call.
     // In doubt or under CONTINUE, a cluster of the same origin may be a splinter, and this one may soon have a leader.

@@ -40,6 +40,11 @@ public record Timing(long nodeTimeout) {
     return nodeTimeout / 2;
   }
 
+  /** The same for a node whose own timers are late. */
+  public long isolationWhenBusy() {
+    return nodeTimeout - answer();
+  }
+
   RaftOptions raftOptions() {
     return new RaftOptions().setHeartbeatInterval(tick()).setMinElectionTimeout(answer() / 2)
       .setMaxElectionTimeout(answer()).setRequestTimeout(nodeTimeout);

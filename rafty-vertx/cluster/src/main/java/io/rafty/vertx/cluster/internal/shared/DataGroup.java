@@ -32,6 +32,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The Raft group of maps, counters and locks. It has a log and connections of its own, so that large maps do not hold
@@ -372,7 +373,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private void takePart(Replica<Directory> nodes, boolean news) {
     if (held().filter(origin -> !origin.equals(plan.origin())).isPresent()) {
       group.abandon("the cluster has other shared data, and that of this node was never in use");
-    } else if (plan.wasBegunBy(mark) && group.vacant()) {
+    } else if (plan.wasBegunBy(mark()) && group.vacant()) {
       mark = ClusterId.newOrigin(host);
       group.found(ClusterId.create(host, plan.origin()));
     } else if (!plan.open() && certainty.doubt().isPresent()) {
@@ -382,10 +383,14 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       // Until its configuration is committed, the group would still die with its founder.
       proposeAfter(group.replica().get()::commitConfiguration, plan, new DataPlan(plan.origin(), true));
     } else if (!durable && (needsNewData() || stalled() && group.replica().isPresent())) {
-      propose(plan, DataPlan.begin(nodes.cluster(), mark));
+      propose(plan, DataPlan.begin(nodes.cluster(), mark()));
     } else if (news) {
       group.tick();
     }
+  }
+
+  private String mark() {
+    return DataPlan.mark(self.address(), mark);
   }
 
   private boolean needsNewData() {
@@ -440,7 +445,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
       }
-      propose(plan, DataPlan.begin(directory.get().orElseThrow().cluster(), mark));
+      propose(plan, DataPlan.begin(directory.get().orElseThrow().cluster(), mark()));
     }
   }
 
@@ -476,6 +481,19 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   @Override
   public Future<List<String>> candidates() {
     return Future.succeededFuture(addresses());
+  }
+
+  /** Any node with a replica names its leader. Data that has just begun is only at its founder. */
+  @Override
+  public Optional<List<String>> shortlist() {
+    List<String> all = addresses();
+    if (durable || all.size() <= Group.FEW_NODES
+      || !plan.equals(DataPlan.NONE) && host.env().now() - plannedAt > self.options().getNodeTimeout()) {
+      return Optional.empty();
+    }
+    Stream<String> oldest = all.stream().filter(address -> plan.open()).limit(SAFE_VOTERS);
+    return Optional.of(Stream.concat(all.stream().filter(plan::hintsAt), oldest).toList())
+      .filter(few -> !few.isEmpty() || plan.equals(DataPlan.NONE));
   }
 
   private List<String> addresses() {
