@@ -25,6 +25,7 @@ final class Consumers {
   /** One round trip, after one that may be in flight, with room to spare; a heartbeat would take 100 ms. */
   private static final long ROUND_TRIPS = 5;
   private static final long LONGEST_LOOKUP = Fleet.NODE_TIMEOUT / 2 + 500;
+  private static final long LONGEST_BUSY_LOOKUP = Fleet.NODE_TIMEOUT * 4 / 5 + 500;
 
   /** Its times are steps of {@link #clock}; the first is its sequence number. */
   static final class Consumer {
@@ -153,9 +154,19 @@ final class Consumers {
   Future<List<RegistrationInfo>> lookUp(SimNode node, String address) {
     long asked = ++clock;
     BooleanSupplier connected = node.staysConnected();
-    // a node that has stood still takes itself for busy, and is isolated later
-    long longest = node.awakeSince(fleet.now() - Fleet.NODE_TIMEOUT) ? LONGEST_LOOKUP : Fleet.NODE_TIMEOUT * 9 / 10;
-    return node.inTime("a lookup", longest, node.manager.registrations(address)).onSuccess(found -> {
+    long begin = fleet.now();
+    // A node that has stood still, or hears its leader, takes the cluster for busy, and is isolated later.
+    Future<List<RegistrationInfo>> lookup = node.inTime("a lookup", LONGEST_BUSY_LOOKUP,
+      node.manager.registrations(address));
+    node.host.atMost(LONGEST_LOOKUP - 300, lookup).onComplete(late -> {
+      if (!lookup.isComplete() && node.awakeSince(begin - Fleet.NODE_TIMEOUT)
+        && node.host.state(Directory.GROUP).flatMap(NodeState::leaderId).isEmpty()) {
+        node.host.atMost(300, lookup).onComplete(over -> fleet.check(lookup.isComplete() || !node.awakeSince(begin)
+          || node.host.state(Directory.GROUP).flatMap(NodeState::leaderId).isPresent(), Guarantee.IN_TIME,
+          () -> "a lookup without a leader takes " + node + " more than " + LONGEST_LOOKUP + " ms"));
+      }
+    });
+    return lookup.onSuccess(found -> {
       node.registrationsChanged(address, found);
       if (!connected.getAsBoolean()) {
         fleet.coverage.count("lookup without a majority");

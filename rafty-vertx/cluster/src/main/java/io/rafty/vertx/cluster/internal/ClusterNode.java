@@ -214,11 +214,14 @@ public final class ClusterNode implements Group.Owner<Directory> {
     }
   }
 
-  /** A busy node stays a member for as long as the others cannot have taken it for dead. Its HA verticles do not. */
+  /**
+   * If this node's timers are late, or its leader is heard but slow, it stays a member for as long as the others cannot
+   * have taken it for dead. Its HA verticles do not wait for that.
+   */
   private boolean isMerelyBusy() {
     long now = host.env().now();
-    return now < busyUntil
-      && group.replica().filter(own -> own.confirmedAfter(now - self.timing().isolationWhenBusy())).isPresent();
+    return group.replica().filter(own -> (now < busyUntil || own.node().state().leaderId().isPresent())
+      && own.confirmedAfter(now - self.timing().isolationWhenBusy())).isPresent();
   }
 
   private void connect(Replica<Directory> replica) {

@@ -40,7 +40,7 @@ public record Timing(long nodeTimeout) {
     return nodeTimeout / 2;
   }
 
-  /** The same for a node whose own timers are late. */
+  /** The same for a node that is short of processor time, or whose leader is. */
   public long isolationWhenBusy() {
     return nodeTimeout - answer();
   }
