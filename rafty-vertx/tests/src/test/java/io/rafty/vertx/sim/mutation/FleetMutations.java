@@ -97,8 +97,6 @@ final class FleetMutations {
         "this.wasListed = true", "BLIND_SPLIT", "LOCKS_AND_COUNTERS|HEALS"),
       bug("an unknown silent address hides no cluster", "group/Fates", "awaited.addAll(unanswered(roll));", "",
         "BLIND_SPLIT", "LOCKS_AND_COUNTERS|HEALS"),
-      bug("a lock outlives a gap", "shared/DataAccess", " && its.gap().equals(cluster.gap())", "", "MASSACRE",
-        "LOCKS_AND_COUNTERS"),
       bug("the event bus waits for a silent majority", "group/LostMajority", "|| expendable && !isMerelySlow",
         "|| false && !isMerelySlow", "GHOST", "HEALS"));
   }

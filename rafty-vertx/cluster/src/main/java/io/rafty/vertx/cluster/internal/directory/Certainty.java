@@ -97,7 +97,7 @@ public final class Certainty {
     RaftClusterOptions options = self.options();
     endsInTime = !standings.contains(Standing.MINORITY) && !silent.isEmpty()
       && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
-    boolean waived = outvoted || endsInTime && fates.silentFor(silent, options.getJoinTimeout() / 2);
+    boolean waived = outvoted || (endsInTime && fates.silentFor(silent, options.getJoinTimeout() / 2));
     Optional<String> hidden = fates.doubt(standing() == Standing.MINORITY ? missing : List.of(), roll);
     boolean settled = !standings.contains(Standing.MINORITY) && own.hasMajority()
       && own.nodesWithAddress().stream().allMatch(id -> id.equals(self.id()) || roll.present().contains(id))

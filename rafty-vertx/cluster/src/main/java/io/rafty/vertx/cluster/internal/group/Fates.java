@@ -112,8 +112,8 @@ public final class Fates {
 
   /** DNS that does not list this very node is out of date, or lists only the nodes that are ready. */
   private boolean discoveryWorks() {
-    return options.getDns().isEmpty() || own.stream().anyMatch(listing::contains)
-      && listedAt.filter(asked -> host.env().now() - asked < memory()).isPresent();
+    return options.getDns().isEmpty() || (own.stream().anyMatch(listing::contains)
+      && listedAt.filter(asked -> host.env().now() - asked < memory()).isPresent());
   }
 
   private long memory() {
@@ -184,7 +184,7 @@ public final class Fates {
       return false;
     }
     return roll.answers().containsKey(address) || roll.strangers().contains(address)
-      || roll.asked().contains(address) && silentFor(List.of(address), proof()) && isUnlisted(nodeId, address, roll);
+      || (roll.asked().contains(address) && silentFor(List.of(address), proof()) && isUnlisted(nodeId, address, roll));
   }
 
   private long proof() {
@@ -197,7 +197,7 @@ public final class Fates {
    */
   private boolean isUnlisted(String nodeId, String address, RollCall roll) {
     if (options.getDns().isEmpty()) {
-      return options.getPeers().isEmpty() && !roll.silent().contains(address) && roll.refusals().isEmpty();
+      return options.getPeers().isEmpty() && !roll.silent().contains(address) && !roll.refusals().containsKey(address);
     }
     Life life = lives.get(nodeId);
     return life != null && discoveryWorks() && (life.wasListed || !life.firstListing.equals(listing))
