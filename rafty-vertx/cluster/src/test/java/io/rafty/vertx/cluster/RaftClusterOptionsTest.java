@@ -28,6 +28,7 @@ class RaftClusterOptionsTest {
   void everyOptionSurvivesJsonAndACopy() {
     RaftClusterOptions options = new RaftClusterOptions(new JsonObject("""
       {"clusterName": "shop", "dns": "app", "peers": ["a:1", "[::1]:2"], "host": "::", "publicHost": "a", "port": 1,
+       "publicPort": 2,
        "loopbackPorts": 2, "expectedNodes": 2, "maxVoters": 7, "nodeTimeout": "9s", "joinTimeout": "2m",
        "leaveTimeout": 700, "onLostMajority": "CONTINUE", "dataFolder": "data", "sharedData": {"maxItems": 5000},
        "zone": "eu-1a", "security": {"secretPath": "secret"}}"""));
