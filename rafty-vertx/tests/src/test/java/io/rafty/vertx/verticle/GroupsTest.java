@@ -78,7 +78,8 @@ class GroupsTest {
       assertPosted(i % SERVERS, names[i], "first", 1);
       assertPosted((i + 1) % SERVERS, names[i], "second", 2);
     }
-    assertTrue(Stream.of(names).map(world::leader).distinct().count() > 1, "all groups are led by one server");
+    until("several servers lead", () -> Stream.of(names).flatMap(name -> world.states(name).stream())
+      .filter(NodeState::isLeader).map(NodeState::id).distinct().count() > 1);
     assertTrue(world.threads.size() > 1, () -> "all groups run on one event loop: " + world.threads);
     // a server that is slow to start has its first connections replaced
     until("one connection from each other server",

@@ -156,7 +156,7 @@ public final class ElectionTimer {
   }
 
   private long turn() {
-    return Math.max(1, replica.options().getHeartbeatInterval() / TURNS_PER_HEARTBEAT);
+    return Math.max(1, replica.options().getHeartbeatInterval() / TURNS_PER_HEARTBEAT) * replica.stretched();
   }
 
   public void renew() {
