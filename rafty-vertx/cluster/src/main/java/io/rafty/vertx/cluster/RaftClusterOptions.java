@@ -257,7 +257,7 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * How many nodes must find each other to found a cluster. With more than half of all nodes, a cut network at the
+   * How many nodes must find each other to bootstrap. With more than half of all nodes, a cut network at the
    * start cannot lead to two clusters. If it is set, shared data and HA start beside dead addresses after half of
    * {@code joinTimeout}; with {@code dns}, nodes start at all only if those are fewer than this.
    */
