@@ -18,7 +18,7 @@ final class Effects {
   private static final String ENVIRONMENT =
     ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
   /** Their values must be unpredictable, even for somebody who knows a seed. */
-  private static final String SECRETS = ".http.Handshake .http.names.NameLookup .client.RaftClient";
+  private static final String SECRETS = ".http.Handshake .http.names.DnsCall .client.RaftClient";
   /** Vert.x demands that the maps of a cluster manager take objects of any class. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 

@@ -105,7 +105,8 @@ final class Layers {
     // one marks a buffer, the other reaches its array
     new Row("..ReproducibleChunk .entries.Bytes", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // asks DNS
-    new Row("..NameLookup", "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
+    new Row("..(NameLookup|DnsCall)",
+      "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
     // handles connections before Vert.x reports them
     new Row(".server.EarlyTls", "io.netty.(buffer|channel|handler.ssl|util.concurrent).*"),
     // only these may need the optional module of the cluster manager
