@@ -25,8 +25,8 @@ class OnePlaceTest {
       "System\\.get(env|Properties)\\(\\)\\s*\\.(?!put)|System\\.getenv\\([^)]|\\$\\{(env|sys):"
       + "|(System\\.getProperty|Boolean\\.getBoolean|Integer\\.getInteger|Long\\.getLong)"
       + "\\((?!\"(java|sun|user|os|file|line|path|vertx)\\.)|(environment|variables(\\(\\))?)\\.get(OrDefault)?\\(",
-      // the variables of the C library mean what they mean there
-      "Settings ResolvConf",
+      // the variables of the C library mean what they mean there; the command line chooses which go to Settings
+      "Settings ResolvConf remote/ServerOptions",
       "reads a setting by itself: use Settings.of(System.getenv()).text(name), or Settings.of(System.getProperties()),"
         + " and Settings.whole or Settings.list for its value",
       "System.getenv(\"A\")", "System.getenv().get(\"A\")", "System.getProperty(NAME)", "\"${env:A}\"",
