@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.client.RaftClient;
@@ -42,7 +43,7 @@ class AddressesTableTest {
   private static final List<String> INVALID = List.of("db", "db:", ":1", "db:http", "db:1:2", "fd00::1:1", "d b:1",
     "ann@db:1", "db:1/a b", "db:-1", "db:1234567", "./db:1");
   private static final List<String> NO_PORT = List.of("db:0", "db:65536");
-  private static final String[][] SAME = {{"db:1", "DB.:01/"}, {"db:1/a", "db:1/a//"}, {"[::1]:1", "[0:0::01]:1"},
+  private static final String[][] SAME = {{"db:1", "DB.:01/"}, {"db:1/a", "db:1//a//"}, {"[::1]:1", "[0:0::01]:1"},
     {"localhost:1", "127.0.0.1:1"}};
   private static final String[][] DIFFERENT = {{"db:1", "db:10"}, {"db:1/a", "db:1/A"}, {"db:1", "db:1/a"},
     {"[::1]:1", "127.0.0.1:1"}};
@@ -106,10 +107,8 @@ class AddressesTableTest {
   @Test
   void peersWithASlashFormAClusterAndARestoreStoresNone() throws IOException {
     List<Integer> ports = FreePorts.take(2);
-    List<RaftVerticle> servers = ports.stream().map(port -> RaftVerticle.create(new RaftOptions().setNodeId("n" + port)
-      .setHost("127.0.0.1").setPort(port).setDataFolder(folder.resolve("n" + port).toString())
-      .setPeers(ports.stream().map(each -> "127.0.0.1:" + each + "/").toList()), KeyValueStateMachine.create()))
-      .toList();
+    List<RaftVerticle> servers = ports.stream()
+      .map(port -> RaftVerticle.create(withSlashes(port, ports), KeyValueStateMachine.create())).toList();
     servers.forEach(server -> vertx.deployVerticle(server).await());
     while (servers.stream().anyMatch(server -> server.node().state().leaderId().isEmpty())) {
       vertx.timer(20).await();
@@ -118,6 +117,26 @@ class AddressesTableTest {
     rafty("backup", "127.0.0.1:" + ports.get(0), backup);
     assertEquals("db:1", new JsonObject(rafty("restore", backup, folder.resolve("new").toString(), "--id", "a",
       "--address", "db:1/", "--json")).getString("address"));
+  }
+
+  @Test
+  void peersWithASlashFormAGroup() throws IOException {
+    List<Integer> ports = FreePorts.take(2);
+    List<RaftGroups> servers = ports.stream().map(port -> RaftGroups.create(withSlashes(port, ports))).toList();
+    for (RaftGroups server : servers) {
+      vertx.deployVerticle(server).await();
+      vertx.deployVerticle(server.verticle("a", KeyValueStateMachine.create())).await();
+    }
+    while (servers.stream().anyMatch(server -> server.nodes().get("a").state().leaderId().isEmpty())) {
+      vertx.timer(20).await();
+    }
+    assertEquals(2, servers.get(0).nodes().get("a").state().configuration().members().size());
+  }
+
+  private RaftOptions withSlashes(int port, List<Integer> ports) {
+    return new RaftOptions().setNodeId("n" + port).setHost("127.0.0.1").setPort(port)
+      .setDataFolder(folder.resolve("n" + port).toString())
+      .setPeers(ports.stream().map(each -> "127.0.0.1:" + each + "/").toList());
   }
 
   private static String rafty(String... args) {

@@ -31,13 +31,14 @@ class OnePlaceTest {
         + " and Settings.whole or Settings.list for its value",
       "System.getenv(\"A\")", "System.getenv().get(\"A\")", "System.getProperty(NAME)", "\"${env:A}\"",
       "Boolean.getBoolean(\"rafty.a\")", "context.variables().get(\"A\")"),
-    new Rule("HostAndPort|\":\"|':'|.matches(\"",
-      "HostAndPort\\.parse|(?i:address|peer|server|host|authority)\\w*(\\(\\))?"
+    new Rule("HostAndPort|\":\"|':'|.matches(\"|127.0.0.1:",
+      "HostAndPort\\.parse|\\.replace\\(\"127|(?i:address|peer|server|host|authority)\\w*(\\(\\))?"
       + "\\.(split|indexOf|lastIndexOf)\\([\"']:[\"']|\\.matches\\(\"[^\"]*:(\\\\\\\\d|\\[0-9])[+{]",
       "Addresses",
       "takes an address apart: use PeerAddress.parse, whose results compare by meaning; in the protocol and the node,"
         + " use Addresses.parse and Addresses.same",
-      "server.split(\":\")", "member.address().lastIndexOf(':')", "text.matches(\".+:\\\\d+\")"),
+      "a.replace(\"127.0.0.1:\", b)", "server.split(\":\")",
+      "member.address().lastIndexOf(':')", "text.matches(\".+:\\\\d+\")"),
     new Rule(IN_ROUTES, "BodyHandler\\.create|\\.bodyHandler\\(|context\\.body\\(\\)|request\\(\\)\\.body\\("
       + "|new JsonObject\\(body\\)|\\bbody\\.to(String|Json\\w*)\\(|Json\\.decodeValue\\(",
       "Bodies",

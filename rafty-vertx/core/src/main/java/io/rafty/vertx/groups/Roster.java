@@ -9,6 +9,7 @@ import io.rafty.vertx.groups.Fact.Kind;
 import io.rafty.vertx.groups.Talk.Answer;
 import io.rafty.vertx.groups.Talk.Question;
 import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
@@ -24,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -102,20 +102,16 @@ public final class Roster {
     });
   }
 
-  private static String normal(String address) {
-    return address.toLowerCase(Locale.ROOT).replace("127.0.0.1:", "localhost:");
-  }
-
   /** A server may leave itself out of its peers. */
   private static String digest(RaftOptions options) {
     String all = options.getPeers().isEmpty() ? ""
-      : Stream.concat(options.getPeers().stream(), Stream.of(options.getAddress())).map(Roster::normal).distinct()
+      : Stream.concat(options.getPeers().stream(), Stream.of(options.getAddress())).map(Addresses::normal).distinct()
         .sorted().collect(Collectors.joining(","));
     return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
   private boolean isOther(String server) {
-    return !normal(server).equals(normal(options.getAddress()));
+    return !Addresses.same(server, options.getAddress());
   }
 
   private <T> Future<T> call(Supplier<Future<T>> work) {

@@ -9,6 +9,7 @@ import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.link.PeerLimits;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -98,8 +99,7 @@ public final class Ports {
     String own = options.getAddress();
     String samePort = ":" + options.getPort();
     boolean unnamed = own.equals(RaftOptions.DEFAULT_HOST + samePort) || own.equals("0.0.0.0" + samePort);
-    boolean listed = options.getPeers().stream().anyMatch(peer -> own.equalsIgnoreCase(peer)
-      || own.equals(peer.replace("127.0.0.1:", RaftOptions.DEFAULT_HOST + ":")));
+    boolean listed = options.getPeers().stream().anyMatch(peer -> Addresses.same(own, peer));
     if (unnamed && !listed && options.getPeers().stream().anyMatch(peer -> peer.endsWith(samePort))) {
       advise("this server calls itself " + own + ", which is not among its peers " + options.getPeers()
         + ": set option 'host' or 'address' to the name that the other servers use");

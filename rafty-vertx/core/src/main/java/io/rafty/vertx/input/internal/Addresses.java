@@ -26,7 +26,8 @@ public final class Addresses {
   /** Empty unless the text is {@code host:port}, perhaps with a path. */
   public static Optional<Parts> parse(String address) {
     return Optional.of(ADDRESS.matcher(address)).filter(Matcher::matches).map(parts ->
-      new Parts(parts.group(1).toLowerCase(Locale.ROOT), Integer.parseInt(parts.group(2)), parts.group(3)));
+      new Parts(parts.group(1).toLowerCase(Locale.ROOT), Integer.parseInt(parts.group(2)),
+        parts.group(3).replaceFirst("^/+", "/")));
   }
 
   /** True if both addresses lead to the same place, as far as their text shows. */

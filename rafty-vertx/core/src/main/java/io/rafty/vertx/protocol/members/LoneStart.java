@@ -139,7 +139,7 @@ final class LoneStart {
 
   private boolean told(String caller, Configuration theirs) {
     if (!isRival(theirs.clusterId()) || theirs.member(options.getNodeId()).filter(member ->
-      theirs.clusterId().equals(calling) || member.address().equalsIgnoreCase(options.getAddress())).isEmpty()) {
+      theirs.clusterId().equals(calling) || Addresses.same(member.address(), options.getAddress())).isEmpty()) {
       return false;
     }
     List<String> voters = theirs.members().stream()
