@@ -221,7 +221,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private boolean isMerelyBusy() {
     long now = host.env().now();
     return group.replica().filter(own -> (now < busyUntil || own.node().state().leaderId().isPresent())
-      && own.confirmedAfter(now - self.timing().isolationWhenBusy())).isPresent();
+      && own.hadMajorityLately()).isPresent();
   }
 
   private void connect(Replica<Directory> replica) {

@@ -178,6 +178,11 @@ public final class Replica<M extends StateMachine> {
     return established && inContact();
   }
 
+  /** True if the last proof of a majority is as recent as a busy machine allows. */
+  public boolean hadMajorityLately() {
+    return confirmedAfter(env.now() - timing.isolationWhenBusy());
+  }
+
   public Seat seat(String group) {
     NodeState state = node.state();
     String leader = state.leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)

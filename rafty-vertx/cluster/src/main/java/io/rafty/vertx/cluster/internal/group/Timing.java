@@ -41,7 +41,7 @@ public record Timing(long nodeTimeout) {
   }
 
   /** The same for a node that is short of processor time, or whose leader is. */
-  public long isolationWhenBusy() {
+  long isolationWhenBusy() {
     return nodeTimeout - answer();
   }
 

@@ -57,7 +57,8 @@ final class DataAccess {
   }
 
   boolean usable() {
-    return raised.succeeded() && replica.hasMajority();
+    return raised.succeeded()
+      && (replica.hasMajority() || replica.hadMajorityLately() && replica.node().state().leaderId().isPresent());
   }
 
   /**

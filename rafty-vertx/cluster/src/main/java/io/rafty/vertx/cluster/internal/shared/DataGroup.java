@@ -196,7 +196,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (waiting.isEmpty() && usable().isPresent()) {
       return Future.succeededFuture(usable().get());
     }
-    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || isInUse() && plan.open());
+    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty()
+      || isInUse() && plan.open() && group.replica().filter(Replica::hadMajorityLately).isEmpty());
     if (closed || cutOff || state() == State.SET_ASIDE) {
       return Future.failedFuture(unavailable());
     }
