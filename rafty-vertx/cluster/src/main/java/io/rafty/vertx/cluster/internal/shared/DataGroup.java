@@ -196,8 +196,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (waiting.isEmpty() && usable().isPresent()) {
       return Future.succeededFuture(usable().get());
     }
-    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty()
-      || isInUse() && plan.open() && group.replica().filter(Replica::hadMajorityLately).isEmpty());
+    // A replica that hears its leader is only behind, and refusing a burst would take the time it needs to catch up.
+    boolean cutOff = !group.hasMajority() && (directory.get().isEmpty() || isInUse() && plan.open() && group.replica()
+      .filter(own -> own.hadMajorityLately() || own.node().state().leaderId().isPresent()).isEmpty());
     if (closed || cutOff || state() == State.SET_ASIDE) {
       return Future.failedFuture(unavailable());
     }
