@@ -37,7 +37,19 @@ public final class Addresses {
 
   /** A form that is equal for all addresses of one place, for comparisons only. Connections use the original. */
   public static String normal(String address) {
-    return parse(address).map(parts -> host(parts.host()) + ":" + parts.port() + parts.path()).orElse(address);
+    return isPlain(address) ? address
+      : parse(address).map(parts -> host(parts.host()) + ":" + parts.port() + parts.path()).orElse(address);
+  }
+
+  /** Servers without a leader compare addresses at each heartbeat, so the usual spelling is not parsed. */
+  private static boolean isPlain(String address) {
+    for (int i = 0; i < address.length(); i++) {
+      char c = address.charAt(i);
+      if ((c < 'a' || c > 'z') && (c < '0' || c > ':') && c != '.' && c != '-') {
+        return false;
+      }
+    }
+    return !address.contains(":0") && !address.contains(".:") && !address.startsWith("127.0.0.1:");
   }
 
   /** A name may end with the dot of the root. A server that listens on localhost does so on 127.0.0.1. */
