@@ -250,7 +250,8 @@ public final class SharedMap<K, V> implements RaftMap<K, V> {
   }
 
   private Watch handOut(Caller caller, Watch watch) {
-    return HeededWatch.of(access, caller, "map '" + name.substring(KIND.length()) + "'", watch);
+    String shown = name.startsWith(KIND) ? name.substring(KIND.length()) : name;
+    return HeededWatch.of(access, caller, "map '" + shown + "'", watch);
   }
 
   @Override
