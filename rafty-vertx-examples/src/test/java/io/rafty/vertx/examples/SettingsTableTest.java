@@ -109,9 +109,11 @@ class SettingsTableTest {
       "YAML", text -> yaml("requestTimeout: " + text).getRequestTimeout(),
       "variable", text -> manager(Map.of("RAFTY_CLUSTER_JOIN_TIMEOUT", text), Map.of()).getJoinTimeout(),
       "property", text -> manager(Map.of(), Map.of("rafty.cluster.joinTimeout", text)).getJoinTimeout());
-    return readers.entrySet().stream().flatMap(reader -> Stream.of(NUMBERS).map(row -> dynamicTest(reader.getKey()
-      + " " + row[0], () -> assertEquals(row[1], outcome(row[0].equals("600.000") ? "600.0" : "Timeout",
-      () -> reader.getValue().apply(row[0]))))));
+    return readers.entrySet().stream().flatMap(reader -> Stream.of(NUMBERS).map(row -> {
+      String named = row[0].equals("600.000") ? "600.0" : "Timeout";
+      return dynamicTest(reader.getKey() + " " + row[0],
+        () -> assertEquals(row[1], outcome(named, () -> reader.getValue().apply(row[0]))));
+    }));
   }
 
   private static JsonObject json(String text) {
