@@ -27,7 +27,11 @@ public final class Addresses {
   public static Optional<Parts> parse(String address) {
     return Optional.of(ADDRESS.matcher(address)).filter(Matcher::matches).map(parts ->
       new Parts(parts.group(1).toLowerCase(Locale.ROOT), Integer.parseInt(parts.group(2)),
-        parts.group(3).replaceFirst("^/+", "/")));
+        withOneSlash(parts.group(3))));
+  }
+
+  private static String withOneSlash(String path) {
+    return path.startsWith("//") ? path.replaceFirst("^/+", "/") : path;
   }
 
   /** True if both addresses lead to the same place, as far as their text shows. */
