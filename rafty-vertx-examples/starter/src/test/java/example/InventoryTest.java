@@ -25,7 +25,7 @@ class InventoryTest {
     StateMachineCheck.create(server -> WAREHOUSE.newMachine())
       .commands(WAREHOUSE.commands(), random -> new Change("article" + random.nextInt(5), random.nextInt(-5, 10)))
       .commands(WAREHOUSE.commands(), random -> new Hold("article" + random.nextInt(5), 1, 600))
-      .commands(WAREHOUSE.commands(), random -> new EndHold(random.nextInt(200), true))
+      .commands(WAREHOUSE.commands(), random -> new EndHold(random.nextInt(40), true))
       .run();
   }
   // end::check[]

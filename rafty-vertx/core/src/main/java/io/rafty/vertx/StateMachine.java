@@ -85,7 +85,8 @@ public interface StateMachine {
   /**
    * When this state machine next needs the cluster time, to let something expire. The leader sends the alarm's command
    * when that time has come, one at a time, and again only if the state still names an alarm that is due. Called on the
-   * leader's context after it has applied commands, so it must be quick. By default there is none.
+   * leader's context after it has applied commands, so it must be quick. Until then, the leader stores the time once a
+   * minute, so that a restart loses no more than that. By default there is none.
    */
   default Optional<Alarm> nextAlarm() {
     return Optional.empty();

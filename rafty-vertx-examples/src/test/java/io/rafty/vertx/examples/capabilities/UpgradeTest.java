@@ -29,9 +29,10 @@ class UpgradeTest {
 
     static final Service<Board, Post> BOARD = Service.of("board", Board.class, Post.class)
       .command(Post.class, (board, post, step) -> {
-        board.posts().put(step.index(), post);
+        long id = step.newId();
+        board.posts().put(id, post);
         step.emit(post);
-        return step.index();
+        return id;
       });
 
     private Old() {
@@ -53,19 +54,22 @@ class UpgradeTest {
 
   private static final Service<Board, Post> BOARD = Service.of("board", Board.class, Post.class)
     .command(Post.class, (board, post, step) -> {
-      board.posts().put(step.index(), post);
+      long id = step.newId();
+      board.posts().put(id, post);
       step.emit(post);
-      return step.index();
+      return id;
     })
     .command(Delete.class, (board, delete, step) -> board.posts().remove(delete.id()) != null)
     .query(All.class, (board, all, now) -> List.copyOf(board.posts().values()));
 
+  private static final Post PLAIN = new Post("hello", Optional.empty());
   private static final Post SIGNED = new Post("hello", Optional.of("Ann"));
 
   @Test
   void allServersAgreeWhateverFailsDuringTheUpgrade() {
     // tag::check[]
     StateMachineCheck.create(server -> Old.BOARD.newMachine()).upgradeTo(server -> BOARD.newMachine())
+      .commands(BOARD.commands(), random -> new Post("hello", Optional.empty()))
       .commands(BOARD.commands(), random -> new Post("hello", Optional.of("author" + random.nextInt(5))))
       .commands(BOARD.commands(), random -> new Delete(random.nextInt(100)))
       .seeds(3).run();
@@ -77,9 +81,10 @@ class UpgradeTest {
     try (TestCluster cluster = TestCluster.create(3, server -> Old.BOARD.newMachine())) {
       for (String id : cluster.servers()) {
         ServiceNode<Post> board = BOARD.on(cluster.node(id));
-        long post = board.request(SIGNED).await();
-        assertEquals(Service.UNKNOWN_COMMAND,
-          assertThrows(CommandFailedException.class, () -> board.request(new Delete(post)).await()).code());
+        for (Command<?> early : List.of(SIGNED, new Delete(board.request(PLAIN).await()))) {
+          assertEquals(Service.UNKNOWN_COMMAND,
+            assertThrows(CommandFailedException.class, () -> board.request(early).await()).code());
+        }
         cluster.upgrade(id, server -> BOARD.newMachine());
         cluster.node(id).transferLeadership(id);
       }
@@ -88,8 +93,7 @@ class UpgradeTest {
       board.request(SIGNED).await();
       assertTrue(board.request(new Delete(board.request(SIGNED).await())).await());
 
-      Post plain = new Post("hello", Optional.empty());
-      assertEquals(List.of(plain, plain, plain, SIGNED), board.read(new All()).await());
+      assertEquals(List.of(PLAIN, PLAIN, PLAIN, SIGNED), board.read(new All()).await());
       cluster.restart("s1");
       cluster.assertSameState();
     }
@@ -99,9 +103,10 @@ class UpgradeTest {
   void theCheckFindsAVersionThatChangesTheStateTooEarly() {
     Service<Old.Board, Old.Post> hasty = Service.of("board", Old.Board.class, Old.Post.class).version(1)
       .command(Old.Post.class, (board, post, step) -> {
-        board.posts().put(step.index(), new Old.Post(post.text() + step.version()));
+        long id = step.newId();
+        board.posts().put(id, new Old.Post(post.text() + step.version()));
         step.emit(post);
-        return step.index();
+        return id;
       });
     assertThrows(StateMachineError.class, StateMachineCheck.create(server -> Old.BOARD.newMachine())
       .upgradeTo(server -> hasty.newMachine()).commands(hasty.commands(), random -> new Old.Post("hello"))

@@ -95,12 +95,20 @@ public final class Bodies {
 
   /** Answers with text, which no browser takes for a page or a script, whoever wrote it. Has the same limit. */
   public static void answerText(RoutingContext context, String text) {
-    context.response().putHeader(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
-      .putHeader("X-Content-Type-Options", "nosniff");
+    answerAs(context, "text/plain; charset=utf-8", Buffer.buffer(text));
+  }
+
+  /** The same for bytes that are JSON. */
+  public static void answerJson(RoutingContext context, Buffer json) {
+    answerAs(context, HttpHeaderValues.APPLICATION_JSON, json);
+  }
+
+  private static void answerAs(RoutingContext context, CharSequence type, Buffer body) {
+    context.response().putHeader(HttpHeaderNames.CONTENT_TYPE, type).putHeader("X-Content-Type-Options", "nosniff");
     if (HttpMethod.GET.equals(context.request().method())) {
-      answer(context, Buffer.buffer(text));
+      answer(context, body);
     } else {
-      answerCommand(context, Buffer.buffer(text));
+      answerCommand(context, body);
     }
   }
 

@@ -29,21 +29,30 @@ final class Ledger {
   }
 
   private record Due(long at, String key) {
+
+    private long hash() {
+      return mix(mix(0, at), key.hashCode());
+    }
   }
 
   private int format = FORMAT;
   private int version;
   private long time;
+  private long lastId;
   private long lastChange;
+  /** Of all events since the version was reached. Those that are kept depend on a setting. */
+  private long changeHash;
   private final Map<String, Timer> timers = new TreeMap<>();
   private final NavigableMap<Long, String> changes = new TreeMap<>();
   private final transient NavigableSet<Due> order =
     new TreeSet<>(Comparator.comparingLong(Due::at).thenComparing(Due::key));
   private transient long changeBytes;
+  private transient long timerHash;
 
   /** Builds what a snapshot lacks. */
   Ledger restored() {
     timers.forEach((key, timer) -> order.add(new Due(timer.due(), key)));
+    timerHash = order.stream().mapToLong(Due::hash).sum();
     changeBytes = changes.values().stream().mapToLong(Ledger::weight).sum();
     return this;
   }
@@ -57,7 +66,23 @@ final class Ledger {
   }
 
   void version(int reached) {
+    // the versions before may have written the same event differently
+    changeHash = reached == version ? changeHash : 0;
     version = reached;
+  }
+
+  long newId() {
+    return ++lastId;
+  }
+
+  /** A hash of the ids, timers and events; of the events' texts only if they are comparable. */
+  long digest(boolean withTexts) {
+    return mix(mix(mix(mix(0, lastId), lastChange), timerHash), withTexts ? changeHash : 0);
+  }
+
+  private static long mix(long hash, long value) {
+    long mixed = (hash + value + 1) * 0x9E3779B97F4A7C15L;
+    return mixed ^ (mixed >>> 32);
   }
 
   long time() {
@@ -72,11 +97,15 @@ final class Ledger {
     cancel(key);
     timers.put(key, new Timer(due, command));
     order.add(new Due(due, key));
+    timerHash += new Due(due, key).hash();
   }
 
   Optional<Timer> cancel(String key) {
     Optional<Timer> timer = Optional.ofNullable(timers.remove(key));
-    timer.ifPresent(known -> order.remove(new Due(known.due(), key)));
+    timer.map(known -> new Due(known.due(), key)).ifPresent(due -> {
+      order.remove(due);
+      timerHash -= due.hash();
+    });
     return timer;
   }
 
@@ -84,9 +113,9 @@ final class Ledger {
     return order.isEmpty() ? Optional.empty() : Optional.of(order.first().at());
   }
 
-  /** Removes the earliest timer, if it is due. */
-  Optional<Timer> takeDue() {
-    return order.isEmpty() || order.first().at() > time ? Optional.empty() : cancel(order.first().key());
+  /** The key of the earliest timer, if that is due. */
+  Optional<String> dueKey() {
+    return order.isEmpty() || order.first().at() > time ? Optional.empty() : Optional.of(order.first().key());
   }
 
   long lastChange() {
@@ -96,6 +125,7 @@ final class Ledger {
   /** The latest event is kept whatever its size. */
   void emit(String event, long keptBytes) {
     changes.put(++lastChange, event);
+    changeHash = mix(changeHash, event.hashCode());
     changeBytes += weight(event);
     while (changeBytes > keptBytes && changes.size() > 1) {
       changeBytes -= weight(changes.pollFirstEntry().getValue());

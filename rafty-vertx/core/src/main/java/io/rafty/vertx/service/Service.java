@@ -11,6 +11,7 @@ import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,16 +38,19 @@ import org.jspecify.annotations.Nullable;
  * <p>All types consist of records, enums, sealed interfaces, final classes with a constructor without arguments, {@code
  * int}, {@code long}, {@code double}, {@code boolean}, {@code String}, {@code BigDecimal}, {@code UUID}, {@code
  * Instant}, {@code LocalDate}, {@code Duration}, {@code Optional}, {@code List}, {@code Deque}, and sets and maps in
- * their natural order. Any other is refused with an {@link IllegalArgumentException} when it is added. An unknown field
- * is ignored. A missing one is zero, false or empty, or has the initial value that its class gives it. So is each field
- * of a new state.
+ * their natural order. Any other is refused with an {@link IllegalArgumentException} when it is added. A missing field
+ * is zero, false or empty, or has the initial value that its class gives it. So is each field of a new state. An
+ * unknown one is ignored in results and events; elsewhere it is refused, unless it is null or {@link Removed}.
+ *
+ * <p>The state must be what a restore gives: no object that can change is in two places, and sets and maps are {@code
+ * TreeSet} and {@code TreeMap} without a comparator. Otherwise snapshots fail, and name the field.
  *
  * @param <S> the type of the state, whose fields and collections the commands change
  * @param <E> the type of the events
  */
 public final class Service<S, E> {
 
-  /** The code with which a command is refused that some member does not know: see {@link Since}. */
+  /** The code with which a command is refused if some member does not know all of it: see {@link Since}. */
   public static final String UNKNOWN_COMMAND = "UNKNOWN_COMMAND";
 
   private static final long DEFAULT_KEPT_BYTES = 4 << 20;
@@ -97,7 +101,7 @@ public final class Service<S, E> {
     }
   }
 
-  private record Types<S>(String name, Class<S> state, Shape stateShape, Shape eventShape) {
+  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, Shape eventShape) {
   }
 
   private final Types<S> types;
@@ -127,17 +131,23 @@ public final class Service<S, E> {
    */
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
     Shapes shapes = shapes();
-    Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, shapes.of(state), shapes.of(events));
+    Shape stateShape = shapes.of(state);
+    Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
+      shapes.of(events));
     if (state.isInterface() || !types.stateShape().isMutable()) {
       throw new IllegalArgumentException("no command could change a state of " + state.getName() + ": use a record with"
         + " collections, or a final class with fields");
     }
-    return new Service<>(types, new Table<>(new Choice(), Map.of()), new Table<>(new Choice(), Map.of()),
-      shapes.newest(), DEFAULT_KEPT_BYTES);
+    Service<S, E> service = new Service<>(types, new Table<>(new Choice(), Map.of()),
+      new Table<>(new Choice(), Map.of()), shapes.newest(), DEFAULT_KEPT_BYTES);
+    // refuses an initial value that cannot be stored
+    service.newState();
+    return service;
   }
 
   private static Shapes shapes() {
-    return new Shapes(element -> Optional.ofNullable(element.getAnnotation(Since.class)).map(Since::value).orElse(0));
+    return new Shapes(element -> Optional.ofNullable(element.getAnnotation(Since.class)).map(Since::value).orElse(0),
+      type -> type.isAnnotationPresent(Removed.class) ? List.of(type.getAnnotation(Removed.class).value()) : List.of());
   }
 
   /** This service with another command, or with all commands of a sealed interface. */
@@ -235,6 +245,15 @@ public final class Service<S, E> {
     Handling<Answerer<S, Object, Object>> handling = queries.of(query);
     return Json.encode(handling.outcome(), handling.function().answer(types.state().cast(state), query, now),
       Shape.Rules.LENIENT);
+  }
+
+  Object newState() {
+    return Objects.requireNonNull(Json.decode(stateShape(), Buffer.buffer("{}"), Shape.Rules.LENIENT));
+  }
+
+  /** The highest version in which a part of the state is new. */
+  int stateVersion() {
+    return types.stateVersion();
   }
 
   Shape stateShape() {

@@ -1,12 +1,19 @@
 package io.rafty.vertx.service;
 
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
+import io.rafty.vertx.http.MalformedMessageException;
+import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.ext.web.RoutingContext;
+import io.vertx.ext.web.handler.HttpException;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -17,6 +24,8 @@ import java.util.function.Function;
  * @param <E> the type of the events
  */
 public final class ServiceNode<E> {
+
+  private static final int MAX_BODY_BYTES = 1 << 20;
 
   private final Service<?, E> service;
   private final ReplicatedMachine machine;
@@ -69,6 +78,50 @@ public final class ServiceNode<E> {
     return way.apply(service.queries().encode(query)).map(service.answerTo(query)::decode);
   }
 
+  /** Answers an HTTP request with the JSON of a command's result, or as {@link Statuses#fail} does. Uses its key. */
+  public void serve(RoutingContext context, Command<?> command) {
+    answer(context, IdempotencyKey.request(context, machine, service.commands().encode(command)));
+  }
+
+  /** The same for the answer to a query, as {@link #read} gives it. */
+  public void serve(RoutingContext context, Query<?> query) {
+    answer(context, machine.read(service.queries().encode(query)));
+  }
+
+  /**
+   * The same for a command of that class, whose fields are the body: a JSON object of 1 MiB at most. Answers 415 for
+   * another content type, and 400 if the body is no such command.
+   */
+  public void serveBody(RoutingContext context, Class<? extends Command<?>> type) {
+    Shape shape = service.commandShape().of(type);
+    Bodies.readText(context, MAX_BODY_BYTES, body -> {
+      // a page of another site can send the types of a form without the server's consent
+      if (!Bodies.isJson(context)) {
+        throw new HttpException(415, "send the body with the content type application/json");
+      }
+      serve(context, command(shape, body));
+    });
+  }
+
+  private static Command<?> command(Shape shape, String body) {
+    try {
+      return (Command<?>) Objects.requireNonNull(Json.decode(shape, Buffer.buffer(body), Shape.Rules.STRICT));
+    } catch (CommandFailedException refusal) {
+      throw refusal;
+    } catch (RuntimeException e) {
+      throw new MalformedMessageException("the body cannot be read: " + e.getMessage());
+    }
+  }
+
+  private static void answer(RoutingContext context, Future<Buffer> json) {
+    json.onComplete(body -> Bodies.answerJson(context, body), failure -> Statuses.fail(context, failure));
+  }
+
+  /** As {@link ReplicatedMachine#reachedVersion}: tells whether what has a {@link Since} can be used. */
+  public Future<Integer> reachedVersion() {
+    return machine.reachedVersion();
+  }
+
   /** The number of the latest event, as {@link ReplicatedMachine#read} sees it; 0 if there has been none. */
   public Future<Long> lastChange() {
     return machine.read(ServiceMachine.NOTHING).map(number -> Long.valueOf(number.toString()));
@@ -81,9 +134,9 @@ public final class ServiceNode<E> {
 
   /**
    * A handler for browsers: answers with the events as JSON, in the format of an {@code EventSource}. It begins after
-   * the number in the header {@code Last-Event-ID}, or else in the parameter {@code after}, or else after the latest
-   * event. If events are lost, it sends an event named {@code lost} and ends; the browser then continues from the
-   * latest one.
+   * the id in the header {@code Last-Event-ID}, or else the number in the parameter {@code after}, or else the latest
+   * event. If events are lost, or the header is from before the restore of a backup, it sends an event named {@code
+   * lost} and ends; the browser then continues from the latest one.
    */
   public void serveChanges(RoutingContext context) {
     ServerSentEvents.serve(context, machine, this::lastChange);

@@ -1,14 +1,15 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.service.json.Choice;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.UnknownKindException;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What a command knows and can do besides changing the state. It is the same on every server, and is valid only during
@@ -23,21 +24,19 @@ public final class Step<E> {
 
   private final Service<?, E> service;
   private final Ledger ledger;
-  private final long index;
+  private final long leastDelay;
   private final List<Runnable> effects = new ArrayList<>();
 
-  Step(Service<?, E> service, Ledger ledger, long index) {
+  /** What a scheduled command schedules is never due at once, so that the due commands have an end. */
+  Step(Service<?, E> service, Ledger ledger, boolean scheduled) {
     this.service = service;
     this.ledger = ledger;
-    this.index = index;
+    this.leastDelay = scheduled ? 1 : 0;
   }
 
-  /**
-   * The position of the command in the log: an id that a retry does not change. A scheduled command shares it with the
-   * entry that has brought its time.
-   */
-  public long index() {
-    return index;
+  /** An id that this service has never given: 1, 2, 3 and so on. A retry of the command gets its first result. */
+  public long newId() {
+    return ledger.newId();
   }
 
   /** The cluster time: see {@link StateMachine#apply(long, long, Buffer)}. */
@@ -52,24 +51,23 @@ public final class Step<E> {
 
   /** Adds an event, as it is now, to those that {@link ServiceNode#changes} streams. */
   public void emit(E event) {
-    Shape shape = service.eventShape();
-    if (!(shape instanceof Choice kinds) || kinds.since(event) <= version()) {
-      String json = stored(shape, Objects.requireNonNull(event, "event"), false);
-      effects.add(() -> ledger.emit(json, service.keptBytes()));
-    }
+    stored(service.eventShape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
+      .ifPresent(json -> effects.add(() -> ledger.emit(json, service.keptBytes())));
   }
 
   /**
    * Applies a command once, when so much cluster time has passed, and before any command that comes later. It replaces
    * the one that is scheduled under that key. Its result or refusal goes to nobody.
+   *
+   * @return false if nothing is scheduled or replaced, because not all members know the command yet: see {@link Since}
    */
-  public void schedule(String key, Duration delay, Command<?> command) {
+  public boolean schedule(String key, Duration delay, Command<?> command) {
     Objects.requireNonNull(key, "key");
-    if (service.commandShape().since(command) <= version()) {
-      String json = stored(service.commandShape(), command, true);
-      long millis = delay.isNegative() ? 0 : (delay.compareTo(FOR_EVER) < 0 ? delay : FOR_EVER).toMillis();
-      effects.add(() -> ledger.schedule(key, clusterMillis() + millis, json));
-    }
+    Optional<String> json = stored(service.commandShape(), command, Shape.Use.REQUEST);
+    long millis = delay.isNegative() ? 0 : (delay.compareTo(FOR_EVER) < 0 ? delay : FOR_EVER).toMillis();
+    long due = clusterMillis() + Math.max(leastDelay, millis);
+    json.ifPresent(text -> effects.add(() -> ledger.schedule(key, due, text)));
+    return json.isPresent();
   }
 
   /** Forgets the command that is scheduled under that key, if there is one. */
@@ -78,8 +76,13 @@ public final class Step<E> {
     effects.add(() -> ledger.cancel(key));
   }
 
-  private String stored(Shape shape, Object value, boolean strict) {
-    return Json.encode(shape, value, new Shape.Rules(version(), strict)).toString();
+  /** Empty for a value that an older member could not have made. */
+  private Optional<String> stored(Shape shape, Object value, Shape.Use use) {
+    try {
+      return Optional.of(Json.encode(shape, value, new Shape.Rules(version(), use)).toString());
+    } catch (UnknownKindException tooNew) {
+      return Optional.empty();
+    }
   }
 
   void commit() {

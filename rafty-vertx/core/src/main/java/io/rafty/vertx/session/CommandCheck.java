@@ -71,7 +71,7 @@ public final class CommandCheck {
 
   /** The answer that keeps an envelope out of the log, because its command cannot be decoded; empty if it can. */
   public Optional<Answer> refusal(Envelope envelope) {
-    Optional<CommandFailedException> why = checked.isEmpty() ? Optional.empty()
+    Optional<CommandFailedException> why = checked.isEmpty() || !machines.has(envelope.machine()) ? Optional.empty()
       : machines.get(envelope.machine()).check(envelope.command());
     return why.isEmpty() ? Optional.empty()
       : Optional.of(earlierAnswer(envelope.toBuffer()).orElse(Answer.failed(why.get())));

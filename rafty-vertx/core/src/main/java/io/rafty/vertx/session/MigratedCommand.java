@@ -32,6 +32,11 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
   public record Key(SessionId id, long expires) {
   }
 
+  /** An envelope that stores the cluster time, and reaches no state machine. Released versions know no other such. */
+  public static Envelope onlyTime() {
+    return new Envelope.Writer(MACHINE).plain(Buffer.buffer(new byte[1]));
+  }
+
   /** The data of a log entry. */
   public Buffer envelope(long time) {
     Buffer body = Buffer.buffer(1 + KEY_BYTES + command.map(Buffer::length).orElse(0))

@@ -89,9 +89,11 @@ class ServiceTest {
     .query(All.class, (shelf, all, now) -> shelf);
 
   private static final String SNAPSHOT = """
-    {"changes":{"1":"{\\"key\\":\\"a\\",\\"size\\":\\"SMALL\\",\\"marks\\":[]}"},"format":1,"lastChange":1,"time":5,\
+    {"changeHash":-867699833712168126,\
+    "changes":{"1":"{\\"key\\":\\"a\\",\\"size\\":\\"SMALL\\",\\"marks\\":[]}"},\
+    "format":1,"lastChange":1,"lastId":0,"time":5,\
     "timers":{"b":{"due":15,"command":"{\\"Put\\":{\\"key\\":\\"b\\",\\"size\\":\\"SMALL\\",\\"marks\\":[]}}"}},\
-    "version":0} {"count":8,"puts":{"a":[{"key":"a","size":"SMALL","marks":[],"note":null}]},\
+    "version":0} {"count":8,"puts":{"a":[{"key":"a","size":"SMALL","marks":[]}]},\
     "tree":{"Fork":{"below":[{"Leaf":{"weight":2.0E23}},{"Leaf":{"weight":"NaN"}}]}}}""";
 
   private final StateMachine machine = SHELF.newMachine();
@@ -157,9 +159,11 @@ class ServiceTest {
   }
 
   @Test
-  void unknownAndMissingFieldsDoNoHarm() {
+  void missingFieldsDoNoHarmNorDoUnknownOnesInAnEvent() {
     assertEquals(new Put(""), SHELF.commands()
-      .decode(Buffer.buffer("{\"Put\":{\"@class\":\"java.io.File\",\"size\":\"SMALL\",\"more\":[{}],\"key\":null}}")));
+      .decode(Buffer.buffer("{\"Put\":{\"size\":\"SMALL\",\"more\":null,\"key\":null}}")));
+    assertEquals(new Put(""), SHELF.events()
+      .decode(Buffer.buffer("{\"@class\":\"java.io.File\",\"size\":\"SMALL\",\"more\":[{}]}")));
     assertEquals(7, state(machine).count);
   }
 
@@ -169,6 +173,8 @@ class ServiceTest {
       "{\"Later\":{},\"Later\":{}}", "{\"Later\":{\"key\":[]}}", "{\"Later\":{\"refused\":1}}", "{\"Later\":{",
       "{\"Plant\":{\"tree\":" + "{\"Fork\":{\"below\":[".repeat(5000)).forEach(this::refusal);
     assertEquals(Service.UNKNOWN_COMMAND, refusal("{\"java.io.File\":{}}").code());
+    assertEquals(Service.UNKNOWN_COMMAND, refusal("{\"Later\":{\"unmarked\":1}}").code());
+    machine.versionReached(2);
     assertEquals("BLANK", refusal("{\"Put\":{\"size\":\"SMALL\",\"note\":\" \"}}").code());
   }
 
@@ -190,7 +196,8 @@ class ServiceTest {
     assertEquals(2, machine.machineVersion());
     assertEquals(Service.UNKNOWN_COMMAND, refusal("{\"Clear\":{}}").code());
     assertEquals(Service.UNKNOWN_COMMAND, refusal("{\"Put\":{\"size\":\"HUGE\"}}").code());
-    apply(0, noted);
+    assertEquals(Service.UNKNOWN_COMMAND, refusal(SHELF.commands().encode(noted).toString()).code());
+    apply(0, new Put("a"));
 
     machine.versionReached(2);
     machine.commandCodec().orElseThrow().command(Buffer.buffer("{\"Clear\":{}}"));
@@ -222,6 +229,12 @@ class ServiceTest {
       machine.apply(++index, 1, machine.nextAlarm().orElseThrow().command()).await();
       assertEquals(expected, state(machine).puts.size());
     }
+  }
+
+  @Test
+  void aCommandComesAfterAllThatIsDue() {
+    IntStream.range(0, 2500).forEach(each -> apply(0, new Later("k" + each, 1, false)));
+    assertEquals(7 + 2500 + 1, apply(1, new Put("last")));
   }
 
   record Hashed(HashMap<String, String> byName) {

@@ -220,11 +220,12 @@ final class Machine {
     queries.stream().filter(query -> query.machine().equals(name))
       .forEach(query -> views.put("the answer to the query " + query, answer(query)));
     OptionalLong digest = call("stateDigest()", StateMachine::stateDigest);
-    if (digest.isPresent()) {
-      views.put(State.DIGEST, Answer.of(Buffer.buffer(Long.toHexString(digest.getAsLong()))));
-    } else if (host.options().isCompareSnapshots()) {
+    // the digest of a service covers only the beginning of its state, and its snapshot shows more
+    boolean service = machine.getClass().getPackageName().equals("io.rafty.vertx.service");
+    if ((digest.isEmpty() || service) && host.options().isCompareSnapshots()) {
       beginSnapshot().ifPresent(chunks -> views.put(State.SNAPSHOT, Answer.of(read(chunks))));
     }
+    digest.ifPresent(hash -> views.put(State.DIGEST, Answer.of(Buffer.buffer(Long.toHexString(hash)))));
     return new State(get("machineVersion()", StateMachine::machineVersion), views);
   }
 

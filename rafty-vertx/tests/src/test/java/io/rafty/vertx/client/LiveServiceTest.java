@@ -23,12 +23,17 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -48,6 +53,9 @@ class LiveServiceTest {
   record Say(String text, int times) implements Command<Integer> {
   }
 
+  record Echo(int times) implements Command<Void> {
+  }
+
   record Count() implements Query<Integer> {
   }
 
@@ -56,9 +64,13 @@ class LiveServiceTest {
       if (say.times() < 1) {
         throw new CommandFailedException("SILENT", "say it once at least");
       }
-      lines.byIndex().put(step.index(), say.text());
+      lines.byIndex().put(step.newId(), say.text());
       IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
       return lines.byIndex().size();
+    })
+    .command(Echo.class, (lines, echo, step) -> {
+      IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Say("echo", 1)));
+      return null;
     })
     .query(Count.class, (lines, count, now) -> lines.byIndex().size());
 
@@ -66,7 +78,11 @@ class LiveServiceTest {
   private final HttpClient http = vertx.createHttpClient();
   private final RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("a").setHost(HOST).setPort(0)
       .setRequestTimeout(240_000), CHAT.newMachine()).log(InMemoryLog.create()).snapshots(InMemorySnapshots.create())
-    .routes((router, node) -> router.get("/events").handler(CHAT.on(node)::serveChanges));
+    .routes((router, node) -> {
+      router.get("/events").handler(CHAT.on(node)::serveChanges);
+      router.get("/lines").handler(context -> CHAT.on(node).serve(context, new Count()));
+      router.post("/lines").handler(context -> CHAT.on(node).serveBody(context, Say.class));
+    });
   private ServiceNode<String> chat;
 
   @BeforeEach
@@ -119,11 +135,56 @@ class LiveServiceTest {
   @Test
   void aBrowserBeginsNowOrWhereItHasLeftOff() {
     chat.request(new Say("old", 2)).await();
-    assertEquals("200 id: 2\n\nid: 3\ndata: \"a\\nb\"\n\n",
+    String history = "-" + Integer.toHexString(server.node().state().configuration().clusterId().hashCode());
+    assertEquals("200 id: 2@\n\nid: 3@\ndata: \"a\\nb\"\n\n".replace("@", history),
       events("", MultiMap.caseInsensitiveMultiMap(), "\"\n\n", () -> chat.request(new Say("a\nb", 1))).await());
-    assertEquals("200 id: 1\n\nid: 2\ndata: \"old\"\n\nid: 3\ndata: \"a\\nb\"\n\n", eventsAfter("1", "b\"\n\n"));
+    for (String id : List.of("1", "1" + history)) {
+      assertEquals("200 id: 1@\n\nid: 2@\ndata: \"old\"\n\nid: 3@\ndata: \"a\\nb\"\n\n".replace("@", history),
+        eventsAfter(id, "b\"\n\n"));
+    }
     assertTrue(eventsAfter("-1", "}").startsWith("400 "));
-    assertTrue(eventsAfter("9", "there\n\n").startsWith("200 id: 9\n\nid: 3\nevent: lost\ndata: "));
+    assertTrue(eventsAfter("9", "there\n\n").startsWith("200 id: 9@\n\nid: 3@\nevent: lost\n".replace("@", history)));
+    // as after the restore of a backup
+    assertTrue(eventsAfter("1-0", "again\n\n").startsWith("200 id: 3" + history + "\nevent: lost\n"));
+  }
+
+  private String lines(HttpMethod method, String type, String body) {
+    return http.request(method, server.actualPort(), HOST, "/lines").compose(request -> request
+      .putHeader("Content-Type", type).send(body).compose(response -> response.body()
+        .map(text -> response.statusCode() + " " + response.getHeader("Content-Type") + " " + text))).await();
+  }
+
+  @Test
+  void aBrowserSendsAndGetsJson() {
+    String json = "application/json";
+    assertEquals("200 application/json 1", lines(HttpMethod.POST, json, "{\"text\":\"hello\",\"times\":1}"));
+    assertTrue(lines(HttpMethod.POST, json, "{\"text\":\"hello\"}").contains("\"code\":\"SILENT\""));
+    assertTrue(lines(HttpMethod.POST, "text/plain", "{\"times\":1}").startsWith("415 "));
+    Stream.of("", "null", "[]", "{\"times\":1} 2", "{\"times\":1,\"txet\":\"a\"}")
+      .forEach(wrong -> assertTrue(lines(HttpMethod.POST, json, wrong).startsWith("400 "), wrong));
+    assertEquals("200 application/json 1", lines(HttpMethod.GET, json, ""));
+  }
+
+  @Test
+  void aCommandWaitsOnTheEventLoopForAllThatIsDue() {
+    StateMachine machine = CHAT.newMachine();
+    machine.apply(1, CHAT.commands().encode(new Echo(3500)));
+    assertEquals("3501", Future.<Buffer>future(done -> vertx.runOnContext(now ->
+      machine.apply(2, CHAT.commands().encode(new Say("last", 1))).onComplete(done))).await().toString());
+  }
+
+  @Test
+  void aSnapshotDoesNotWaitForTheWorkersOfTheApplication() {
+    CountDownLatch released = new CountDownLatch(1);
+    Callable<Boolean> slow = () -> {
+      released.await();
+      return true;
+    };
+    IntStream.range(0, VertxOptions.DEFAULT_WORKER_POOL_SIZE).forEach(each -> vertx.executeBlocking(slow, false));
+    StateMachine machine = CHAT.newMachine();
+    assertTrue(Future.<Optional<Buffer>>future(done -> vertx.runOnContext(now ->
+      machine.snapshot().compose(chunks -> chunks.orElseThrow().next()).onComplete(done))).await().isPresent());
+    released.countDown();
   }
 
   @Test

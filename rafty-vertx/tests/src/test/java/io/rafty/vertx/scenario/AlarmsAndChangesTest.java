@@ -12,14 +12,19 @@ import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.scenario.Reminders.Event;
+import io.rafty.vertx.scenario.Reminders.Open;
 import io.rafty.vertx.scenario.Reminders.Remind;
 import io.rafty.vertx.scenario.Reminders.Ring;
 import io.rafty.vertx.scenario.Reminders.Time;
+import io.rafty.vertx.scenario.Reminders.Waiting;
+import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +66,8 @@ class AlarmsAndChangesTest {
   void anIdleClusterWritesOneEntryForADeadlineAndNoOther() {
     start();
     reader("c", 0);
-    long index = cluster.await(on("b").request(new Remind(20_000)));
+    cluster.await(on("b").request(new Remind(20_000)));
+    long index = cluster.server("a").state().lastIndex();
     cluster.run(19_900);
     assertEquals(index, cluster.server("a").state().lastIndex());
 
@@ -69,6 +75,49 @@ class AlarmsAndChangesTest {
     assertEquals(index + 1, cluster.server("a").state().lastIndex());
     Event rung = got.get(1).event();
     assertTrue(rung.rung() && rung.at() >= rung.due() && rung.at() < rung.due() + 10, rung::toString);
+  }
+
+  @Test
+  void restartsDoNotKeepTheDeadlineOfAQuietClusterFromComing() {
+    start();
+    cluster.await(on("a").request(new Remind(200_000)));
+    for (int round = 1; round <= 3; round++) {
+      cluster.run(90_000);
+      assertEquals(round < 3 ? 1 : 0, cluster.await(on("a").read(new Waiting())));
+      cluster.servers().forEach(SimServer::kill);
+      cluster.servers().forEach(SimServer::start);
+    }
+  }
+
+  @Test
+  void anEntryIsNotSkippedForAScheduledCommandThatFails() {
+    Service<Open, Event> broken = Service.of("reminders", Open.class, Event.class)
+      .command(Remind.class, (open, remind, step) -> step.schedule("bell", Duration.ZERO, new Ring(7)) ? 1L : 0L)
+      .command(Ring.class, (open, ring, step) -> {
+        throw new IllegalStateException("cracked");
+      });
+    cluster.machines(broken::newMachine);
+    start();
+    long entry = cluster.server("a").state().lastIndex() + 2;
+    on("a").request(new Remind(0));
+    cluster.run(10_000);
+    String note = cluster.server("a").state().note();
+    assertTrue(note.contains("entry " + entry) && note.contains("'bell', {\"Ring\":{\"id\":7}}"), note);
+    Future<?> skip = cluster.server("a").node().skip(entry);
+    cluster.runUntil("an answer", 30_000, skip::isComplete);
+    assertTrue(skip.failed() && skip.cause().getMessage().contains("only brought the time"), skip::toString);
+  }
+
+  @Test
+  void aServerThatIsCutOffSendsItsReadersAway() {
+    start();
+    reader("c", 0);
+    cluster.run(30_000);
+    assertEquals(List.of(), failures);
+    cluster.isolate("c");
+    cluster.run(30_000);
+    assertEquals(RejectedException.Reason.NO_LEADER,
+      assertInstanceOf(RejectedException.class, failures.get(0)).reason());
   }
 
   @Test
@@ -144,7 +193,7 @@ class AlarmsAndChangesTest {
     remind(3);
     reader("c", 2);
     reader("c", 99);
-    cluster.run(20_000);
+    cluster.run(2_000);
     assertEquals(List.of(), failures);
 
     cluster.heal();

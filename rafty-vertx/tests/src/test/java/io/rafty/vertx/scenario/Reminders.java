@@ -31,10 +31,11 @@ final class Reminders {
   static final Service<Open, Event> SERVICE = Service.of("reminders", Open.class, Event.class)
     .command(Remind.class, (open, remind, step) -> {
       long due = step.clusterMillis() + remind.millis();
-      open.deadlines().put(step.index(), due);
-      step.schedule("r" + step.index(), Duration.ofMillis(remind.millis()), new Ring(step.index()));
-      step.emit(new Event(step.index(), false, due, step.clusterMillis()));
-      return step.index();
+      long id = step.newId();
+      open.deadlines().put(id, due);
+      step.schedule("r" + id, Duration.ofMillis(remind.millis()), new Ring(id));
+      step.emit(new Event(id, false, due, step.clusterMillis()));
+      return id;
     })
     .command(Ring.class, (open, ring, step) -> {
       if (!open.deadlines().containsKey(ring.id())) {

@@ -45,6 +45,8 @@ public final class Feed {
   private final Reads reads;
   private final Map<Place, Group> groups = new LinkedHashMap<>();
   private boolean confirming;
+  /** When the readers are sent away, unless a leader is known by then. */
+  private long deadline = Long.MAX_VALUE;
 
   public Feed(NodeContext context, RaftCore core, Commands commands, Reads reads) {
     this.context = context;
@@ -66,6 +68,28 @@ public final class Feed {
       group.readers.remove(reader);
       return group.readers.isEmpty() ? null : group;
     });
+  }
+
+  /** Called once a turn. A server that is cut off must not keep its readers from one that gets the events. */
+  public void watchLeader() {
+    if (groups.isEmpty() || !core.leaderId().isEmpty()) {
+      deadline = Long.MAX_VALUE;
+    } else if (deadline == Long.MAX_VALUE) {
+      deadline = context.now() + context.options().getRequestTimeout();
+    }
+  }
+
+  /** When {@link #tick} must be called next. */
+  public long deadline() {
+    return deadline;
+  }
+
+  public void tick(long now) {
+    if (deadline <= now && core.leaderId().isEmpty()) {
+      failAll(RejectedException.Reason.NO_LEADER, "this server has known no leader for "
+        + context.options().getRequestTimeout() + " ms: continue on another one, or a little later");
+    }
+    deadline = deadline <= now ? Long.MAX_VALUE : deadline;
   }
 
   /** Called between two commands. */
@@ -136,7 +160,11 @@ public final class Feed {
 
   /** The node stops, or its state machine has failed. */
   public void abandon(String why) {
+    failAll(RejectedException.Reason.STOPPED, why);
+  }
+
+  private void failAll(RejectedException.Reason reason, String why) {
     new LinkedHashMap<>(groups).forEach((place, group) ->
-      end(place, group, Future.failedFuture(new RejectedException(RejectedException.Reason.STOPPED, why))));
+      end(place, group, Future.failedFuture(new RejectedException(reason, why))));
   }
 }

@@ -103,6 +103,7 @@ public final class Inspection {
     JsonObject report = new JsonObject();
     groups.ifPresent(counts -> report.put("groups", counts.get()));
     certificateExpiry.ifPresent(expiry -> report.put("certificateExpiry", expiry));
+    reachedVersions().ifPresent(reached -> report.put("reachedVersions", reached));
     if (vitals.state().running()) {
       additions.accept(report);
     }
@@ -129,6 +130,14 @@ public final class Inspection {
     JsonObject versions = new JsonObject();
     context.machines().names().forEach(name -> versions.put(name, context.machines().named(name).machineVersion()));
     return versions;
+  }
+
+  /** Empty unless a state machine has a version. */
+  private Optional<JsonObject> reachedVersions() {
+    JsonObject versions = new JsonObject();
+    context.machines().names().stream().filter(name -> context.machines().version(name) > 0)
+      .forEach(name -> versions.put(name, context.machines().reached(name)));
+    return versions.isEmpty() ? Optional.empty() : Optional.of(versions);
   }
 
   /** The node runs, and adds what it knows about its state to each report. */

@@ -8,6 +8,7 @@ import io.rafty.vertx.node.commands.Commands;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.MigratedCommand;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -17,8 +18,11 @@ import java.util.Optional;
  */
 final class Alarms {
 
-  /** A timer for a longer time is set again after this one, so that no sum overflows. */
-  private static final long LONGEST_WAIT = 3_600_000;
+  /**
+   * The time since the last entry is only in memory. While an alarm is set, it is stored so often, or restarts could
+   * keep the alarm of a quiet cluster from ever ringing.
+   */
+  private static final long STORED_EACH = 60_000;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -102,15 +106,22 @@ final class Alarms {
 
     /** An alarm that its command has not moved, or whose command was rejected, must not flood the log. */
     private long due(long now) {
-      long wanted = alarm.orElseThrow().clusterMillis();
-      long due = now + Math.min(LONGEST_WAIT, Math.max(0, wanted) - commands.timeForEntries(now));
+      long wanted = wanted();
+      long due = now + Math.max(0, wanted) - commands.timeForEntries(now);
       return wanted == sentFor ? Math.max(due, againAt) : due;
+    }
+
+    /** The cluster time of the next entry. */
+    private long wanted() {
+      return Math.min(alarm.orElseThrow().clusterMillis(), context.machine().time() + STORED_EACH);
     }
 
     private void ring(long now) {
       underway = true;
-      sentFor = alarm.orElseThrow().clusterMillis();
-      commands.perform(now, writer.plain(alarm.orElseThrow().command()), (answer, failure) -> {
+      sentFor = wanted();
+      Envelope entry = alarm.orElseThrow().clusterMillis() <= commands.timeForEntries(now)
+        ? writer.plain(alarm.orElseThrow().command()) : MigratedCommand.onlyTime();
+      commands.perform(now, entry, (answer, failure) -> {
         underway = false;
         againAt = context.now() + context.options().getHeartbeatInterval();
         if (failure == null && answer.kind() == Answer.Kind.RESULT) {

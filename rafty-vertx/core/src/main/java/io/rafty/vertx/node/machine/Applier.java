@@ -111,6 +111,7 @@ public final class Applier implements Feature {
     failedMachine.settle();
     reads.settle();
     core.appliedState().delay(stopwatch.delay(core.appliedState().committedBacklog()));
+    feed.watchLeader();
     if (!busy) {
       feed.serve();
     }
@@ -123,7 +124,7 @@ public final class Applier implements Feature {
 
   @Override
   public long deadline() {
-    return Math.min(check.deadline(), Math.min(alarms.deadline(), survey.deadline()));
+    return Math.min(Math.min(check.deadline(), feed.deadline()), Math.min(alarms.deadline(), survey.deadline()));
   }
 
   @Override
@@ -131,6 +132,7 @@ public final class Applier implements Feature {
     check.tick(now);
     alarms.tick(now);
     survey.tick(now);
+    feed.tick(now);
   }
 
   @Override

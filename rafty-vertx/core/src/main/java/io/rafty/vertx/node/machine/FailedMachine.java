@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.guard.ScheduledFailure;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.machine.FailureRecords.Failure;
 import io.rafty.vertx.protocol.RaftCore;
@@ -41,6 +42,8 @@ final class FailedMachine {
   private long failedInTerm;
   private boolean recalling;
   private boolean ending;
+  /** True if the failure is in work that was due, which any other entry would meet too. */
+  private boolean scheduled;
 
   /**
    * Creates the handler while nothing has failed.
@@ -91,6 +94,7 @@ final class FailedMachine {
         + cause.getMessage() + "): upgrade this server", Cure.UPGRADE);
     } else {
       noteTerm();
+      scheduled = cause instanceof ScheduledFailure;
       own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));
       state.fail(context.now(), first, last, cause.toString());
       core.recordFailure(FailureRecords.added(context.machine().commandCheck().opening(), own.get()));
@@ -177,7 +181,12 @@ final class FailedMachine {
     }));
   }
 
-  private static Optional<String> objection(boolean inDatabase, NavigableSet<Long> termsInDoubt) {
+  private Optional<String> objection(boolean inDatabase, NavigableSet<Long> termsInDoubt) {
+    if (scheduled) {
+      return Optional.of("cannot be skipped, because it has only brought the time for a scheduled command, at which the"
+        + " next entry would fail too. Restart the servers with a version that applies that command, or refuses it with"
+        + " a CommandFailedException");
+    }
     if (inDatabase) {
       return Optional.of("cannot be skipped, because the leader's database has stored it: the state machine has failed"
         + " only after that. Restart the servers, and they continue behind it");

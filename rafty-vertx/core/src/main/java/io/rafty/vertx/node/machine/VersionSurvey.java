@@ -101,8 +101,9 @@ final class VersionSurvey {
     }
   }
 
-  private static int version(JsonObject report, String name) {
-    return report.getValue("machineVersions") instanceof JsonObject all && all.getValue(name) instanceof Integer version
-      ? version : 0;
+  /** A release that names no reached versions would ignore the note, and leave it out of its snapshots. */
+  static int version(JsonObject report, String name) {
+    return report.containsKey("reachedVersions") && report.getValue("machineVersions") instanceof JsonObject all
+      && all.getValue(name) instanceof Integer version ? version : 0;
   }
 }

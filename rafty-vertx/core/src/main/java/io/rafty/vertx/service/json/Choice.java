@@ -38,22 +38,29 @@ public final class Choice implements Shape {
   }
 
   private Kind kindOf(Object value) {
-    Kind kind = byType.get(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+    return kindOfClass(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
+  }
+
+  private Kind kindOfClass(Class<?> type) {
+    Kind kind = byType.get(type);
     if (kind == null) {
-      throw new IllegalArgumentException(value.getClass().getName() + " is not among " + byName.keySet()
+      throw new IllegalArgumentException(type.getName() + " is not among " + byName.keySet()
         + ": add it to the service");
     }
     return kind;
   }
 
-  /** The version in which the class of a value is new. */
-  public int since(Object value) {
-    return kindOf(value).since();
+  /** The shape of one of the classes, without its name around it. */
+  public Shape of(Class<?> type) {
+    return kindOfClass(type).shape();
   }
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
     Kind kind = kindOf(value);
+    if (kind.since() > rules.version()) {
+      throw new UnknownKindException(kind.type().getSimpleName(), kind.since(), rules.version());
+    }
     out.writeStartObject();
     out.writeFieldName(kind.type().getSimpleName());
     kind.shape().write(out, value, rules);
@@ -77,7 +84,7 @@ public final class Choice implements Shape {
   }
 
   @Override
-  public Object copyValue(Object value) {
-    return Objects.requireNonNull(kindOf(value).shape().copy(value));
+  public Object copyValue(Object value, Copy copy) {
+    return Objects.requireNonNull(copy.of(kindOf(value).shape(), value));
   }
 }

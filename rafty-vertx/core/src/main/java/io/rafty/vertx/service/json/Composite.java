@@ -7,17 +7,18 @@ import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A record, or a class with fields and a constructor without arguments. Unknown fields are passed over. */
+/** A record, or a class with fields and a constructor without arguments. */
 final class Composite implements Shape {
 
   /** A field, which is new in version {@code since}. */
-  record Part(Field field, Shape shape, int since) {
+  record Part(String name, Field field, Shape shape, int since) {
   }
 
   /** Far less than Jackson allows, so that what a command brings still fits into a snapshot. */
@@ -27,10 +28,13 @@ final class Composite implements Shape {
   private final boolean isRecord;
   private final List<Part> parts = new ArrayList<>();
   private final Map<String, Integer> places = new HashMap<>();
+  private final List<String> removed;
   private boolean mutable = true;
+  private int newest;
 
   /** Its parts follow, since they may contain this very type. */
-  Composite(Constructor<?> constructor) {
+  Composite(Constructor<?> constructor, List<String> removed) {
+    this.removed = removed;
     this.constructor = constructor;
     this.isRecord = constructor.getDeclaringClass().isRecord();
   }
@@ -39,15 +43,17 @@ final class Composite implements Shape {
     parts.addAll(all);
     all.forEach(part -> places.put(part.field().getName(), places.size()));
     mutable = !isRecord || all.stream().anyMatch(part -> part.shape().isMutable());
+    newest = all.stream().mapToInt(part -> Math.max(part.since(), part.shape().newest())).max().orElse(0);
   }
 
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
     out.writeStartObject();
+    requireDepth(out.getOutputContext().getNestingDepth(), rules);
     for (Part part : parts) {
       Object field = get(part, value);
       // a command that uses nothing new keeps its bytes, so that its idempotency key fits on a server of any version
-      boolean unused = rules.strict() && part.since() > 0 && Objects.equals(field, part.shape().empty());
+      boolean unused = rules.strict() && part.since() > 0 && isBlank(part, field);
       if (part.since() <= rules.version() && !unused) {
         out.writeFieldName(part.field().getName());
         part.shape().write(out, field, rules);
@@ -59,16 +65,15 @@ final class Composite implements Shape {
   @Override
   public Object readValue(JsonParser in, Rules rules) throws IOException {
     Shape.expect(in, JsonToken.START_OBJECT, "an object");
-    if (rules.strict() && in.getParsingContext().getNestingDepth() > MAX_DEPTH) {
-      throw new IllegalArgumentException("the value is nested more than " + MAX_DEPTH + " levels deep");
-    }
+    requireDepth(in.getParsingContext().getNestingDepth(), rules);
     @Nullable Object[] values = new Object[parts.size()];
     boolean[] given = new boolean[parts.size()];
     while (in.nextToken() != JsonToken.END_OBJECT) {
-      Integer place = places.get(in.currentName());
+      String name = in.currentName();
+      Integer place = places.get(name);
       in.nextToken();
       if (place == null || parts.get(place).since() > rules.version()) {
-        in.skipChildren();
+        passOver(in, name, place == null ? 0 : parts.get(place).since(), rules);
       } else {
         values[place] = parts.get(place).shape().read(in, rules);
         given[place] = true;
@@ -83,9 +88,36 @@ final class Composite implements Shape {
     return create(values);
   }
 
+  private static void requireDepth(int depth, Rules rules) {
+    if (rules.strict() && depth > MAX_DEPTH) {
+      throw new IllegalArgumentException("the value is nested more than " + MAX_DEPTH + " levels deep");
+    }
+  }
+
+  /** To drop a value from a command or the state would lose acknowledged data, perhaps on some servers only. */
+  private void passOver(JsonParser in, String name, int since, Rules rules) throws IOException {
+    if (rules.use() != Use.OUTPUT && in.currentToken() != JsonToken.VALUE_NULL && !removed.contains(name)) {
+      throw new UnknownKindException(constructor.getDeclaringClass().getSimpleName() + "." + name, since,
+        rules.version(), "check the name, and run a version that has this field. To discard its values, name it in"
+        + " @Removed");
+    }
+    in.skipChildren();
+  }
+
+  private @Nullable Object blank(Part part) {
+    return missing(part, isRecord ? null : construct(), Rules.LENIENT);
+  }
+
+  /** Whether a value is what its field would be if it were missing. Queues have no {@code equals}. */
+  private boolean isBlank(Part part, @Nullable Object value) {
+    Object blank = blank(part);
+    return Objects.equals(value, blank) || (value instanceof Collection<?> some && some.isEmpty()
+      && blank instanceof Collection<?> none && none.isEmpty());
+  }
+
   /** The copy of an initial value has the collections that a snapshot would give, and so the same order. */
   private @Nullable Object missing(Part part, @Nullable Object fresh, Rules rules) {
-    Object initial = fresh == null ? null : part.shape().copy(get(part, fresh));
+    Object initial = fresh == null ? null : Copy.ofInitial(part.name(), part.shape(), get(part, fresh));
     Object value = initial == null ? part.shape().empty() : initial;
     if (value == null && rules.strict()) {
       throw new IllegalArgumentException(constructor.getDeclaringClass().getSimpleName() + " lacks its field '"
@@ -100,12 +132,37 @@ final class Composite implements Shape {
   }
 
   @Override
-  public Object copyValue(Object value) {
+  public int newest() {
+    return newest;
+  }
+
+  @Override
+  public Object copyValue(Object value, Copy copy) {
+    String outer = copy.at("");
     @Nullable Object[] values = new Object[parts.size()];
     for (int i = 0; i < values.length; i++) {
-      values[i] = parts.get(i).shape().copy(get(parts.get(i), value));
+      Part part = parts.get(i);
+      copy.at(part.name());
+      if (part.since() <= copy.version()) {
+        values[i] = copy.of(part.shape(), get(part, value));
+      } else {
+        values[i] = blank(part);
+        if (!isBlank(part, get(part, value))) {
+          copy.noteEmptied();
+        }
+      }
     }
-    return create(values);
+    copy.at(outer);
+    Object created = create(values);
+    // only now, since the constructor of a record may put a collection of its own in place
+    for (Part part : parts) {
+      if (part.since() <= copy.version() && part.shape().isMutable()) {
+        copy.at(part.name());
+        copy.compare(get(part, value), get(part, created));
+      }
+    }
+    copy.at(outer);
+    return created;
   }
 
   private static @Nullable Object get(Part part, Object owner) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -68,10 +69,10 @@ final class Containers {
     }
 
     @Override
-    public Object copyValue(Object value) {
+    public Object copyValue(Object value, Copy copy) {
       Collection<Object> all = create.get();
-      if (element.isMutable()) {
-        ((Collection<?>) value).forEach(each -> all.add(element.copy(each)));
+      if (element.needsCopy(copy)) {
+        ((Collection<?>) value).forEach(each -> all.add(copy.element(element, each)));
       } else {
         all.addAll((Collection<?>) value);
       }
@@ -87,7 +88,7 @@ final class Containers {
       boolean inOrder = value instanceof SortedMap<?, ?> map && map.comparator() == null;
       out.writeStartObject();
       for (Map.Entry<?, ?> each : (inOrder ? (Map<?, ?>) value : new TreeMap<>((Map<?, ?>) value)).entrySet()) {
-        out.writeFieldName(escaped(Scalar.text(each.getKey())));
+        out.writeFieldName(escaped(key.text(each.getKey(), rules)));
         element.write(out, each.getValue(), rules);
       }
       out.writeEndObject();
@@ -111,10 +112,10 @@ final class Containers {
     }
 
     @Override
-    public Object copyValue(Object value) {
+    public Object copyValue(Object value, Copy copy) {
       Map<Object, @Nullable Object> all = new TreeMap<>((Map<?, ?>) value);
-      if (element.isMutable()) {
-        all.replaceAll((name, each) -> element.copy(each));
+      if (element.needsCopy(copy)) {
+        all.replaceAll((name, each) -> copy.element(element, each));
       }
       return all;
     }
@@ -153,8 +154,13 @@ final class Containers {
     }
 
     @Override
-    public Object copyValue(Object value) {
-      return ((Optional<?>) value).map(element::copyValue);
+    public int newest() {
+      return element.newest();
+    }
+
+    @Override
+    public Object copyValue(Object value, Copy copy) {
+      return ((Optional<?>) value).map(content -> Objects.requireNonNull(copy.element(element, content)));
     }
   }
 }

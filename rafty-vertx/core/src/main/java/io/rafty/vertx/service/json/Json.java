@@ -73,7 +73,7 @@ public final class Json {
     return chunks;
   }
 
-  private static void write(OutputStream bytes, Writing writing) {
+  static void write(OutputStream bytes, Writing writing) {
     try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
       writing.to(out);
     } catch (IOException e) {

@@ -69,10 +69,19 @@ record Scalar(Parse parse, boolean quoted, @Nullable Object empty) implements Sh
       : value instanceof Enum<?> constant ? constant.name() : value.toString();
   }
 
+  /** The text of a value. Throws for a constant that is newer than the rules allow. */
+  String text(Object value, Rules rules) {
+    String text = text(value);
+    if (value instanceof Enum) {
+      parse.of(text, rules.version());
+    }
+    return text;
+  }
+
   @Override
   public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
     if (quoted || (value instanceof Double number && !Double.isFinite(number))) {
-      out.writeString(text(value));
+      out.writeString(text(value, rules));
     } else {
       out.writeRawValue(text(value));
     }
@@ -92,7 +101,7 @@ record Scalar(Parse parse, boolean quoted, @Nullable Object empty) implements Sh
   }
 
   @Override
-  public Object copyValue(Object value) {
+  public Object copyValue(Object value, Copy copy) {
     return value;
   }
 }

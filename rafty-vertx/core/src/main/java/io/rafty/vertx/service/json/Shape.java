@@ -9,16 +9,29 @@ import org.jspecify.annotations.Nullable;
 /** How the values of one declared type are written, read and copied. Equal values have equal bytes. */
 public interface Shape {
 
+  /** What a value is. */
+  enum Use {
+    /** A command or query, in which null and unknown fields are refused. */
+    REQUEST,
+    /** The state, in which unknown fields are refused. */
+    STATE,
+    /** A result, answer or event, whose reader may be older than its writer. */
+    OUTPUT
+  }
+
   /**
    * The rules of one reading or writing.
    *
-   * @param version what is newer than this is left out, as an older server would
-   * @param strict  whether null is refused, as it is in commands and queries
+   * @param version what is newer than this is unknown, as it is to an older server
    */
-  record Rules(int version, boolean strict) {
+  record Rules(int version, Use use) {
 
-    public static final Rules LENIENT = new Rules(Integer.MAX_VALUE, false);
-    public static final Rules STRICT = new Rules(Integer.MAX_VALUE, true);
+    public static final Rules LENIENT = new Rules(Integer.MAX_VALUE, Use.OUTPUT);
+    public static final Rules STRICT = new Rules(Integer.MAX_VALUE, Use.REQUEST);
+
+    boolean strict() {
+      return use == Use.REQUEST;
+    }
   }
 
   void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException;
@@ -36,8 +49,18 @@ public interface Shape {
     return true;
   }
 
+  /** False if a {@link Copy} can share the value: no part of it can change, or is newer than the copy. */
+  default boolean needsCopy(Copy copy) {
+    return isMutable() || newest() > copy.version();
+  }
+
+  /** For a value that cannot change, the highest version in which one of its fields is new. */
+  default int newest() {
+    return 0;
+  }
+
   /** A value that shares nothing with this one that can change. */
-  Object copyValue(Object value);
+  Object copyValue(Object value, Copy copy);
 
   default void write(JsonGenerator out, @Nullable Object value, Rules rules) throws IOException {
     if (value != null) {
@@ -59,10 +82,6 @@ public interface Shape {
       throw wrong(in, "a value");
     }
     return instead;
-  }
-
-  default @Nullable Object copy(@Nullable Object value) {
-    return value != null && isMutable() ? copyValue(value) : value;
   }
 
   static void expect(JsonParser in, JsonToken token, String what) {

@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
@@ -34,17 +35,24 @@ public final class Shapes {
   private static final List<Class<?>> MAPS = List.of(Map.class, SortedMap.class, NavigableMap.class, TreeMap.class);
 
   private final ToIntFunction<AnnotatedElement> versions;
+  private final Function<Class<?>, List<String>> removed;
   private final Map<Class<?>, Shape> known = new HashMap<>();
   private int newest;
 
-  /** {@code versions} tells in which version a class, field or constant is new; 0 if it has always been there. */
-  public Shapes(ToIntFunction<AnnotatedElement> versions) {
+  /**
+   * Knows no shapes yet.
+   *
+   * @param versions tells in which version a class, field or constant is new; 0 if it has always been there
+   * @param removed  names the fields that a class has lost
+   */
+  public Shapes(ToIntFunction<AnnotatedElement> versions, Function<Class<?>, List<String>> removed) {
+    this.removed = removed;
     this.versions = versions;
   }
 
   /** The shape of a class in which nothing is marked as new. */
   public static Shape withoutVersions(Class<?> type) {
-    return new Shapes(element -> 0).of(type);
+    return new Shapes(element -> 0, any -> List.of()).of(type);
   }
 
   /** The highest version that any type so far has named. */
@@ -145,7 +153,7 @@ public final class Shapes {
         throw new IllegalArgumentException(type.getName() + " cannot be read: add 'opens " + type.getPackageName()
           + " to io.rafty.vertx;' to its module");
       }
-      Composite composite = new Composite(constructor);
+      Composite composite = new Composite(constructor, removed.apply(type));
       known.put(type, composite);
       composite.complete(fields.stream().map(this::part).toList());
       return composite;
@@ -169,7 +177,8 @@ public final class Shapes {
   }
 
   private Composite.Part part(Field field) {
-    Composite.Part part = new Composite.Part(field, of(field.getGenericType()), since(field));
+    Composite.Part part = new Composite.Part(field.getDeclaringClass().getSimpleName() + "." + field.getName(), field,
+      of(field.getGenericType()), since(field));
     if (part.since() > 0 && part.shape().empty() == null) {
       throw new IllegalArgumentException("the new field '" + field.getName() + "' of "
         + field.getDeclaringClass().getName() + " has no value in older data: declare it as an Optional");

@@ -1,13 +1,17 @@
 package io.rafty.vertx.service.json;
 
-/** A text names a command, subtype or constant that this version lacks, or that not all members have yet. */
+/** A text names a command, subtype, constant or field that this version lacks, or that not all members have yet. */
 public final class UnknownKindException extends IllegalArgumentException {
 
   private static final int MAX_SHOWN = 100;
 
   UnknownKindException(String name, int since, int version) {
-    super("'" + name.substring(0, Math.min(name.length(), MAX_SHOWN)) + (since == 0 ? "' is unknown to this server:"
-      + " check the name, and upgrade all servers" : "' needs version " + since + " on all members, which have reached "
-      + version + ": upgrade all servers"));
+    this(name, since, version, "check the name, and upgrade all servers");
+  }
+
+  UnknownKindException(String name, int since, int version, String ifUnknown) {
+    super("'" + name.substring(0, Math.min(name.length(), MAX_SHOWN)) + (since == 0 ? "' is unknown to this server: "
+      + ifUnknown : "' needs version " + since + " on all members, which have reached " + version
+      + ": upgrade all servers"));
   }
 }
