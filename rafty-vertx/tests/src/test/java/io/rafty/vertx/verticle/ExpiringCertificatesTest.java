@@ -46,6 +46,8 @@ class ExpiringCertificatesTest {
       .setPort(FreePorts.take(1).get(0)).setDataFolder(folder.resolve("data").toString()).setSecurity(security),
       TypedStateMachine.create(Codec.text(), Codec.text(), text -> text));
     await(vertx.deployVerticle(server));
+    // Until the server leads, the condition "joining" comes and goes.
+    until("the server leads", () -> server.node().state().isLeader());
   }
 
   private void awaitConditions(String... kinds) {

@@ -58,7 +58,7 @@ final class DataAccess {
 
   boolean usable() {
     return raised.succeeded()
-      && (replica.hasMajority() || replica.hadMajorityLately() && replica.node().state().leaderId().isPresent());
+      && (replica.hasMajority() || (replica.hadMajorityLately() && replica.node().state().leaderId().isPresent()));
   }
 
   /**
