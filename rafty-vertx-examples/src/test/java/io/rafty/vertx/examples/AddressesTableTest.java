@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
@@ -85,6 +88,8 @@ class AddressesTableTest {
   Stream<DynamicTest> allCompareByMeaning() {
     Map<String, BiPredicate<String, String>> judges = Map.of("protocol", Addresses::same,
       "PeerAddress", (a, b) -> new HashSet<>(List.of(PeerAddress.parse(a), PeerAddress.parse(b))).size() == 1,
+      "configuration", (a, b) -> new Configuration("c", List.of(new Member("a", a, MemberRole.VOTER)))
+        .with(new Member("b", b, MemberRole.VOTER)).member("a").orElseThrow().address().isEmpty(),
       "rafty", (a, b) -> Server.parse("http://" + a, false, null).equals(Server.parse(b, false, null)));
     return judges.entrySet().stream().flatMap(judge -> Stream.of(SAME, DIFFERENT).flatMap(table -> Stream.of(table)
       .map(row -> dynamicTest(judge.getKey() + " " + List.of(row),
@@ -94,10 +99,20 @@ class AddressesTableTest {
   @Test
   void aBackupIsNamedAfterNoServerFolderOrDevice() throws IOException {
     String nobody = "127.0.0.1:" + FreePorts.take(1).get(0);
-    for (String name : Stream.concat(VALID.stream(), Stream.of(folder + "/new/")).toList()) {
-      assertTrue(rafty("backup", "-s", nobody, name).contains("name one file"), name);
+    for (String name : Stream.concat(VALID.stream(), Stream.of("db1:9081,db2:9081", "db1:1, db2:1")).toList()) {
+      assertTrue(rafty("backup", "-s", nobody, "--timeout", "50ms", name).contains("name one file"), name);
     }
-    assertFalse(rafty("backup", "-s", nobody, "--timeout", "50ms", "2026-11-23T10:15").contains("name one file"));
+    assertTrue(rafty("backup", nobody, folder + "/new/").contains("is a folder"));
+    // only a relative name can look like an address
+    Path existing = Files.createDirectories(Path.of("run:7"));
+    try {
+      for (String name : List.of("2026-11-23T10:15", "2026-11-23T05:01/full.backup", "2026-11-23T05:01/", "run:7/a",
+        "run:7/", "./db1:9081")) {
+        assertFalse(rafty("backup", "-s", nobody, "--timeout", "50ms", name).contains("name one file"), name);
+      }
+    } finally {
+      Files.delete(existing);
+    }
     if (Files.exists(Path.of("/dev/null"))) {
       assertTrue(rafty("verify", "/dev/null").contains("write - for standard input"));
       assertTrue(rafty("backup", nobody, "/dev/null").contains("write - for standard input or output"));
@@ -117,6 +132,11 @@ class AddressesTableTest {
     rafty("backup", "127.0.0.1:" + ports.get(0), backup);
     assertEquals("db:1", new JsonObject(rafty("restore", backup, folder.resolve("new").toString(), "--id", "a",
       "--address", "db:1/", "--json")).getString("address"));
+    String id = "n" + ports.get(1);
+    String at = "127.0.0.1:" + ports.get(0);
+    String added = rafty("add", "-s", at, id + "=LOCALHOST:" + ports.get(1));
+    assertTrue(added.startsWith("Added " + id), added);
+    assertTrue(rafty("add", "-s", at, id + "=" + at, id + "=localhost:" + ports.get(1)).contains("two addresses"));
   }
 
   @Test
@@ -131,6 +151,11 @@ class AddressesTableTest {
       vertx.timer(20).await();
     }
     assertEquals(2, servers.get(0).nodes().get("a").state().configuration().members().size());
+    String at = "127.0.0.1:" + ports.get(0);
+    String said = rafty("backup", "-s", at, folder + "/monday/");
+    assertTrue(Files.exists(folder.resolve("monday/a.backup")), said);
+    assertEquals(rafty("add", "-s", at, "n" + ports.get(0) + "=" + at),
+      rafty("add", "-s", at, "n" + ports.get(0) + "=LOCALHOST:" + ports.get(0) + "/"));
   }
 
   private RaftOptions withSlashes(int port, List<Integer> ports) {

@@ -1,5 +1,6 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.input.internal.Addresses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -211,7 +212,7 @@ public record Configuration(String clusterId, List<Member> members, List<Member>
   }
 
   private static List<Member> displaced(List<Member> members, Member by) {
-    return members.stream().map(other -> other.address().equals(by.address()) && !other.id().equals(by.id())
+    return members.stream().map(other -> !other.id().equals(by.id()) && Addresses.same(other.address(), by.address())
       ? other.at("") : other).toList();
   }
 

@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.input.WrittenJson;
+import io.rafty.vertx.input.internal.Addresses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -86,7 +87,9 @@ public record MembershipChange(Map<String, String> add, List<String> remove, boo
     for (Object element : json.getJsonArray("add", new JsonArray())) {
       JsonObject server = (JsonObject) element;
       Member member = new Member(server.getString("id"), server.getString("address"), MemberRole.VOTER);
-      add.put(member.id(), member.address());
+      if (!Addresses.same(add.computeIfAbsent(member.id(), id -> member.address()), member.address())) {
+        throw new IllegalArgumentException("'" + member.id() + "' has two addresses: give each server its own id");
+      }
     }
     List<String> remove = json.getJsonArray("remove", new JsonArray()).stream().map(id -> (String) id).toList();
     return new MembershipChange(add, remove, json.getBoolean("force", false));

@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.protocol.members.Probes.Probe;
 import io.rafty.vertx.protocol.members.Probes.Question;
@@ -30,7 +31,7 @@ final class AddressCheck {
 
   /** True if the server is known to be at that address. Otherwise this asks there, and a later call may return true. */
   boolean found(ServerId server, String address) {
-    if (address.equals(replica.options().getAddress())) {
+    if (Addresses.same(address, replica.options().getAddress())) {
       return false;
     }
     if (met(server, address) || isMemberAt(server, address)) {
@@ -84,7 +85,7 @@ final class AddressCheck {
   /** While DNS lags, the name of one member may lead to another, which must not be looked for there afterwards. */
   private boolean isOfAnother(ServerId server, String address) {
     return replica.configuration().everybody().stream()
-      .anyMatch(member -> member.address().equals(address) && !member.id().equals(server.name()));
+      .anyMatch(member -> !member.id().equals(server.name()) && Addresses.same(member.address(), address));
   }
 
   /**

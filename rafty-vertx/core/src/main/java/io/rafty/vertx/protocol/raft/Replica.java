@@ -11,6 +11,7 @@ import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
@@ -242,7 +243,7 @@ public final class Replica {
 
   /** True if this server has just started at a new address, so that it may still turn out to be a copy. */
   public boolean mayBeACopy() {
-    return !identityChecked && !loggedAddress().isEmpty() && !loggedAddress().equals(options.getAddress());
+    return !identityChecked && !loggedAddress().isEmpty() && !Addresses.same(loggedAddress(), options.getAddress());
   }
 
   /** This server's address in the log; empty if the log has none. */

@@ -3,6 +3,7 @@ package io.rafty.vertx.protocol.members;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinRequest;
@@ -12,6 +13,7 @@ import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.Ready;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Servers report wrong addresses to 'a', the leader of 'a', 'b' and 'c'. */
@@ -77,6 +79,26 @@ class AddressCheckTest {
       follower.append(2, "c", 1, 1, 1);
       assertEquals("at-c", follower.core().leaderAddress());
     }
+  }
+
+  private static CoreBench atPorts(String own) {
+    return CoreBench.with(options -> options.setAddress(own), Stream.of("a", "b", "c")
+      .map(id -> CoreBench.member(id, MemberRole.VOTER, 0).at(id + ":1")).toList(), 1, 1);
+  }
+
+  @Test
+  void norUnderAnotherSpellingOfThatName() {
+    CoreBench follower = atPorts("a:1");
+    JoinRequest question = new JoinRequest(CoreBench.CLUSTER, CoreBench.server("a"), "a:1", List.of());
+    follower.core().answered(follower.now(), new Ready.SendJoin("B:1/", question),
+      new JoinResponse(C, Standing.NOT_LEADER, follower.core().state().configuration(), 1, "", List.of()));
+    follower.append(2, "c", 1, 1, 1);
+    assertEquals("c:1", follower.core().leaderAddress());
+  }
+
+  @Test
+  void aServerThatSpellsItsAddressInAnotherWayHasNotMovedAndVotes() {
+    assertEquals(List.of(true, false), Stream.of("A:1/", "a:2").map(own -> atPorts(own).wins(2, "b", 1, 1)).toList());
   }
 
   /** Commands would go to the copy, which rejects them. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.tool.backup;
 
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.internal.InvisibleText;
 import io.rafty.vertx.log.SnapshotScan;
 import io.rafty.vertx.tool.folder.BackupFile;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Parameters;
   customSynopsis = "rafty backup [OPTIONS] [SERVER] FILE")
 public final class BackupCommand implements Callable<Integer> {
 
+  private static final String ONE_FILE = "name one file to create, as in 'rafty backup monday.backup'";
+
   private final ToolContext context;
 
   @Parameters(arity = "1..2", paramLabel = "[SERVER] FILE", hideParamSyntax = true,
@@ -55,11 +58,9 @@ public final class BackupCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     String name = arguments.get(arguments.size() - 1);
     Path file = Path.of(name);
-    // a name may end with a time of day
-    if (arguments.size() > 2 || name.matches("https?://.*|.*/")
-      || (PeerAddress.of(name).isPresent() && !name.matches(".*\\d\\d:[0-5]\\d"))) {
-      throw new ToolException(ExitCode.USAGE, "name one file to create, as in 'rafty backup monday.backup'"
-        + (arguments.size() > 2 ? "" : ": '" + name + "' is a " + (name.endsWith("/") ? "folder" : "server")));
+    if (arguments.size() > 2 || Settings.list(name).stream().limit(1).anyMatch(BackupCommand::isServer)) {
+      throw new ToolException(ExitCode.USAGE, ONE_FILE
+        + (arguments.size() > 2 ? "" : ": '" + name + "' is a server. For a file of that name, begin it with ./"));
     }
     if (InvisibleText.isIn(name)) {
       throw new ToolException(ExitCode.USAGE, InvisibleText.refusal("the file's name", name));
@@ -77,6 +78,9 @@ public final class BackupCommand implements Callable<Integer> {
       }
       return new GroupBackups(context, format, file).take(groups, options.longTimeout(), overwrite);
     }
+    if (name.endsWith("/")) {
+      throw new ToolException(ExitCode.USAGE, ONE_FILE + ": '" + name + "' is a folder");
+    }
     try (Spool spool = Spool.of(file)) {
       SnapshotScan found = download.to(spool.file(), overwrite);
       if (piped) {
@@ -86,6 +90,12 @@ public final class BackupCommand implements Callable<Integer> {
         out -> BackupFile.print(out, file, found));
     }
     return ExitCode.OK.number();
+  }
+
+  /** The name of a file or of its folder may end with a time of day, and a folder that exists may have any name. */
+  private static boolean isServer(String name) {
+    return name.matches("https?://.*") || (PeerAddress.of(name).isPresent() && !name.matches(".*\\d\\d:[0-5]\\d(/.*)?")
+      && !Files.isDirectory(Path.of(name.replaceFirst("/.*", ""))));
   }
 
   private Server server() {

@@ -3,6 +3,7 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
@@ -55,8 +56,8 @@ public final class AddCommand implements Callable<Integer> {
         Map<String, String> added = added(cluster, GroupName.path(name));
         List<String> present = RemoveCommand.among(leaving, members);
         boolean changes = !present.isEmpty() || !added.entrySet().stream().allMatch(server -> members
-          .member(server.getKey()).filter(known -> known.role().votes() && known.address().equals(server.getValue()))
-          .isPresent());
+          .member(server.getKey()).filter(known -> known.role().votes())
+          .filter(known -> Addresses.same(known.address(), server.getValue())).isPresent());
         if (changes) {
           cluster.changeMembers(added, present, force);
         }
@@ -70,9 +71,12 @@ public final class AddCommand implements Callable<Integer> {
     Map<String, String> added = new TreeMap<>();
     for (String server : servers) {
       String[] parts = server.split("=", 2);
-      added.put(parts[0], parts.length == 2 ? parts[1] + path : cluster.members().member(server).map(Member::address)
+      String address = parts.length == 2 ? parts[1] + path : cluster.members().member(server).map(Member::address)
         .orElseThrow(() -> new ToolException(ExitCode.USAGE, "the cluster does not know '" + server + "': give id and"
-          + " address, as in 'rafty add d=host4:8080'")));
+          + " address, as in 'rafty add d=host4:8080'"));
+      if (!Addresses.same(added.computeIfAbsent(parts[0], id -> address), address)) {
+        throw new ToolException(ExitCode.USAGE, "'" + parts[0] + "' has two addresses: give each server its own id");
+      }
     }
     return added;
   }

@@ -5,6 +5,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Reports;
@@ -258,7 +259,7 @@ public final class Cluster {
     // The leader ignores an unknown id beside known ones, so a typing mistake would be reported as a removal.
     remove.forEach(this::member);
     // It also ignores the address of a server that it knows.
-    add.forEach((id, address) -> members().member(id).filter(known -> !known.address().equals(address))
+    add.forEach((id, address) -> members().member(id).filter(known -> !Addresses.same(known.address(), address))
       .ifPresent(known -> {
         throw new ToolException(ExitCode.REFUSED, "'" + id + "' is already a member, at " + known.address() + ": name"
           + " that address, or another id. To move a server, restart it at the new address. Nothing was changed");
