@@ -93,7 +93,7 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       .filter(arg -> !arg.equals(METRICS) && !arg.equals(READ_REPLICA)).toList());
     boolean many = given.containsKey("servers") || given.containsKey("base-port");
     for (String name : many ? Set.<String>of() : new TreeSet<>(OF_ONE)) {
-      String variable = "RAFTY_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+      String variable = variable(name);
       if (!given.containsKey(name)) {
         variables.refuseMisspelt(variable, MISTAKES.getOrDefault(name, List.of()));
         (EXACT.contains(name) ? variables.exact(variable) : variables.text(variable))
@@ -113,6 +113,16 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
       throw new UsageException(READ_REPLICA + " is for a server of its own: give it an --id, too");
     }
     return new ExampleOptions(false, metrics, one ? List.of(one(given).setReadReplica(readReplica)) : many(given));
+  }
+
+  private static String variable(String option) {
+    return "RAFTY_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
+  }
+
+  /** The variables of this program that are there, but count as not set. */
+  static List<String> empty(Map<String, String> environment) {
+    return OF_ONE.stream().map(ExampleOptions::variable).sorted().filter(name -> environment.entrySet().stream()
+      .anyMatch(each -> each.getKey().equals(name) && Settings.list(each.getValue()).isEmpty())).toList();
   }
 
   private static Map<String, String> commandLine(List<String> args) {

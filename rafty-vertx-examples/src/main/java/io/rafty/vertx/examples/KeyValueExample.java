@@ -57,6 +57,7 @@ public final class KeyValueExample {
   }
 
   static int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
+    ExampleOptions.empty(environment).forEach(name -> err.println(name + " is empty, so it counts as not set."));
     ExampleOptions options;
     try {
       options = ExampleOptions.parse(args, environment);

@@ -12,7 +12,9 @@ import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.tool.RaftyInProcess;
 import io.rafty.vertx.tool.remote.ServerOptions;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +31,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
 
@@ -46,6 +51,8 @@ class SettingsTableTest {
     {"", NOT_SET}, {" \r", NOT_SET}, {"\"\"", NOT_SET}, {"''", NOT_SET}, {",", NOT_SET},
     {"a:1 # prod", REFUSED}, {"\"a:1\" # prod", REFUSED}, {"# none", REFUSED}, {"$(NAME):1", REFUSED},
     {"\"${NAME}:1\"", REFUSED}, {"$PEERS", REFUSED}, {"%PEERS%", REFUSED}, {"\"a:1", REFUSED},
+    {"a-$ID:1", REFUSED}, {"a:1,$node2:1", REFUSED}, {"\"a$N:1\"", REFUSED}, {"a-%ID%:1", REFUSED},
+    {"a:1,\n$(B):2", REFUSED}, {"a:1 #prod", REFUSED}, {"a:1\t# prod", REFUSED},
     {"a:1\rNEXT=b:2", REFUSED}, {"a:1,\nb:2\n", BOTH},
     {(char) 0x201c + "a:1" + (char) 0x201d, REFUSED}, {"a" + (char) 0xfffd + ":1", REFUSED}};
 
@@ -102,6 +109,48 @@ class SettingsTableTest {
       .map(name -> dynamicTest(name, () -> assertTrue(List.of(BOTH, REFUSED).contains(reader.of(name, BOTH))))));
   }
 
+  @ParameterizedTest
+  @CsvSource({"RAFTY_CLUSER_SECURITY_SECRET_PATH, true", "RAFTY_CLUSTERS_DATA_FOLDER, true",
+    "rafty.clsuter.security.secretPath, true", "rafty.security.secretPath, true", "RAFTY_SECURITY_SECRET_PATH, true",
+    "RAFTYCLUSTER_DNS, true", "rafty-cluster.dns, true", "RAFTY_CLUSTERS, false", "RAFTY_CLUSTER2_PEERS, false",
+    "RAFTY_CLSTER_CONFIG, true", "RAFTY_CLUSTERS_COUNT, false", "RAFT_CLUSTER_ID, false", "rafty.clusterName, false",
+    "RAFTY_PEERS, false", "rafty.port, false"})
+  void aMisspeltPrefixIsRefusedButANameOfTheProgramIsNot(String name, boolean refused) {
+    Map<String, String> given = Map.of(name, "/s");
+    assertEquals(refused, REFUSED.equals(outcome(name, () -> manager(given, Map.of()))));
+    assertEquals(refused, REFUSED.equals(outcome(name, () -> manager(Map.of(), given))));
+  }
+
+  @Test
+  void aVariableIsNoPropertyUnlessTheProgramHasCopiedIt() {
+    Map<String, String> given = Map.of("RAFTY_CLUSTER_DATA_FOLDER", "/d");
+    assertEquals(REFUSED, outcome("RAFTY_CLUSTER_DATA_FOLDER", () -> manager(Map.of(), given)));
+    assertEquals("/d", manager(given, given).getDataFolder());
+    assertEquals("/s", manager(Map.of("RAFTY_SECURITY_SECRET_PATH", "/own"),
+      Map.of("rafty.cluster.security.secretPath", "/s")).getSecurity().getSecretPath());
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"RAFTY_CERTS | /etc | status | false", "RAFTY_KEYS | /etc | status | false",
+    "RAFTY_CI | true | status | false", "RAFTY_GROUPS | a,b | snapshot | false", "RAFTY_GROUPS | a | status | false",
+    "RAFTY_GROUPS | a | remove 3 | true",
+    "RAFTY_GRUOP | orders | backup orders | true", "RAFTY_SERVER | a:1 | backup -h | false"})
+  void theCommandLineLeavesAScriptItsOwnVariables(String name, String value, String words, boolean refused) {
+    assertEquals(refused, REFUSED.equals(outcome(name, () -> new CommandLine(new ServerOptions()).getCommandSpec()
+      .options().stream().map(option -> ServerOptions.fromEnvironment(option, Map.of(name, value),
+        List.of(words.split(" ")))).toList())));
+  }
+
+  /** Its port cannot be used, so the example ends before it listens. */
+  @ParameterizedTest
+  @ValueSource(strings = {"RAFTY_TLS", "RAFTY_DATA", "RAFTY_PEERS"})
+  void theExampleSaysThatItIgnoresAnEmptyVariable(String name) {
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    PrintStream both = new PrintStream(said, true, StandardCharsets.UTF_8);
+    KeyValueExample.run(List.of("--id", "a", "--port", "none"), Map.of(name, "\"\""), both, both);
+    assertTrue(said.toString(StandardCharsets.UTF_8).contains(name + " is empty"), said::toString);
+  }
+
   @TestFactory
   Stream<DynamicTest> aPointNeverShrinksANumber() {
     Map<String, Function<String, Long>> readers = Map.of(
@@ -136,6 +185,21 @@ class SettingsTableTest {
     Map.of("- port: 1", "file 'a.yaml' has no options", "8081: port", "unknown option '8081'",
       "security: {1: a}", "unknown option 'security.1'").forEach((text, why) ->
       assertTrue(assertThrows(IllegalArgumentException.class, () -> yaml(text)).getMessage().contains(why), text));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[fe80::1%eth0]:1,[fe80::2%eth0]:1", "/%EC%BD%94", "disk #2", "Shop$Orders", "//nas/d$/a",
+    "plan-$5"})
+  void whatOnlyLooksLikeANameOrACommentIsTaken(String text) {
+    assertEquals(text, manager(Map.of("RAFTY_CLUSTER_DATA_FOLDER", text), Map.of()).getDataFolder());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rafty-$STAGE", "team #blue"})
+  void aFolderThatExistsIsUsedWhateverItsName(String name) throws IOException {
+    Map<String, String> given = Map.of("RAFTY_CLUSTER_DATA_FOLDER", folder.resolve(name).toString());
+    assertEquals(REFUSED, outcome("RAFTY_CLUSTER_DATA_FOLDER", () -> manager(given, Map.of())));
+    assertEquals(Files.createDirectory(folder.resolve(name)).toString(), manager(given, Map.of()).getDataFolder());
   }
 
   @Test

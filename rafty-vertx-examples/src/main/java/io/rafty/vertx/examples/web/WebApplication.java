@@ -5,6 +5,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.http.RaftRouter;
+import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenJson;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
@@ -15,6 +16,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.file.FileSystemException;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 
 /**
@@ -65,13 +67,22 @@ public final class WebApplication extends VerticleBase {
   // end::verticle[]
 
   /** Reads {@code conf/config.json}, system properties and the environment, as vertx-config does. */
+  static Future<JsonObject> configuration(Vertx vertx) {
+    String path = Settings.of(System.getenv()).text("VERTX_CONFIG_PATH")
+      .or(() -> Settings.of(System.getProperties()).text("vertx-config-path")).orElse(CONFIG);
+    if (!path.endsWith(".json")) {
+      return ConfigRetriever.create(vertx).getConfig();
+    }
+    // by default, vertx-config would ignore a file with a mistake, and a second field of one name
+    return vertx.fileSystem().readFile(path).map(file -> WrittenJson.ofFile(path, file.getBytes()))
+      .recover(failure -> failure instanceof FileSystemException ? Future.succeededFuture(new JsonObject())
+        : Future.failedFuture(failure))
+      .compose(checked -> ConfigRetriever.create(vertx).getConfig().map(all -> all.mergeIn(checked, true)));
+  }
+
   public static void main(String[] args) {
     Vertx vertx = Vertx.vertx();
-    // by default, vertx-config would ignore a file with a mistake, and a second field of one name
-    vertx.fileSystem().readFile(CONFIG).map(file -> WrittenJson.ofFile(CONFIG, file.getBytes()))
-      .recover(failure -> failure instanceof FileSystemException ? Future.succeededFuture()
-        : Future.failedFuture(failure))
-      .compose(checked -> ConfigRetriever.create(vertx).getConfig())
+    configuration(vertx)
       .compose(config -> vertx.deployVerticle(new WebApplication(), new DeploymentOptions().setConfig(config)))
       .onFailure(failure -> {
         System.err.println(failure.getMessage());

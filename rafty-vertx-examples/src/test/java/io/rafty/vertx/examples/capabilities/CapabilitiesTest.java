@@ -138,6 +138,16 @@ class CapabilitiesTest {
   }
 
   @Test
+  void yamlHasNoNumbersToTheBaseOfEightOrSixty() throws IOException {
+    for (Map.Entry<String, String> row : Map.of("600", "600", "0600", "600", "10:00", "'10:00'").entrySet()) {
+      Path file = Files.writeString(folder.resolve("rafty.yaml"), "requestTimeout: " + row.getKey());
+      String read = OptionsInUse.read(vertx, file.toString()).map(options -> "" + options.getRequestTimeout())
+        .otherwise(Throwable::getMessage).await();
+      assertTrue(read.contains(row.getValue()), read);
+    }
+  }
+
+  @Test
   void yamlWithABlockTwiceOrInAnotherCharsetIsRefused() throws IOException {
     Path twice = Files.writeString(folder.resolve("twice.yaml"),
       "security:\n  secretPath: a\nsecurity:\n  verifyHosts: false\n");

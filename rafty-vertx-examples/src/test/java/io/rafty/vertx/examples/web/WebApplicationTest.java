@@ -2,6 +2,7 @@ package io.rafty.vertx.examples.web;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.examples.FreePorts;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -15,6 +16,7 @@ import io.vertx.ext.web.client.HttpRequest;
 import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,17 @@ class WebApplicationTest {
   @AfterEach
   void close() {
     vertx.close().await();
+  }
+
+  @Test
+  void itsFileMeansWhatItMeansToAllReadersOfJson() throws IOException {
+    Path file = Files.writeString(folder.resolve("config.json"), "{\"raft\": {\"port\": 80.0}}");
+    System.setProperty("vertx-config-path", file.toString());
+    try {
+      assertEquals(80, new RaftOptions(WebApplication.configuration(vertx).await().getJsonObject("raft")).getPort());
+    } finally {
+      System.clearProperty("vertx-config-path");
+    }
   }
 
   private Future<String> deploy(int i) {

@@ -1,5 +1,7 @@
 package io.rafty.vertx.input;
 
+import io.rafty.vertx.input.internal.WrittenPath;
+import java.io.File;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
@@ -22,9 +24,6 @@ public final class Settings {
   private static final Pattern SERVICE_LINK =
     Pattern.compile("\\w*_(SERVICE_(HOST|PORT\\w*)=.*|PORT_\\d+_\\w+=.*|PORT=(tcp|udp|sctp)://.*)");
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
-  /** Either a name in double quotes, or what has no quotes around it, and a stray one, a comment or a name. */
-  private static final Pattern FOR_A_SHELL = Pattern.compile("\"(\\$\\w|.*\\$[{(]\\w).*|(?!(" + QUOTED + ")$)"
-    + "([\"'#\\p{Pi}].*|\\$\\w.*|.*(\\$[{(]\\w| # ).*|%\\w+%)");
 
   private final Map<String, String> given = new TreeMap<>();
 
@@ -48,10 +47,13 @@ public final class Settings {
     return new Settings(properties.stringPropertyNames(), name -> properties.getProperty(name, ""));
   }
 
-  /** The value without the spaces and quotes around it. Refuses what only a shell would have removed or replaced. */
+  /**
+   * The value without the spaces and quotes around it. Refuses what only a shell would have removed or replaced, unless
+   * a file or a folder has that very name.
+   */
   public Optional<String> text(String name) {
     Optional<String> text = exact(name).map(WrittenText::visible);
-    if (text.filter(FOR_A_SHELL.asMatchPredicate()).isPresent()) {
+    if (text.filter(Settings::isForAShell).filter(odd -> !new File(unquoted(odd)).exists()).isPresent()) {
       throw new IllegalArgumentException(name + " is '" + text.get() + "', with a quote, a comment or a name that"
         + " nothing has replaced: write the value alone, or in single quotes if it means that very text");
     }
@@ -96,13 +98,18 @@ public final class Settings {
       .orElseThrow(() -> new IllegalArgumentException(name + " is '" + text + "'; allowed: " + min + " to " + max));
   }
 
+  private static boolean isForAShell(String text) {
+    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && WrittenPath.hasVariable(text)
+      : text.matches("(?s)[\"'#\\p{Pi}].*") || WrittenPath.isForAShell(text, false);
+  }
+
   private static String unquoted(String written) {
     String text = WrittenText.visible(written);
     return QUOTED.matcher(text).matches() ? text.substring(1, text.length() - 1) : text;
   }
 
-  /** True if the two are equal but for one letter, or for two that are swapped. */
-  private static boolean nearly(String one, String other) {
+  /** True if two names are equal, or equal but for one letter, or for two that are swapped. Case counts. */
+  public static boolean nearly(String one, String other) {
     if (!one.isEmpty() && other.startsWith(one.substring(0, 1))) {
       return nearly(one.substring(1), other.substring(1));
     } else if (!one.isEmpty() && other.endsWith(one.substring(one.length() - 1))) {

@@ -73,7 +73,7 @@ class WrittenInputTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"data ", "data\r", " data/a", "data\t/a", "$HOME/a", "a/${ID}", "%APPDATA%",
-    "${STATE:-/var/lib}/a", "$HOME-data", "data # the volume"})
+    "${STATE:-/var/lib}/a", "$HOME-data", "data # the volume", "rafty-$STAGE", "node$N", "a-%ID%", "data #prod"})
   void aFolderWithAMistakeInItsNameIsNotCreatedButOneThatExistsIsUsed(String name) throws IOException {
     Path folder = place.resolve(name);
     String message = assertThrows(LogUnavailableException.class, FolderDisk.of(folder)::lock).getMessage();
@@ -90,7 +90,9 @@ class WrittenInputTest {
     for (String name : List.of("~/rafty", "\"data\"", "'data'")) {
       assertTrue(WrittenPath.mistake("--data", Path.of(name)).orElseThrow().contains("only a shell"), name);
     }
-    assertEquals(Optional.empty(), WrittenPath.mistake("--data", place.resolve("my data/a~1")));
+    for (String name : List.of("my data/a~1", "Shop$Orders", "Shop$1", "disk #2", "share$")) {
+      assertEquals(Optional.empty(), WrittenPath.mistake("--data", place.resolve(name)), name);
+    }
   }
 
   @Test

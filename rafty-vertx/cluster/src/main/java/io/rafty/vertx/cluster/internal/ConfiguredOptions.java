@@ -38,6 +38,7 @@ public final class ConfiguredOptions {
 
   /** By the names of the options, with dots between the levels. */
   private final Map<String, Setting> settings = new LinkedHashMap<>();
+  private final List<String> allNames;
 
   public ConfiguredOptions(Map<String, String> environment, Properties properties) {
     Settings variables = Settings.of(environment);
@@ -49,6 +50,7 @@ public final class ConfiguredOptions {
     }
     Settings given = Settings.of(properties);
     given.names(PROPERTY).forEach(name -> settings.put(name.substring(PROPERTY.length()), new Setting(name, given)));
+    allNames = Stream.concat(variables.names("").stream(), given.names("").stream()).toList();
   }
 
   /** The names of the properties and variables that are set. */
@@ -66,6 +68,8 @@ public final class ConfiguredOptions {
         : WrittenJson.ofFile(file.isEmpty() ? RESOURCE : file, in.readAllBytes());
       JsonObject defaults = new RaftClusterOptions().toJson();
       single.forEach((name, setting) -> put(json, defaults, name, setting.text()));
+      Stream.concat(unset("", json, defaults), Stream.of(FILE).filter(name -> file.isEmpty()))
+        .forEach(option -> refuseMisspelt(option, !json.containsKey("security")));
       return new RaftClusterOptions(json).validate();
     } catch (IOException | RuntimeException e) {
       List<String> places = Stream.concat(Stream.of(file.isEmpty() ? RESOURCE : file),
@@ -73,6 +77,33 @@ public final class ConfiguredOptions {
       throw new IllegalArgumentException("the options in " + String.join(", ", places) + " cannot be used: "
         + (e instanceof IOException ? e : e.getMessage()), e);
     }
+  }
+
+  private static Stream<String> unset(String path, JsonObject json, JsonObject defaults) {
+    return defaults.fieldNames().stream().flatMap(name -> defaults.getValue(name) instanceof JsonObject inner
+      ? unset(path + name + ".", json.getValue(name) instanceof JsonObject part ? part : new JsonObject(), inner)
+      : Stream.of(path + name).filter(option -> !json.containsKey(name)));
+  }
+
+  /**
+   * Refuses a name that would set this option but for its prefix. One with a digit there is the program's own, and so
+   * may be one without the word 'cluster': that counts only if it would have closed a port that is open.
+   */
+  private void refuseMisspelt(String option, boolean open) {
+    String end = plain(option);
+    for (String name : allNames) {
+      String whole = plain(name);
+      String prefix = whole.endsWith(end) ? whole.substring(0, whole.length() - end.length()) : "";
+      if ((Settings.nearly(prefix, plain(PROPERTY)) && prefix.chars().noneMatch(Character::isDigit))
+        || (open && prefix.equals("rafty") && option.startsWith("security."))) {
+        throw new IllegalArgumentException("unknown setting " + name + ": to set '" + option + "', begin a variable"
+          + " with " + VARIABLE + ", or a property with " + PROPERTY);
+      }
+    }
+  }
+
+  private static String plain(String name) {
+    return name.toLowerCase(Locale.ROOT).replace("_", "").replace(".", "").replace("-", "");
   }
 
   private static void put(JsonObject json, JsonObject defaults, String name, String text) {

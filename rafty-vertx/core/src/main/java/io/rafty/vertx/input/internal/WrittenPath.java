@@ -7,9 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Names of folders. A name that differs from the intended one leads to an empty folder, and so to a new server. */
 public final class WrittenPath {
+
+  /** Neither the name of a nested class, such as {@code Shop$Orders}, nor percent escapes. */
+  private static final Pattern VARIABLE = Pattern.compile(
+    "^\\$\\w|\\$[{(]\\w|(?<!\\p{Alnum})\\$[A-Za-z_]|\\$[A-Z_][A-Z_\\d]*\\b|%(?!\\p{XDigit}{2}%\\p{XDigit}{2})\\w+%");
 
   private WrittenPath() {
   }
@@ -68,6 +73,11 @@ public final class WrittenPath {
 
   /** True if a name has what a shell would have removed or replaced; {@code first} is true where a path begins. */
   public static boolean isForAShell(String name, boolean first) {
-    return (first && name.matches("[~\"'].*")) || name.matches("\\$\\w.*|.*(\\$[{(]\\w| # ).*|%\\w+%");
+    return (first && name.matches("[~\"'].*")) || name.matches("(?s).*\\s#(?!\\d).*") || hasVariable(name);
+  }
+
+  /** True if the text has a variable, as a shell, Kubernetes or Windows writes it. */
+  public static boolean hasVariable(String text) {
+    return VARIABLE.matcher(text).find();
   }
 }

@@ -49,13 +49,18 @@ public final class ServerOptions {
     String name = "RAFTY_" + option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     Map<String, String> unused = new HashMap<>(variables);
     String own = variables.get(name);
-    // a script may have a variable of its own, and pass its value
-    unused.values().removeIf(value -> words.contains("--help") || (words.contains(value) && !value.equals(own)));
+    boolean servers = name.equals("RAFTY_SERVERS");
+    // a script may have variables of its own: a server that it passes, or a list of groups. 'status' names each group
+    unused.values().removeIf(value -> words.contains("--help") || words.contains("-h")
+      || (!value.equals(own) && (servers ? words.contains(value) : value.strip().matches("(?s).*[,\\s].*"))));
     Settings settings = Settings.of(unused);
     try {
-      settings.refuseMisspelt(name, List.of());
+      // only the lack of these two would go unnoticed
+      if (servers || (name.equals("RAFTY_GROUP") && !words.contains("status"))) {
+        settings.refuseMisspelt(name, List.of());
+      }
       return name.equals("RAFTY_HEADER") ? settings.exact(name).map(String::strip) : settings.text(name)
-        .map(text -> name.equals("RAFTY_SERVERS") ? String.join(",", Settings.list(text)) : text);
+        .map(text -> servers ? String.join(",", Settings.list(text)) : text);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(option.command().commandLine(), e.getMessage());
     }
