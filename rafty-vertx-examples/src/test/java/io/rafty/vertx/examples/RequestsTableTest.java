@@ -28,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every route reads a body in the same way, and answers with its users' text in the same way. */
 class RequestsTableTest {
@@ -87,6 +89,7 @@ class RequestsTableTest {
       assertTrue(plain.matches("20.|409"), plain);
       assertTrue(status(send(route, "Content-Encoding: identity\r\n", route.body)).matches("20.|409"));
       assertEquals("415", status(send(route, "Content-Encoding: gzip\r\n", route.body)));
+      assertEquals("415", status(send(route, "Content-Encoding: identity\r\nContent-Encoding: gzip\r\n", route.body)));
       assertEquals("501", status(send(route, "Transfer-Encoding: gzip, chunked\r\n",
         Integer.toHexString(route.body.length()) + "\r\n" + route.body + "\r\n0\r\n\r\n")));
     }));
@@ -112,6 +115,7 @@ class RequestsTableTest {
   @TestFactory
   Stream<DynamicTest> aServerToAddHasExactlyAnIdAndAnAddress() {
     return Stream.of("{\"id\":\"b\",\"address\":\"b:1\"}", "{\"add\":[{\"id\":\"b\"}]}", "",
+      "{\"add\":[{\"id\":\"a\",\"address\":\"b:1\"},{\"id\":\"a\",\"address\":\"b:2\"}]}",
       "{\"add\":[{\"id\":\"b\",\"address\":\"b:1\",\"role\":\"LEARNER\"}]}").map(body -> dynamicTest("body " + body,
         () -> assertEquals("400", status(send(json.get(0), "", body)))));
   }
@@ -120,8 +124,21 @@ class RequestsTableTest {
   Stream<DynamicTest> textInAnotherEncodingIsRefused() {
     return text.stream().map(route -> dynamicTest(route.path, () -> {
       assertEquals("400", status(send(route, "", "caf" + (char) 0xe9)));
+      assertEquals("400", status(send(route, "Content-Type: text/plain; charset=\"UTF-16LE\"\r\n", "a\0")));
+      assertEquals("200", status(send(route, "Content-Type: text/plain; charset=ISO-8859-1\r\n", "a")));
       assertEquals("200", status(send(route, "", "caf" + (char) 0xc3 + (char) 0xa9)));
     }));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PUT, /flags/b/, 400", "DELETE, /flags/b/, 400", "PUT, /flags//b, 400", "GET, /flags/, 200",
+    "PUT, /values/b/, 400", "PUT, /values/b?tll=60, 400", "PUT, /values/b?ttl=60&ttl=1, 400",
+    "POST, /values/n?ad=5, 400", "POST, /values/n?add=5, 200", "DELETE, /members/x?force=1, 400",
+    "POST, /values/n?trace=5, 200", "POST, /values/n?add=5&id=1&add=5, 200",
+    "DELETE, /members/x?force=0, 409", "DELETE, /members/x?force=True, 409"})
+  void aPathOrParameterThatWouldBeMisreadIsRefused(String method, String path, String status) throws IOException {
+    Route like = path.startsWith("/flags") ? json.get(json.size() - 1) : text.get(path.startsWith("/values") ? 1 : 0);
+    assertEquals(status, status(send(new Route(like.port, method, path, ""), "", like.body)));
   }
 
   @TestFactory
@@ -145,7 +162,8 @@ class RequestsTableTest {
   private static String send(Route route, String headers, String body) throws IOException {
     try (Socket socket = new Socket(HOST, route.port)) {
       socket.getOutputStream().write((route.method + " " + route.path + " HTTP/1.1\r\nHost: localhost\r\n"
-        + "Connection: close\r\nX-Rafty: cluster-page\r\nContent-Type: application/json\r\n" + headers
+        + "Connection: close\r\nX-Rafty: cluster-page\r\n" + headers
+        + (headers.startsWith("Content-Type") ? "" : "Content-Type: application/json\r\n")
         + (headers.startsWith("Transfer") ? "" : "Content-Length: " + body.length() + "\r\n") + "\r\n" + body)
         .getBytes(StandardCharsets.ISO_8859_1));
       String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);

@@ -52,6 +52,10 @@ public final class StoreServer {
 
   private static long number(RoutingContext context, String parameter, long otherwise) {
     String text = context.queryParams().get(parameter);
+    if (context.queryParams().getAll(parameter).stream().distinct().count() > 1 || (text == null
+      && context.queryParams().names().stream().anyMatch(name -> Settings.nearly(name, parameter)))) {
+      throw new IllegalArgumentException("the query is '" + context.request().query() + "'; allowed: one " + parameter);
+    }
     return text == null ? otherwise : Settings.whole(parameter, text, Long.MIN_VALUE, Long.MAX_VALUE);
   }
 

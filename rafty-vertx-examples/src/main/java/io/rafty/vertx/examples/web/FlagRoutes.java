@@ -30,7 +30,7 @@ final class FlagRoutes {
 
   static void mount(Router router, RaftNode node) {
     FlagRoutes routes = new FlagRoutes(node);
-    router.route("/flags/*").handler(Routes::requireUtf8);
+    router.route("/flags/:name").handler(Routes::requirePlainPath);
     router.get("/flags").handler(routes::all);
     router.get("/flags/:name").handler(routes::one);
     router.put("/flags/:name").handler(context -> Bodies.read(context, MAX_BODY, body -> routes.set(context, body)));

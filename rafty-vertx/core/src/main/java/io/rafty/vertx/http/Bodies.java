@@ -9,6 +9,7 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -16,6 +17,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Reads the body of a request up to a limit, whatever its content type. All bodies that are arriving also share a limit
@@ -30,6 +32,7 @@ public final class Bodies {
   private static final long PATIENCE = 1 << 20;
 
   private static final String FULL = "unread responses have reached their memory limit";
+  private static final Pattern WIDE = Pattern.compile("(?i)charset=\"?(utf-?(16|32)|ucs)");
 
   private final RoutingContext context;
   private final int limit;
@@ -60,7 +63,9 @@ public final class Bodies {
   /** As {@link #read}, and answers 400 unless the body is text in UTF-8. */
   public static void readText(RoutingContext context, int limit, Handler<String> then) {
     read(context, limit, body -> {
-      if (!isUtf8(body)) {
+      // ASCII in a wide encoding is valid UTF-8 too, with NULs between the letters
+      if (!isUtf8(body) || context.request().headers().getAll(HttpHeaderNames.CONTENT_TYPE).stream()
+        .anyMatch(WIDE.asPredicate())) {
         throw new MalformedMessageException("the body is not text in UTF-8: send it in that encoding");
       }
       then.handle(body.toString());
@@ -175,8 +180,9 @@ public final class Bodies {
 
   /** A server that unpacks bodies removes these headers (RFC 9110, section 15.5.16; RFC 9112, section 6.1). */
   private void refuseCoding(CharSequence header, String harmless, int status) {
-    String coding = context.request().getHeader(header);
-    if (coding != null && !coding.matches("(?i)|" + harmless)) {
+    MultiMap headers = context.request().headers();
+    String coding = headers.contains(header) ? String.join(", ", headers.getAll(header)) : "";
+    if (!coding.isEmpty() && !coding.matches("(?i)(" + harmless + "|[, ])*+")) {
       letGo();
       Statuses.fail(context, new HttpException(status, "the body has the " + header + " '" + coding + "': send it"
         + " unpacked, or leave that header out to have its bytes taken as they are"));

@@ -54,7 +54,7 @@ final class OperatorRoutes {
     post(router, "/repair", operators, body -> repair(WrittenJson.ofBody(body, "{\"id\":\"2\"}", "id")));
     post(router, "/snapshot", operators, body -> snapshot());
     router.delete("/members/:id").handler(operators).handler(context -> answer(context,
-      () -> remove(context.pathParam("id"), Boolean.parseBoolean(context.request().getParam("force")))));
+      () -> remove(context.pathParam("id"), context.request().getParam("force", ""))));
     router.get("/backup").handler(operators).handler(context -> BackupRoute.serve(context, node, backups));
   }
 
@@ -89,9 +89,12 @@ final class OperatorRoutes {
     return node.changeMembers(change).map(Configuration::toBuffer);
   }
 
-  private Future<Buffer> remove(String id, boolean force) {
+  private Future<Buffer> remove(String id, String force) {
+    if (!force.matches("(?i)true|false|no|off|0|")) {
+      throw new IllegalArgumentException("the parameter force is '" + force + "'; allowed: true or false");
+    }
     MembershipChange removal = MembershipChange.NONE.removing(id);
-    return change(force ? removal.forced() : removal);
+    return change(Boolean.parseBoolean(force) ? removal.forced() : removal);
   }
 
   private Future<Buffer> transfer(Buffer body) {
