@@ -50,6 +50,8 @@ final class ZoneLoss {
     } else if (!missing.isEmpty()) {
       return share + String.join(", ", missing) + " cannot be counted on now";
     }
-    return share + (2 * votes < voters.size() ? "the other voters are witnesses" : "the votes are not spread yet");
+    boolean alone = able.stream().allMatch(member -> member.zone().equals(zone) || member.role().witnesses());
+    return share + (alone || 2 * votes < voters.size() ? "the other voters are witnesses"
+      : "the votes are not spread yet");
   }
 }

@@ -77,6 +77,36 @@ public class ZonesTest extends Story {
     assertEquals(List.of("x1", "x9", "y1", "y2", "z1"), voters(grown(maxVoters, "x2", "x9", "y2")));
   }
 
+  private SimCluster withWitnesses(int maxVoters, String... joining) {
+    SimCluster cluster = newCluster().limits(options -> options.setZone(options.getNodeId().substring(0, 1))
+      .setMaxVoters(maxVoters).setWitness(List.of("y1", "z1").contains(options.getNodeId())))
+      .start("x1", "x2", "y1");
+    leader(cluster);
+    for (String id : joining) {
+      cluster.add(id, List.of("x1", "x2", "y1")).start();
+      cluster.run(3_000);
+    }
+    return cluster;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void zonesNeverLeaveTheStateToOneVoterBesideWitnesses(int maxVoters) {
+    SimCluster cluster = withWitnesses(maxVoters, "z1", "x3");
+
+    assertEquals(List.of("x1", "x2", "x3", "y1", "z1"), voters(cluster));
+    assertEquals("The loss of zone x stops it: it has 3 of 5 votes, and the other voters are witnesses.",
+      aboutZones(cluster));
+  }
+
+  @Test
+  void aWitnessGivesWayIfThatSpreadsTheState() {
+    SimCluster cluster = withWitnesses(3, "z1", "y2");
+
+    assertEquals(List.of("y2", "z1"), voters(cluster).subList(1, 3));
+    assertEquals("It survives the loss of any one zone.", aboutZones(cluster));
+  }
+
   @Test
   void aRestartMovesNoVote() {
     SimCluster cluster = grown(0, "x2", "y2", "z2");

@@ -42,11 +42,11 @@ final class Promotion {
     if (any(member -> member.readReplica() && member.role().votes())) {
       return Optional.of(withVotesFor(member -> member.role().votes() && !member.readReplica()).members());
     }
-    Optional<List<Member>> spread = spread();
+    Optional<List<Member>> spread = spread().filter(voters -> canStillLead(withVotesFor(voters::contains)));
     if (spread.isPresent()) {
       // as without zones, a voter keeps its vote until it is gone; meanwhile, nothing moves
       return spread.filter(voters -> voters.stream().allMatch(voter -> health.isHealthy(voter.id())))
-        .map(voters -> withVotesFor(voters::contains)).filter(this::canStillLead).map(Configuration::members);
+        .map(voters -> withVotesFor(voters::contains).members());
     }
     return now.members().stream().filter(this::isReady)
       .sorted(Comparator.comparing(Member::since))
