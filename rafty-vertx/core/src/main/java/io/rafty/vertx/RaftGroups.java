@@ -2,6 +2,7 @@ package io.rafty.vertx;
 
 import io.rafty.vertx.groups.Roster;
 import io.rafty.vertx.groups.Seat;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -77,7 +79,7 @@ public final class RaftGroups extends VerticleBase {
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
   private volatile Optional<Shared> shared = Optional.empty();
   private volatile LongSupplier uptime = () -> 0;
-  private final List<Handler<String>> deletionHandlers = new CopyOnWriteArrayList<>();
+  private final DeletionHandlers deletionHandlers = new DeletionHandlers();
 
   private RaftGroups(RaftOptions options) {
     this.options = new RaftOptions(options).validate();
@@ -123,27 +125,64 @@ public final class RaftGroups extends VerticleBase {
   }
 
   /**
-   * Deletes a group for good, on all servers. Each undeploys its verticle, and removes its folder. A server that is
-   * away learns of it later, and sets the folder aside. The name can then be used again. Call this on one server that
-   * has the group, deployed or not; it may be repeated. May be called from any thread.
+   * Deletes the group that has this name now, for good and on all servers. Each undeploys its verticle, and removes its
+   * folder. A server that is away learns of it later, and sets the folder aside. The name can then be used again. Call
+   * this on one server that has the group, deployed or not. May be called from any thread.
    *
-   * @return completes when a majority of the voters has deleted the group. Fails with {@link UnknownOutcomeException}
-   *     if too few confirm that: they delete it when they hear of it. Fails with {@link RejectedException} if only
-   *     other servers have the group, or if this server is not deployed
+   * <p>Where the name may be used again meanwhile, as in a retry, use {@link #delete(String, String)}.
+   *
+   * @return completes when this server has removed its copy, and a majority of the voters has stopped the group for
+   *     good; or when a majority of the servers knows no such group. Fails with {@link UnknownOutcomeException} if the
+   *     deletion has begun, but is not confirmed: servers carry it out when they hear of it. Fails with {@link
+   *     RejectedException} if this call has deleted nothing, as when only other servers have the group
    * @throws IllegalArgumentException if the name is not valid
    */
   public Future<Void> delete(String name) {
+    return order(name, Optional.empty());
+  }
+
+  /**
+   * As {@link #delete(String)}, but it never hits another group of that name, so it can be repeated at any time. It
+   * works on any server that knows of the group. If that one has never had it, all servers must confirm.
+   *
+   * @param clusterId the {@link Configuration#clusterId()} of the group
+   */
+  public Future<Void> delete(String name, String clusterId) {
+    return order(name, Optional.of(Objects.requireNonNull(clusterId, "clusterId")));
+  }
+
+  private Future<Void> order(String name, Optional<String> clusterId) {
     GroupName.check(name);
-    return shared.map(open -> onCaller(vertx, open.roster.delete(name))).orElseGet(() -> Future.failedFuture(
+    return shared.map(open -> onCaller(vertx, open.roster.delete(name, clusterId))).orElseGet(() -> Future.failedFuture(
       new RejectedException(RejectedException.Reason.STOPPED, "server '" + options.getNodeId() + "' is not deployed")));
   }
 
   /**
-   * Adds a handler for the name of each deleted group, once it is undeployed here and its folder has gone. It runs on
-   * the event loop of this verticle. Remove there what the group has kept elsewhere, such as a database.
+   * Adds a handler that removes what a deleted group has kept outside its folder, such as a database. It runs on the
+   * event loop of this verticle, once the group has stopped here.
+   *
+   * <p>Until its Future succeeds, the folder stays, and a new group of that name waits: so {@link
+   * DiskStateMachine#open()} never finds the old database. After a crash or a failure, it is called again: when this
+   * server starts, or the name is deployed or deleted. It must not wait for either of these.
+   *
+   * @throws IllegalStateException if this verticle is deployed: the handler could have missed a group
    */
-  public RaftGroups onDeleted(Handler<String> handler) {
-    deletionHandlers.add(Objects.requireNonNull(handler, "handler"));
+  public RaftGroups onDeleting(Function<DeletedGroup, Future<?>> handler) {
+    if (shared.isPresent()) {
+      throw new IllegalStateException("server '" + options.getNodeId() + "' is already deployed, and may have removed"
+        + " groups: call onDeleting before deployVerticle");
+    }
+    deletionHandlers.before.add(Objects.requireNonNull(handler, "handler"));
+    return this;
+  }
+
+  /**
+   * Adds a handler for each deleted group whose folder has gone, so that its name is free on this server. It runs on
+   * the event loop of this verticle, and may deploy a new group of that name. A crash can lose the call, so remove data
+   * in {@link #onDeleting}.
+   */
+  public RaftGroups onDeleted(Handler<DeletedGroup> handler) {
+    deletionHandlers.after.add(Objects.requireNonNull(handler, "handler"));
     return this;
   }
 
@@ -199,9 +238,9 @@ public final class RaftGroups extends VerticleBase {
       uptime = since(env);
       repeat(peers.pulse(this::wakeGroupsOf));
       WorkerExecutor disks = threads("disk", DISK_THREADS - 1);
-      Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal,
-        name -> deletionHandlers.forEach(handler -> context.runOnContext(hop -> handler.handle(name))));
+      Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal, deletionHandlers);
       router.answerAsServer(roster::answer);
+      router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
@@ -244,6 +283,23 @@ public final class RaftGroups extends VerticleBase {
       return Future.join(ports.close(), open.map(all -> all.peers.close()).orElse(Future.succeededFuture()),
         open.map(all -> all.journal.close()).orElse(Future.succeededFuture()));
     });
+  }
+
+  private final class DeletionHandlers implements Roster.Application {
+
+    private final List<Function<DeletedGroup, Future<?>>> before = new CopyOnWriteArrayList<>();
+    private final List<Handler<DeletedGroup>> after = new CopyOnWriteArrayList<>();
+
+    @Override
+    public Future<Void> deleting(DeletedGroup group) {
+      return Future.join(before.stream().map(handler -> Guard.call("the handler", () -> handler.apply(group))).toList())
+        .mapEmpty();
+    }
+
+    @Override
+    public void deleted(DeletedGroup group) {
+      after.forEach(handler -> context.runOnContext(hop -> handler.handle(group)));
+    }
   }
 
   /** The {@link NodeHost} of one group. */

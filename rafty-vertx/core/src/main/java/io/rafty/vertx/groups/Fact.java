@@ -9,11 +9,11 @@ import java.util.Locale;
 /**
  * One line of a {@link Register}.
  *
- * @param name  the name of a group; for {@link Kind#HEARD}, the address of a server
- * @param id    the id of that group's cluster; for {@link Kind#HEARD}, that of the server
- * @param peers for {@link Kind#HEARD}, a digest of the peers that both servers had; otherwise empty
+ * @param name   the name of a group; for a fact about a server, its address
+ * @param id     the id of that group's cluster, or that of the server
+ * @param detail for a server, a digest of the peers that both had; for {@link Kind#VOTERS}, those; otherwise empty
  */
-record Fact(Kind kind, String name, String id, String peers) {
+record Fact(Kind kind, String name, String id, String detail) {
 
   /** The names are stored and sent. */
   enum Kind {
@@ -21,14 +21,31 @@ record Fact(Kind kind, String name, String id, String peers) {
     EXISTS,
     /** This cluster of the group is deleted for good. */
     DELETED,
-    /** Another cluster of the group is deleted, so this one, which was given up or lost, no longer holds the name. */
+    /** The same, but only because another cluster of the name was. Nobody has meant its data, so that is kept. */
     SUPERSEDED,
-    /** This server has all the facts that the other one had. Only this kind is not passed on. */
-    HEARD
+    /** The {@link Voters} of this cluster, as this server has last seen them. */
+    VOTERS,
+    /** This server has all the facts that the other one had. */
+    HEARD,
+    /** The same, of a read replica. */
+    HEARD_REPLICA;
+
+    boolean deletes() {
+      return this == DELETED || this == SUPERSEDED;
+    }
+
+    /** True if it is passed on to other servers. */
+    boolean isShared() {
+      return this == EXISTS || deletes();
+    }
+
+    boolean isOfServer() {
+      return this == HEARD || this == HEARD_REPLICA;
+    }
   }
 
   Fact {
-    if (kind != Kind.HEARD) {
+    if (!kind.isOfServer()) {
       // the name becomes a path
       GroupName.check(name);
     }
@@ -40,7 +57,7 @@ record Fact(Kind kind, String name, String id, String peers) {
 
   JsonArray toJson() {
     JsonArray json = new JsonArray().add(kind.name().toLowerCase(Locale.ROOT)).add(name).add(id);
-    return peers.isEmpty() ? json : json.add(peers);
+    return detail.isEmpty() ? json : json.add(detail);
   }
 
   /** Throws a {@link RuntimeException} if this is no fact. */

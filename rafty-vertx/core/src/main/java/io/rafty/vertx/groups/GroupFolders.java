@@ -1,5 +1,6 @@
 package io.rafty.vertx.groups;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.http.GroupName;
@@ -27,6 +28,14 @@ record GroupFolders(Path data) {
   static final String UNREADABLE = "unreadable";
 
   private static final String GROUPS = "groups";
+
+  /** Ends the name of a folder in {@link #DELETED} that is not meant to stay. */
+  private static final String ERASING = ".erasing";
+
+  /** True if that result of {@link #clusterId} is the id of a cluster. */
+  static boolean isCluster(String id) {
+    return !id.isEmpty() && !id.equals(UNREADABLE);
+  }
 
   List<String> names() throws IOException {
     return list(data.resolve(GROUPS)).stream().filter(Files::isDirectory).map(GroupFolders::nameOf)
@@ -63,40 +72,66 @@ record GroupFolders(Path data) {
     }
   }
 
-  /**
-   * Moves the folder of a stopped group away in one step, and then what the journal has parked for it.
-   *
-   * @return where it is now
-   */
-  Path setAside(String group) throws IOException {
-    Disk aside = FolderDisk.of(data.resolve(DELETED));
-    Disk groups = FolderDisk.of(data.resolve(GROUPS));
+  /** The last members in the folder of a stopped group; none if it has none. Reads all its files. */
+  Configuration members(String group) throws IOException {
+    Path folder = data.resolve(GROUPS).resolve(group);
+    Disk log = FolderDisk.readOnly(folder, bytes -> { });
+    Optional<Disk> snapshots = Optional.of(folder.resolve("snapshots")).filter(Files::isDirectory)
+      .map(path -> FolderDisk.readOnly(path, bytes -> { }));
     try {
-      aside.lock();
-      int number = 1;
-      while (Files.exists(data.resolve(DELETED).resolve(group + "." + number))) {
-        number++;
-      }
-      Path target = data.resolve(DELETED).resolve(group + "." + number);
-      Files.move(data.resolve(GROUPS).resolve(group), target);
-      aside.syncFolder();
-      groups.syncFolder();
-      Pattern parked = Pattern.compile(Pattern.quote(group) + "\\.\\p{XDigit}+\\.\\p{XDigit}{16}\\.parked");
-      for (Path file : list(data.resolve(Journal.FOLDER))) {
-        if (parked.matcher(nameOf(file)).matches()) {
-          Files.move(file, target.resolve(nameOf(file)));
-        }
-      }
-      return target;
+      return Verifier.verify(log, snapshots, "").configuration();
     } finally {
-      aside.close();
-      groups.close();
+      log.close();
+      snapshots.ifPresent(Disk::close);
     }
   }
 
-  /** Removes a folder that was set aside. Links are removed, but not followed. */
-  void erase(Path aside) throws IOException {
-    try (Stream<Path> files = Files.walk(aside)) {
+  /**
+   * Moves the folder of a stopped group away in one step, and then what the journal has parked for it. It takes no
+   * lock, so that many groups can go at once: that of the register keeps other processes out.
+   *
+   * @return where it is now; empty if it is erased, or the group had a log of its own instead
+   */
+  Optional<Path> remove(String group, boolean erase) throws IOException {
+    Path folder = data.resolve(GROUPS).resolve(group);
+    if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    Path aside = Files.createDirectories(data.resolve(DELETED));
+    String ending = erase ? ERASING : "";
+    int number = 1;
+    while (Files.exists(aside.resolve(group + "." + number + ending), LinkOption.NOFOLLOW_LINKS)) {
+      number++;
+    }
+    Path target = Files.move(folder, aside.resolve(group + "." + number + ending));
+    for (Path changed : List.of(data, aside, data.resolve(GROUPS))) {
+      Disk disk = FolderDisk.of(changed);
+      try {
+        disk.syncFolder();
+      } finally {
+        disk.close();
+      }
+    }
+    Pattern parked = Pattern.compile(Pattern.quote(group) + "\\.\\p{XDigit}+\\.\\p{XDigit}{16}\\.parked");
+    for (Path file : list(data.resolve(Journal.FOLDER))) {
+      if (parked.matcher(nameOf(file)).matches()) {
+        Files.move(file, target.resolve(nameOf(file)));
+      }
+    }
+    if (erase) {
+      erase(target);
+    }
+    return erase ? Optional.empty() : Optional.of(target);
+  }
+
+  /** The folders that a crash has kept from being erased. */
+  List<Path> halfErased() throws IOException {
+    return list(data.resolve(DELETED)).stream().filter(folder -> nameOf(folder).endsWith(ERASING)).toList();
+  }
+
+  /** Links are removed, but not followed. */
+  static void erase(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

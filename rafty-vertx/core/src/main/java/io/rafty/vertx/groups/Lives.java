@@ -1,13 +1,19 @@
 package io.rafty.vertx.groups;
 
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.DeletedGroup;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.groups.Fact.Kind;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.WorkerExecutor;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,12 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * Keeps the {@link Register} of a server on its disk, and its groups in line with it: what is deleted is stopped, and
- * its folder goes. Runs on the context of the server.
+ * its folder goes. The folder goes last, after the application has cleaned up: until then, it is the durable reminder
+ * that holds the name. Runs on the context of the server.
  */
 final class Lives {
 
@@ -30,7 +36,7 @@ final class Lives {
   private final WorkerExecutor disks;
   private final Journal journal;
   private final Map<String, Seat> seats;
-  private final Consumer<String> deleted;
+  private final Roster.Application application;
   private final Register register = new Register();
   private final RegisterFile file;
   private final GroupFolders folders;
@@ -38,19 +44,26 @@ final class Lives {
   /** The last step for each name that has one open. A deployment and a deletion must not share the folder. */
   private final Map<String, Future<?>> steps = new HashMap<>();
 
+  /** The groups that are stopped and being removed, each with the end of the application's part in that. */
+  private final Map<String, Promise<Void>> going = new HashMap<>();
+
+  /** The members that {@link #see} has noted last, of each deployed group. */
+  private final Map<String, Configuration> seen = new HashMap<>();
+
   /** The last work on the file. A failure is final: after a gap, a server that counts as heard would not be. */
   private Future<?> stored = Future.succeededFuture();
   private int storedFacts;
+  private boolean closed;
 
-  /** {@code seats} is a view of the deployed groups, and {@code deleted} gets the name of each group that has gone. */
+  /** {@code seats} is a view of the deployed groups. */
   Lives(Env env, RaftOptions options, WorkerExecutor disks, Journal journal, Map<String, Seat> seats,
-        Consumer<String> deleted) {
+        Roster.Application application) {
     this.env = env;
     this.options = options;
     this.disks = disks;
     this.journal = journal;
     this.seats = seats;
-    this.deleted = deleted;
+    this.application = application;
     this.folders = new GroupFolders(Path.of(options.getDataFolder()));
     this.file = new RegisterFile(FolderDisk.of(folders.data().resolve(RegisterFile.FOLDER)));
   }
@@ -76,7 +89,16 @@ final class Lives {
         return found;
       }).onSuccess(found -> found.forEach(register::add)).map(names);
     }).onSuccess(names -> env.execute(() -> names.forEach(name -> sweep(name, false)))).onFailure(this::fileFailed);
-    return stored;
+    // listed before any other folder is being erased
+    return stored.compose(locked -> blocking(folders::halfErased)).onSuccess(all -> all.forEach(this::finishErasing));
+  }
+
+  private void finishErasing(Path folder) {
+    inTurn(folder.toString(), () -> blocking(() -> {
+      GroupFolders.erase(folder);
+      return folder;
+    })).onFailure(cause -> LogLines.advise(env, options.getNodeId(), "what is left of a deleted group in " + folder
+      + " cannot be removed: " + cause + ". Check the disk"));
   }
 
   private void fileFailed(Throwable cause) {
@@ -109,15 +131,42 @@ final class Lives {
     return stored;
   }
 
-  /** Notes the cluster of a deployed group. */
+  /** Notes the cluster of a deployed group, and its voters. */
   void see(Seat seat) {
-    String id = seat.clusterId();
-    if (!id.isEmpty()) {
-      register.add(new Fact(Kind.EXISTS, seat.name(), id));
-      if (register.isDeleted(seat.name(), id) && !steps.containsKey(seat.name())) {
-        sweep(seat.name(), false);
-      }
+    Configuration members = seat.node().state().configuration();
+    String id = members.clusterId();
+    if (id.isEmpty()) {
+      return;
     }
+    if (!members.equals(seen.put(seat.name(), members))) {
+      register.add(new Fact(Kind.EXISTS, seat.name(), id));
+      note(seat.name(), members);
+    }
+    if (register.isDeleted(seat.name(), id) && !steps.containsKey(seat.name())) {
+      sweep(seat.name(), false);
+    }
+  }
+
+  /** A group is no longer deployed. */
+  void seeLast(Seat seat) {
+    see(seat);
+    seen.remove(seat.name());
+  }
+
+  private void note(String name, Configuration members) {
+    if (!members.voters().isEmpty()) {
+      register.add(new Fact(Kind.VOTERS, name, members.clusterId(),
+        Voters.of(name, members, options.getNodeId()).toText()));
+    }
+  }
+
+  /** The voters of a cluster, as far as this server has seen them, or has them in a folder. */
+  Future<Optional<Voters>> votersOf(String name, String id) {
+    Optional.ofNullable(seats.get(name)).ifPresent(this::see);
+    Future<?> noted = register.voters(name, id).isPresent() ? Future.succeededFuture()
+      : blocking(() -> folders.clusterId(name).equals(Optional.of(id)) ? folders.members(name) : Configuration.NONE)
+        .onSuccess(members -> note(name, members));
+    return noted.transform(read -> Future.succeededFuture(register.voters(name, id)));
   }
 
   /**
@@ -128,21 +177,47 @@ final class Lives {
    */
   Future<?> learn(List<Fact> facts, boolean ordered) {
     List<Fact> news = facts.stream().filter(register::add).toList();
-    return Future.all((ordered ? facts : news).stream().filter(fact -> fact.kind() == Kind.DELETED).map(Fact::name)
+    return Future.all((ordered ? facts : news).stream().filter(fact -> fact.kind().deletes()).map(Fact::name)
       .distinct().map(name -> sweep(name, ordered)).toList()).compose(swept -> store());
+  }
+
+  /** Carries out an order. A group that is stopped for good counts as deleted, however long its data takes to go. */
+  Future<?> obey(List<Fact> order) {
+    Promise<Void> done = Promise.promise();
+    Env.Timer late = env.schedule(options.getMaxElectionTimeout(), () -> {
+      if (order.stream().allMatch(fact -> going.containsKey(fact.name()))) {
+        store().onSuccess(durable -> done.tryComplete());
+      }
+    });
+    learn(order, true).onSuccess(removed -> done.tryComplete()).onFailure(done::tryFail);
+    return done.future().andThen(end -> late.cancel());
   }
 
   /** The cluster of this server's copy of a group; an empty text if that has none, and empty if there is no copy. */
   Future<Optional<String>> copyOf(String name) {
-    return Optional.ofNullable(seats.get(name)).map(Seat::clusterId).filter(id -> !id.isEmpty())
-      .map(id -> Future.succeededFuture(Optional.of(id))).orElseGet(() -> blocking(() -> folders.clusterId(name)));
+    Optional<String> deployed = Optional.ofNullable(seats.get(name)).map(Seat::clusterId);
+    return deployed.filter(id -> !id.isEmpty()).isPresent() ? Future.succeededFuture(deployed)
+      : blocking(() -> folders.clusterId(name).or(() -> deployed));
   }
 
-  /** Removes this server's copy of a group if that is deleted. */
-  Future<?> sweep(String name, boolean erase) {
-    return register.deletions(name).isEmpty() ? Future.succeededFuture() : inTurn(name, () -> store()
-      .compose(durable -> copyOf(name)).compose(copy -> copy.filter(id -> register.isDeleted(name, id)).isPresent()
-        ? remove(name, erase) : Future.succeededFuture()));
+  private Future<?> sweep(String name, boolean ordered) {
+    return register.hasDeletions(name) ? inTurn(name, () -> clear(name, ordered)) : Future.succeededFuture();
+  }
+
+  /** Removes this server's copy of a group if that is deleted. Only within {@link #inTurn}. */
+  Future<?> clear(String name, boolean ordered) {
+    return !register.hasDeletions(name) ? Future.succeededFuture() : copyOf(name).compose(copy -> copy
+      .filter(id -> register.isDeleted(name, id))
+      .map(id -> store().compose(durable -> remove(name, id, ordered && register.wasMeant(name, id))))
+      .orElseGet(Future::succeededFuture));
+  }
+
+  /** Removes a copy that is of no known cluster. One that cannot be read may be of any, so it is kept. */
+  Future<?> removeUnjoined(String name) {
+    return inTurn(name, () -> copyOf(name).compose(copy -> copy.filter(GroupFolders::isCluster).isPresent()
+      ? Future.failedFuture(new RejectedException(Reason.CHANGE_IN_PROGRESS, "group '" + name + "' has just begun to"
+        + " run on server '" + options.getNodeId() + "': call delete again if it is to go"))
+      : copy.map(id -> remove(name, Configuration.NO_CLUSTER, id.isEmpty())).orElseGet(Future::succeededFuture)));
   }
 
   /** Runs a step after all earlier ones for that name. */
@@ -152,33 +227,66 @@ final class Lives {
     return next.andThen(over -> steps.remove(name, next));
   }
 
-  /** Stops a group, and moves its folder away. Only within {@link #inTurn}. */
-  Future<Void> remove(String name, boolean erase) {
-    Future<?> ended = Optional.ofNullable(seats.get(name)).<Future<?>>map(Seat::end).orElse(Future.succeededFuture());
-    // a journal that is opened later would park the entries of a folder that has gone
-    return ended.compose(stopped -> Future.<Void>future(open -> journal.open()
-      .onComplete(end -> env.execute(open::complete)))).compose(open -> blocking(() -> {
-        Path aside = folders.setAside(name);
-        if (erase) {
-          folders.erase(aside);
+  /** Stops a group, lets the application clean up, and moves the folder away. Only within {@link #inTurn}. */
+  private Future<Void> remove(String name, String id, boolean erase) {
+    Optional<Seat> seat = Optional.ofNullable(seats.get(name));
+    DeletedGroup group = new DeletedGroup(name, id, !erase, seat.isPresent());
+    return after(seat.<Future<?>>map(Seat::end).orElse(Future.succeededFuture())).compose(stopped -> cleanUp(group))
+      .compose(clean -> removeFolder(group)).<Void>transform(end -> {
+        going.remove(name);
+        if (end.succeeded()) {
+          env.execute(() -> application.deleted(group));
+          return Future.succeededFuture();
+        } else if (!closed) {
+          LogLines.advise(env, options.getNodeId(), end.cause().getMessage() + ". Correct that: this server tries"
+            + " again when it restarts, or the name is deployed or deleted");
         }
-        return aside;
-      })).transform(end -> {
-        if (end.failed()) {
-          String why = "group '" + name + "' is deleted, but its folder cannot be removed: " + end.cause();
-          LogLines.advise(env, options.getNodeId(), why + ". Check the disk, and restart this server");
-          return Future.failedFuture(new LogUnavailableException(why, end.cause()));
-        } else if (!erase) {
-          LogLines.advise(env, options.getNodeId(), "group '" + name + "' was deleted while this server was away. Its"
-            + " folder is now " + end.result() + ", which this server does not use any more");
-        }
-        env.execute(() -> deleted.accept(name));
-        return Future.succeededFuture();
+        return Future.failedFuture(end.cause());
       });
   }
 
-  /** Never fails. */
+  /** Succeeds on this context, however and wherever the other Future ends. */
+  private Future<Void> after(Future<?> other) {
+    return Future.future(back -> other.onComplete(end -> env.execute(back::complete)));
+  }
+
+  private Future<Void> cleanUp(DeletedGroup group) {
+    if (closed) {
+      return Future.failedFuture(stopping());
+    }
+    String but = "group '" + group.name() + "' is deleted, but a handler of onDeleting ";
+    Promise<Void> clean = Promise.promise();
+    going.put(group.name(), clean);
+    Env.Timer slow = env.schedule(options.getRequestTimeout(), () -> LogLines.advise(env, options.getNodeId(), but
+      + "has not ended yet. The name is held until then, so it must not wait for a deployment or deletion of it"));
+    Guard.call(() -> application.deleting(group)).onComplete(end -> env.execute(() -> {
+      if (end.succeeded()) {
+        clean.tryComplete();
+      } else {
+        clean.tryFail(new IllegalStateException(but + "has failed: " + end.cause(), end.cause()));
+      }
+    }));
+    return clean.future().andThen(end -> slow.cancel());
+  }
+
+  private Future<?> removeFolder(DeletedGroup group) {
+    // a journal that is opened later would park the entries of a folder that has gone
+    return after(journal.open()).compose(open -> blocking(() -> folders.remove(group.name(), !group.setAside())))
+      .onSuccess(kept -> kept.ifPresent(folder -> LogLines.advise(env, options.getNodeId(), "group '" + group.name()
+        + "' is deleted. This copy may have commands that the caller did not know of, so its folder is now " + folder
+        + ", which this server does not use any more")))
+      .recover(cause -> Future.failedFuture(new LogUnavailableException("group '" + group.name() + "' is deleted, but"
+        + " its folder cannot be removed: " + cause, cause)));
+  }
+
+  RejectedException stopping() {
+    return new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is stopping");
+  }
+
+  /** Waits for no handler of the application: the next start calls it again. Never fails. */
   Future<?> close() {
+    closed = true;
+    List.copyOf(going.values()).forEach(clean -> clean.tryFail(stopping()));
     return Future.join(List.copyOf(steps.values())).transform(over -> store().mapEmpty())
       .transform(over -> blocking(() -> {
         file.close();

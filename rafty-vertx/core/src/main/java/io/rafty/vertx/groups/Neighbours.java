@@ -77,7 +77,7 @@ final class Neighbours {
     return servers.stream().<Future<?>>map(server -> {
       Neighbour neighbour = at(server);
       if (neighbour.open.isComplete()) {
-        neighbour.open = ask(server, neighbour, List.of());
+        neighbour.open = ask(server, neighbour, List.of(), "");
       }
       return neighbour.open;
     }).toList();
@@ -91,8 +91,17 @@ final class Neighbours {
 
   /** Succeeds when the server has carried out these deletions. */
   Future<?> order(String server, List<Fact> deletions) {
+    return askNow(server, deletions, "");
+  }
+
+  /** Succeeds when the server has told all that it knows now of that group. */
+  Future<?> inquire(String server, String group) {
+    return askNow(server, List.of(), group);
+  }
+
+  private Future<?> askNow(String server, List<Fact> order, String about) {
     Neighbour neighbour = at(server);
-    neighbour.open = ask(server, neighbour, deletions);
+    neighbour.open = ask(server, neighbour, order, about);
     return neighbour.open;
   }
 
@@ -101,12 +110,12 @@ final class Neighbours {
       first -> new Neighbour(provider.connect(server + GroupName.path(GroupName.SERVER))));
   }
 
-  private Future<?> ask(String server, Neighbour neighbour, List<Fact> order) {
+  private Future<?> ask(String server, Neighbour neighbour, List<Fact> order, String about) {
     long began = env.now();
     Promise<Answer> answered = Promise.promise();
     Env.Timer patience = env.schedule(AWAY * listener.patience() * options.getMaxElectionTimeout(),
       () -> answered.tryFail("no answer in time"));
-    Question question = new Question(neighbour.process, neighbour.next, order);
+    Question question = new Question(neighbour.process, neighbour.next, order, about);
     CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);
     Guard.call(() -> neighbour.peer.command(request)).compose(CommandResponse::toFuture).map(Answer::of)
       .onComplete(end -> env.execute(() -> {
@@ -122,7 +131,7 @@ final class Neighbours {
     return answered.future().onFailure(silent -> {
       neighbour.away = true;
       listener.silent(server);
-    }).compose(answer -> answer.more() ? ask(server, neighbour, List.of()).mapEmpty() : Future.succeededFuture());
+    }).compose(answer -> answer.more() ? ask(server, neighbour, List.of(), "").mapEmpty() : Future.succeededFuture());
   }
 
   private void heard(String server, Neighbour neighbour, Answer answer, long millis) {

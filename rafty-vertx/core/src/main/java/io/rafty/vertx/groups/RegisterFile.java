@@ -48,7 +48,7 @@ final class RegisterFile {
         damaged |= fact.isEmpty();
       }
       if (damaged || (content.capacity() > 0 && content.get(content.capacity() - 1) != '\n')) {
-        facts.removeIf(fact -> fact.kind() == Fact.Kind.HEARD);
+        facts.removeIf(fact -> fact.kind().isOfServer());
         rewrite(facts);
       }
     }

@@ -1,10 +1,10 @@
 package io.rafty.vertx.groups;
 
+import io.rafty.vertx.DeletedGroup;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.groups.Fact.Kind;
 import io.rafty.vertx.groups.Talk.Answer;
 import io.rafty.vertx.groups.Talk.Question;
@@ -12,7 +12,6 @@ import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -29,9 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +41,16 @@ import java.util.stream.Stream;
  * thread, and their Futures complete on that context.
  */
 public final class Roster {
+
+  /** The part that the application has in a deletion. Called on the context of the server. */
+  public interface Application {
+
+    /** The group is stopped. Its folder stays, and its name is held, until the Future succeeds. */
+    Future<Void> deleting(DeletedGroup group);
+
+    /** The folder has gone, and the name is free. */
+    void deleted(DeletedGroup group);
+  }
 
   /** Leaders are balanced only while fewer than one in so many groups lack one. */
   private static final int FEW = 10;
@@ -62,6 +69,7 @@ public final class Roster {
   private final Map<String, Integer> waiting = new HashMap<>();
   private final Lives lives;
   private final Neighbours neighbours;
+  private final Deletions deletions;
   private final Balance balance;
   private final Starts starts;
   private final Congestion congestion;
@@ -70,7 +78,7 @@ public final class Roster {
   /** Completes when another server has told which groups were deleted meanwhile, or none is likely to. */
   private final Promise<Void> informed = Promise.promise();
 
-  private Set<String> servers = Set.of();
+  private volatile Set<String> servers = Set.of();
   private int leaderless;
   private volatile int patience = 1;
   private volatile int leads;
@@ -80,18 +88,18 @@ public final class Roster {
   /**
    * Opens the register in the data folder, and begins to ask.
    *
-   * @param others  connects to {@link GroupName#SERVER} on other servers
-   * @param deleted gets the name of each group whose copy has gone from this server
+   * @param others connects to {@link GroupName#SERVER} on other servers
    */
   public Roster(Vertx vertx, RaftOptions options, PeersProvider others, WorkerExecutor disks, Journal journal,
-                Consumer<String> deleted) {
+                Application application) {
     this.context = vertx.getOrCreateContext();
     this.env = Env.of(vertx);
     this.options = options;
     this.peers = digest(options);
     this.process = env.random().nextLong(1, 1L << 53);
-    this.lives = new Lives(env, options, disks, journal, seats, deleted);
+    this.lives = new Lives(env, options, disks, journal, seats, application);
     this.neighbours = new Neighbours(env, options, others, new Answers());
+    this.deletions = new Deletions(options, lives, neighbours);
     this.balance = new Balance(options.getMaxElectionTimeout());
     this.starts = new Starts(vertx, () -> patience * options.getMaxElectionTimeout());
     this.congestion = new Congestion(options.getMinElectionTimeout());
@@ -116,13 +124,9 @@ public final class Roster {
 
   private <T> Future<T> call(Supplier<Future<T>> work) {
     Promise<T> result = Promise.promise();
-    context.runOnContext(hop -> opened.compose(open -> closed ? Future.<T>failedFuture(stopped()) : work.get())
+    context.runOnContext(hop -> opened.compose(open -> closed ? Future.<T>failedFuture(lives.stopping()) : work.get())
       .onComplete(result));
     return result.future();
-  }
-
-  private RejectedException stopped() {
-    return new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is stopping");
   }
 
   private List<Future<?>> round() {
@@ -176,21 +180,16 @@ public final class Roster {
     if (!seat.clusterId().isEmpty()) {
       waiting.remove(seat.name());
     } else {
-      Map<String, String> members = new HashMap<>();
       boolean due = waiting.merge(seat.name(), 1, Integer::sum) > PATIENCE * patience
         || seat.options().getPeers().stream().anyMatch(neighbours::isAway);
-      if (due && lives.works()) {
-        lives.register().vouchesAmong(seat.name(), peers)
-          .forEach((server, id) -> members.put(server + GroupName.path(seat.name()), id));
-      }
-      seat.node().vouch(members);
+      seat.node().vouch(due && lives.works() ? lives.register().vouchesAmong(seat.name(), peers) : List.of());
     }
   }
 
   /** Answers another server. */
   public Future<Buffer> answer(Buffer bytes) {
     Question question = Question.of(bytes);
-    return call(() -> (question.order().isEmpty() ? Future.succeededFuture() : lives.learn(question.order(), true))
+    return call(() -> (question.order().isEmpty() ? Future.succeededFuture() : lives.obey(question.order()))
       .compose(done -> lives.works() ? Future.succeededFuture(answer(question).toBuffer()) : Future.failedFuture(
         new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' cannot use its register"))));
   }
@@ -202,25 +201,25 @@ public final class Roster {
       // a server that has lost its disk must hear even of a group that was founded a moment ago
       List.copyOf(seats.values()).forEach(lives::see);
     }
+    Optional.ofNullable(seats.get(question.about())).ifPresent(lives::see);
     count();
     List<Fact> facts = register.from(from, Talk.PAGE);
-    return new Answer(options.getNodeId(), peers, balances() ? leads : -1, process, from + facts.size(),
-      from + facts.size() < register.size(), facts);
+    return new Answer(options.getNodeId(), options.isReadReplica(), peers, balances() ? leads : -1, process,
+      from + facts.size(), from + facts.size() < register.size(), facts);
   }
 
   /**
-   * Completes when a group may start: in its turn, and after the folder of a deleted one of that name has gone.
+   * Completes when a group may start: in its turn, and after a deleted one of that name has gone. Fails if that cannot.
    *
    * @param seated completes with the group once it has a node, or fails
    */
   public Future<?> admit(String name, Future<Seat> seated) {
     Promise<Void> started = Promise.promise();
     Promise<Void> admitted = Promise.promise();
-    call(() -> informed.future().compose(told -> starts.turn(started.future())).compose(turn -> {
-      lives.sweep(name, false);
-      return lives.inTurn(name, () -> {
+    call(() -> informed.future().compose(told -> starts.turn(started.future()))
+      .compose(turn -> lives.inTurn(name, () -> lives.clear(name, false).compose(free -> {
         if (closed) {
-          return Future.failedFuture(stopped());
+          return Future.failedFuture(lives.stopping());
         }
         admitted.complete();
         return Future.<Void>future(done -> seated.onComplete(end -> context.runOnContext(hop -> {
@@ -229,11 +228,10 @@ public final class Roster {
           }
           done.handle(end.mapEmpty());
         })));
-      }).mapEmpty();
-    })).onFailure(cause -> {
-      admitted.tryFail(cause);
-      started.tryComplete();
-    });
+      })).mapEmpty())).onFailure(cause -> {
+        admitted.tryFail(cause);
+        started.tryComplete();
+      });
     return admitted.future();
   }
 
@@ -251,55 +249,27 @@ public final class Roster {
   public void leave(Seat seat) {
     context.runOnContext(hop -> {
       if (seats.remove(seat.name(), seat)) {
-        lives.see(seat);
+        lives.seeLast(seat);
         balance.forgetGroup(seat.name());
         waiting.remove(seat.name());
       }
     });
   }
 
-  /** As {@link io.rafty.vertx.RaftGroups#delete}. */
-  public Future<Void> delete(String name) {
-    return call(() -> lives.copyOf(name).compose(copy -> {
-      Register register = lives.register();
-      Optional<String> id = copy.filter(own -> !own.isEmpty() && !own.equals(GroupFolders.UNREADABLE));
-      if (id.isEmpty() && !register.living(name).isEmpty()) {
-        return Future.failedFuture(new RejectedException(Reason.NO_SUCH_GROUP, "server '" + options.getNodeId()
-          + "' has no intact copy of group '" + name + "': delete the group on a server that has one"));
-      }
-      Set<String> voters = otherVoters(name);
-      List<Fact> order = id.map(own -> register.deleting(name, own)).orElse(register.deletions(name)).stream()
-        .limit(Talk.PAGE).toList();
-      Future<?> here = id.isEmpty() && copy.isPresent() ? lives.inTurn(name, () -> lives.remove(name, true))
-        : lives.learn(order, true);
-      return order.isEmpty() ? here.mapEmpty() : order(name, order, voters, here);
-    }));
+  /** As {@link io.rafty.vertx.RaftGroups#delete}, of all clusters of the name or of one. */
+  public Future<Void> delete(String name, Optional<String> clusterId) {
+    return call(() -> deletions.delete(name, clusterId, servers,
+      Optional.ofNullable(seats.get(name)).map(Seat::options).orElse(options).getPeers()));
   }
 
-  private Set<String> otherVoters(String name) {
-    return Optional.ofNullable(seats.get(name)).filter(seat -> !seat.clusterId().isEmpty())
-      .map(seat -> seat.node().state().configuration().members().stream().filter(member -> member.role().votes())
-        .flatMap(member -> seat.serverOf(member).stream())).orElseGet(() -> options.getPeers().stream())
-      .filter(this::isOther).collect(Collectors.toCollection(TreeSet::new));
+  /** The groups that exist as far as this server knows, deployed here or not. It waits for no disk. */
+  public Future<List<String>> names() {
+    return Future.future(names -> context.runOnContext(hop -> names.complete(lives.register().names())));
   }
 
-  /** All servers are told at once, before they can hear of it as if they had been away. */
-  private Future<Void> order(String name, List<Fact> order, Set<String> voters, Future<?> here) {
-    boolean votes = Optional.ofNullable(seats.get(name)).map(seat -> seat.node().state().configuration())
-      .filter(members -> !members.members().isEmpty()).map(members -> members.isVoter(options.getNodeId()))
-      .orElse(true);
-    Map<String, Future<?>> answers = new HashMap<>();
-    Stream.concat(servers.stream(), voters.stream()).distinct()
-      .forEach(server -> answers.put(server, neighbours.order(server, order)));
-    return Future.join(List.copyOf(answers.values())).transform(all -> here).compose(done -> {
-      List<String> missing = voters.stream()
-        .filter(server -> Optional.ofNullable(answers.get(server)).filter(Future::succeeded).isEmpty()).toList();
-      int all = voters.size() + (votes ? 1 : 0);
-      return all - missing.size() >= Quorum.majority(all) ? Future.succeededFuture()
-        : Future.failedFuture(new UnknownOutcomeException("group '" + name + "' is deleted on server '"
-          + options.getNodeId() + "', but " + missing + " have not confirmed that, and may still serve it. They delete"
-          + " it when they hear from this server: start or upgrade them, and call delete again to wait for that"));
-    });
+  /** This server, and those that tell it of their groups. */
+  public List<String> servers() {
+    return Stream.concat(Stream.of(options.getAddress()), servers.stream().sorted()).toList();
   }
 
   /** From now on, no group starts, and none is taken from other servers. */
@@ -325,7 +295,9 @@ public final class Roster {
       congestion.answered(server, millis);
       lives.learn(answer.facts(), false);
       if (!answer.more() && answer.peers().equals(peers)) {
-        lives.register().add(new Fact(Kind.HEARD, server, answer.id(), peers));
+        // others found groups without counting a read replica, so what it has heard is void once it votes
+        lives.register().add(new Fact(answer.readReplica() ? Kind.HEARD_REPLICA : Kind.HEARD, server, answer.id(),
+          options.isReadReplica() ? "" : peers));
       }
       // a late count may be out of date
       if (millis <= options.getMinElectionTimeout() && answer.leads() >= 0) {

@@ -26,8 +26,8 @@ public record Seat(String name, RaftOptions options, LocalNode node, Supplier<Fu
   }
 
   /** The address of a member's server; empty if it is unknown, or that of a server without groups. */
-  Optional<String> serverOf(Member member) {
-    String path = GroupName.path(name);
+  static Optional<String> serverOf(String group, Member member) {
+    String path = GroupName.path(group);
     return Optional.of(member.address()).filter(address -> address.endsWith(path))
       .map(address -> address.substring(0, address.length() - path.length()));
   }
@@ -37,14 +37,14 @@ public record Seat(String name, RaftOptions options, LocalNode node, Supplier<Fu
     NodeState state = node.state();
     return state.configuration().members().isEmpty() ? options.getPeers().stream()
       : state.configuration().members().stream().filter(member -> !member.id().equals(state.id()))
-        .flatMap(member -> serverOf(member).stream());
+        .flatMap(member -> serverOf(name, member).stream());
   }
 
   /** The member on that server, if it may lead instead of this one for the sake of balance. */
   Optional<String> equalOn(String server) {
     return node.state().configuration().members().stream()
       .filter(member -> options.isBalanceLeaders() && member.role() == MemberRole.VOTER && !member.readReplica()
-        && member.priority() == options.getPriority() && serverOf(member).equals(Optional.of(server)))
+        && member.priority() == options.getPriority() && serverOf(name, member).equals(Optional.of(server)))
       .map(Member::id).findFirst();
   }
 

@@ -18,8 +18,9 @@ final class Talk {
    *
    * @param process the process whose position that is; any other one begins anew
    * @param order   deletions to carry out before the answer
+   * @param about   a group of which the answer must tell even if it was founded a moment ago; or empty
    */
-  record Question(long process, int from, List<Fact> order) {
+  record Question(long process, int from, List<Fact> order, String about) {
 
     Question {
       if (from < 0) {
@@ -28,12 +29,14 @@ final class Talk {
     }
 
     Buffer toBuffer() {
-      return new JsonObject().put("process", process).put("from", from).put("order", write(order)).toBuffer();
+      return new JsonObject().put("process", process).put("from", from).put("order", write(order)).put("about", about)
+        .toBuffer();
     }
 
     static Question of(Buffer bytes) {
       JsonObject json = new JsonObject(bytes);
-      return new Question(json.getLong("process"), json.getInteger("from"), read(json.getJsonArray("order")));
+      return new Question(json.getLong("process"), json.getInteger("from"), read(json.getJsonArray("order")),
+        requireNonNull(json.getString("about", "")));
     }
   }
 
@@ -45,18 +48,19 @@ final class Talk {
    * @param next  the position after these facts
    * @param more  true if there are further ones
    */
-  record Answer(String id, String peers, int leads, long process, int next, boolean more, List<Fact> facts) {
+  record Answer(String id, boolean readReplica, String peers, int leads, long process, int next, boolean more,
+                List<Fact> facts) {
 
     Buffer toBuffer() {
-      return new JsonObject().put("id", id).put("peers", peers).put("leads", leads).put("process", process)
-        .put("next", next).put("more", more).put("facts", write(facts)).toBuffer();
+      return new JsonObject().put("id", id).put("readReplica", readReplica).put("peers", peers).put("leads", leads)
+        .put("process", process).put("next", next).put("more", more).put("facts", write(facts)).toBuffer();
     }
 
     static Answer of(Buffer bytes) {
       JsonObject json = new JsonObject(bytes);
-      return new Answer(requireNonNull(json.getString("id")), requireNonNull(json.getString("peers")),
-        json.getInteger("leads"), json.getLong("process"), json.getInteger("next"), json.getBoolean("more"),
-        read(json.getJsonArray("facts")));
+      return new Answer(requireNonNull(json.getString("id")), json.getBoolean("readReplica", false),
+        requireNonNull(json.getString("peers")), json.getInteger("leads"), json.getLong("process"),
+        json.getInteger("next"), json.getBoolean("more"), read(json.getJsonArray("facts")));
     }
   }
 
@@ -72,6 +76,6 @@ final class Talk {
   }
 
   private static boolean isShared(Fact fact) {
-    return fact.kind() != Fact.Kind.HEARD;
+    return fact.kind().isShared();
   }
 }

@@ -21,12 +21,14 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The routes of a server with any number of groups, each with its own node:
@@ -36,7 +38,8 @@ import java.util.function.Function;
  * <li>POST {@code /exchange}: the requests that another server's nodes make to all groups, as one stream of frames in
  * each direction; each frame names its group
  * <li>POST {@code /batch}: some of these frames in an ordinary request, for proxies that hold streams back
- * <li>GET {@code /groups}: the groups as JSON, each with its role, term and leader on this server
+ * <li>GET {@code /groups}: the groups as JSON, each with its role, term and leader on this server; and
+ * what {@link #listAlso} adds
  * </ul>
  *
  * <p>A request for a group that is not mounted fails with {@link Reason#NO_SUCH_GROUP}, HTTP status 404, and names the
@@ -62,6 +65,7 @@ public final class GroupRouter {
   private final Set<Integer> missed = ConcurrentHashMap.newKeySet();
   private volatile boolean called;
   private volatile Optional<Function<Buffer, Future<Buffer>>> server = Optional.empty();
+  private volatile Supplier<Future<JsonObject>> listing = () -> Future.succeededFuture(list(nodes()));
 
   private GroupRouter(Vertx vertx, RaftOptions options, Security security) {
     RaftOptions checked = new RaftOptions(options).validate();
@@ -106,7 +110,10 @@ public final class GroupRouter {
 
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
-    Routes.reading(router, GroupName.ROOT).handler(context -> context.json(list()));
+    Routes.reading(router, GroupName.ROOT).handler(context -> {
+      Context own = vertx.getOrCreateContext();
+      listing.get().onComplete(list -> own.runOnContext(hop -> context.json(list)), context::fail);
+    });
     router.route(GroupName.ROOT + "/:group").handler(context -> find(context).ifPresent(group -> context.next()));
     router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::clients));
   }
@@ -157,6 +164,20 @@ public final class GroupRouter {
     server = Optional.of(answers);
   }
 
+  /**
+   * Lets GET {@code /groups} tell whether its list is complete.
+   *
+   * @param names   the groups that exist; those that are not mounted are listed as {@code absent}
+   * @param servers listed as {@code servers}: the addresses of this server, and of those whose groups it learns of
+   */
+  public void listAlso(Supplier<Future<List<String>>> names, Supplier<List<String>> servers) {
+    listing = () -> names.get().map(all -> {
+      Map<String, RaftNode> mounted = nodes();
+      List<String> absent = all.stream().filter(name -> !mounted.containsKey(name)).toList();
+      return list(mounted).put("absent", new JsonArray(absent)).put("servers", new JsonArray(servers.get()));
+    });
+  }
+
   /** Unmounts a node, if it is mounted. Requests that have reached it are still answered. */
   public void unmount(String name, RaftNode node) {
     groups.computeIfPresent(name, (key, group) -> group.node == node ? null : group);
@@ -186,9 +207,9 @@ public final class GroupRouter {
     return nodes;
   }
 
-  private JsonObject list() {
+  private static JsonObject list(Map<String, RaftNode> nodes) {
     JsonArray all = new JsonArray();
-    nodes().forEach((name, node) -> {
+    nodes.forEach((name, node) -> {
       NodeState state = node.state();
       all.add(new JsonObject().put("name", name).put("role", state.role()).put("term", state.term())
         .put("leader", state.leaderId().orElse(null)));

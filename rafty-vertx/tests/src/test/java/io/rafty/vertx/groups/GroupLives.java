@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * class passes the facts on, as {@link Roster} does over sockets.
  *
  * <p>Its invariant is <em>one cluster</em>: no cluster gets a leader while a server has another one that has had a
- * leader, unless that one was deleted.
+ * leader, unless that one was deleted. And <em>a cluster holds its name</em> on each server that goes on running it.
  */
 final class GroupLives {
 
@@ -41,8 +41,13 @@ final class GroupLives {
 
   /** The servers have all heard each other, and none has deployed the group. */
   GroupLives(long seed, int servers) {
+    this(seed, servers, Set.of());
+  }
+
+  GroupLives(long seed, int servers, Set<String> readReplicas) {
     cluster = SimCluster.of(seed).repairing()
-      .limits(options -> options.setAddress(options.getNodeId() + PATH).setIdleSlowdown(10));
+      .limits(options -> options.setAddress(options.getNodeId() + PATH).setIdleSlowdown(10)
+        .setReadReplica(readReplicas.contains(options.getNodeId())));
     random = cluster.world().split("lives");
     ids = IntStream.rangeClosed(1, servers).mapToObj(Integer::toString).toList();
     for (String id : ids) {
@@ -74,9 +79,10 @@ final class GroupLives {
 
   private void hear(String id, String other) {
     see(other);
-    registers.get(other).from(0, Integer.MAX_VALUE).stream().filter(fact -> fact.kind() != Kind.HEARD)
+    registers.get(other).from(0, Integer.MAX_VALUE).stream().filter(fact -> fact.kind().isShared())
       .forEach(registers.get(id)::add);
-    registers.get(id).add(new Fact(Kind.HEARD, other + PATH, other, PEERS));
+    registers.get(id).add(new Fact(cluster.server(other).options().isReadReplica() ? Kind.HEARD_REPLICA : Kind.HEARD,
+      other, other, PEERS));
   }
 
   void start(String id) {
@@ -102,8 +108,10 @@ final class GroupLives {
 
   private void delete(String id) {
     if (!clusterOf(id).isEmpty()) {
-      deleted.add(clusterOf(id));
-      registers.get(id).deleting(GROUP, clusterOf(id)).forEach(registers.get(id)::add);
+      for (Fact fact : registers.get(id).deleting(GROUP, clusterOf(id))) {
+        deleted.add(fact.id());
+        registers.get(id).add(fact);
+      }
     }
   }
 
@@ -115,6 +123,9 @@ final class GroupLives {
     if (registers.get(id).isDeleted(GROUP, server.durableHardState().clusterId())) {
       server.wipe();
       server.start();
+    }
+    if (!clusterOf(id).isEmpty() && !registers.get(id).living(GROUP).contains(clusterOf(id))) {
+      throw new Violation("a cluster holds its name", id + " runs " + clusterOf(id) + "\n" + cluster.describe());
     }
     ((LocalNode) server.node()).vouch(registers.get(id).vouchesAmong(GROUP, PEERS));
   }

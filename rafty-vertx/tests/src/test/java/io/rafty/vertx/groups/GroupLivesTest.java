@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +22,18 @@ class GroupLivesTest {
 
     group.start("1");
     group.awaitVoters(3, 3);
+  }
+
+  @Test
+  void readReplicasThatAreAbsentGetNoVotesAndAreNotWaitedFor() {
+    GroupLives group = new GroupLives(1, 5, Set.of("4", "5"));
+    group.start("2");
+    group.start("3");
+    group.awaitVoters(3, 2);
+    assertEquals(List.of("1", "2", "3"), group.cluster().leader().orElseThrow().state().configuration().voters());
+
+    List.of("1", "4", "5").forEach(group::start);
+    group.awaitVoters(3, 5);
   }
 
   @Test

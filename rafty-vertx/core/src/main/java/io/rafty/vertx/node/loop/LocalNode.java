@@ -321,8 +321,8 @@ public final class LocalNode implements RaftNode {
     env.execute(() -> inspection.amongGroups(counts));
   }
 
-  /** No cluster of this group can exist among the servers with these addresses and ids; empty if one may. */
-  public void vouch(Map<String, String> others) {
+  /** No cluster of this group can exist among these other servers; empty if one may. */
+  public void vouch(List<Member> others) {
     context.later(() -> loop.ifPresent(running -> running.peers().vouch(others)));
   }
 

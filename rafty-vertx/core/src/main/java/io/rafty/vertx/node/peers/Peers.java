@@ -1,5 +1,6 @@
 package io.rafty.vertx.node.peers;
 
+import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -26,7 +27,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -289,7 +289,7 @@ public final class Peers implements Feature {
   }
 
   /** See {@link MemberManager#vouch}. */
-  public void vouch(Map<String, String> others) {
+  public void vouch(List<Member> others) {
     core.members().vouch(others);
   }
 

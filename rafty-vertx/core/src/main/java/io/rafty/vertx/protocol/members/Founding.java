@@ -19,8 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * How a cluster is founded. All its servers begin with the same first entry, as if they had agreed on it in term 1.
@@ -31,7 +33,7 @@ import java.util.function.Predicate;
  * founder any more either, since founders are listed with their incarnations. A leader must add it again.
  *
  * <p>A group need not wait for a minority, if a majority can <em>vouch</em> that it is new: see {@link #vouch}. The
- * absent servers are then voters of no incarnation. So a leader needs a majority of all servers, each of which begins
+ * absent servers are then members of no incarnation. So a leader needs a majority of all voters, each of which begins
  * with only one first entry, and at most one of several attempts ever gets a leader.
  */
 final class Founding {
@@ -47,8 +49,8 @@ final class Founding {
   private final Replica replica;
   private final long began;
 
-  /** The ids of the other servers by address, while this server vouches. */
-  private Map<String, String> known = new TreeMap<>();
+  /** The other servers by address, while this server vouches. */
+  private final Map<String, Member> known = new TreeMap<>();
 
   Founding(Replica replica) {
     this.replica = replica;
@@ -58,10 +60,11 @@ final class Founding {
   /**
    * The owner of this server knows that no earlier life of it can have been in a cluster at these addresses.
    *
-   * @param others the ids of the other servers by address; empty if it does not know that
+   * @param others the other servers, as they would be members if they are absent; empty if it does not know that
    */
-  void vouch(Map<String, String> others) {
-    known = new TreeMap<>(others);
+  void vouch(List<Member> others) {
+    known.clear();
+    others.forEach(other -> known.put(other.address(), other));
   }
 
   /** What this fresh server tells a founder, if anything: itself as a member, and as a voter only if it vouches. */
@@ -117,8 +120,7 @@ final class Founding {
     if (isForMajority(peers, answers, recent)) {
       Map<String, JoinResponse> present = new TreeMap<>(answers);
       present.keySet().removeIf(recent.negate());
-      return draw(present, peers.stream().filter(peer -> known.containsKey(peer) && !present.containsKey(peer))
-        .map(absent -> new Member(known.getOrDefault(absent, ""), absent, MemberRole.VOTER)).toList());
+      return draw(present, absent(peers, present.keySet()));
     }
     for (String name : peers) {
       JoinResponse answer = answers.get(name);
@@ -148,6 +150,11 @@ final class Founding {
     return silent.isPresent() ? "waiting for another answer from " + silent.get() : draw(answers, List.of());
   }
 
+  private List<Member> absent(List<String> peers, Set<String> present) {
+    return known.values().stream().filter(each -> peers.contains(each.address()) && !present.contains(each.address()))
+      .toList();
+  }
+
   /** True if a majority has founded this cluster without the other servers. */
   private static boolean isOfMajority(Configuration founded) {
     return founded.members().stream().anyMatch(member -> member.incarnation() == 0);
@@ -172,7 +179,8 @@ final class Founding {
     });
     List<String> vouching = peers.stream()
       .filter(peer -> Optional.ofNullable(present.get(peer)).filter(each -> each.role().votes()).isPresent()).toList();
-    int voters = peers.size() - (int) present.values().stream().filter(Member::readReplica).count();
+    int voters = peers.size() - (int) Stream.concat(present.values().stream(), absent(peers, present.keySet()).stream())
+      .filter(Member::readReplica).count();
     return present.size() < peers.size() && vouching.size() >= Quorum.majority(voters) && vouching.get(0).equals(self);
   }
 

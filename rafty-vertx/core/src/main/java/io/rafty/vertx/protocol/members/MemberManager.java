@@ -19,7 +19,6 @@ import io.rafty.vertx.protocol.raft.Replica;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -128,7 +127,7 @@ public final class MemberManager {
   }
 
   /** See {@link Founding#vouch}. */
-  public void vouch(Map<String, String> others) {
+  public void vouch(List<Member> others) {
     founding.vouch(others);
   }
 
