@@ -238,7 +238,8 @@ public final class RaftGroups extends VerticleBase {
       uptime = since(env);
       repeat(peers.pulse(this::wakeGroupsOf));
       WorkerExecutor disks = threads("disk", DISK_THREADS - 1);
-      Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal, deletionHandlers);
+      Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal,
+        deletionHandlers);
       router.answerAsServer(roster::answer);
       router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster));

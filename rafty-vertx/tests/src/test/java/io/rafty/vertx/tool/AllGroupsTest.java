@@ -56,6 +56,11 @@ class AllGroupsTest {
 
       succeeds(servers, "a", "add", "b=" + servers.address("b"));
       servers.rafty("a", "add", "b=" + servers.address("b")).prints(".* 0 of 2 groups. Nothing to do in 2.");
+      servers.rafty("a", "remove", "b", "cc").fails(ExitCode.REFUSED, "'cc' is a member of no group: choose from a, b");
+      List.of("lead", "repair", "snapshot")
+        .forEach(command -> servers.rafty("a", command, "cc").fails(ExitCode.REFUSED, "'cc'"));
+      servers.rafty("a", "add", "b", "--remove", "cc").fails(ExitCode.REFUSED, "'cc'");
+      assertTrue(servers.rafty("a", "lead", "b").err().contains("balanceLeaders"));
       succeeds(servers, "a", "lead", "b");
       servers.rafty("a", "status", "--wait").prints("Groups led: .*b [12]");
       until("the leaders are spread", () -> servers.rafty("a", "lead").code() == 0 && led(first) == 1);
@@ -99,10 +104,46 @@ class AllGroupsTest {
       await(servers.vertx().undeploy(old.deploymentID()));
 
       Object[] restore = {"restore", backup, servers.data("b"), "--id", "b", "--address", servers.address("b")};
+      Files.createFile(Files.createDirectories(servers.data("b").resolve("groups/.users.restoring")).resolve("lock"));
       assertTrue(Program.run(restore).ends(ExitCode.OK).prints("Restored 2 of 2 groups.").err().contains("warning"));
       Program.run(restore).ends(ExitCode.OK).prints("Restored 0 of 2 groups. Nothing to do in 2.");
-      RaftNode users = start(servers, "b", true).nodes().get("users");
+      Program.run("restore", backup, servers.data("b"), "--id", "c", "--address", servers.address("b"))
+        .ends(ExitCode.CANNOT_CREATE).prints(".* Failed in 2: .*");
+      Program.run("restore", backup, servers.data("b"), "--id", "b", "--address", servers.address("a"))
+        .ends(ExitCode.CANNOT_CREATE).prints(".* Failed in 2: .*");
+      RaftGroups restored = start(servers, "b", true);
+      RaftNode users = restored.nodes().get("users");
       assertTrue(await(users.readLocal(KvCommand.CODEC.encode(KvCommand.get("k")))).toString().contains("of users"));
+      restored.nodes().values().forEach(node ->
+        await(node.request(KvCommand.CODEC.encode(KvCommand.put("k", Buffer.buffer("bad"), KvCommand.ANY)))));
+      await(servers.vertx().undeploy(restored.deploymentID()));
+      Program.run(restore).ends(ExitCode.CANNOT_CREATE).prints(".* Failed in 2: .*");
+    }
+  }
+
+  @Test
+  void aBackupLacksNoGroupInSilenceAndKeepsNoneThatIsDeleted() throws IOException {
+    try (Servers servers = new Servers(temp, "a", "b")) {
+      RaftGroups host = start(servers, "a", true);
+      String idle = await(servers.vertx().deployVerticle(host.verticle("idle", KeyValueStateMachine.create())));
+      until("all groups run", () -> led(host) == 3);
+      Path backup = temp.resolve("monday");
+      servers.rafty("a", "backup", backup + "/").ends(ExitCode.OK);
+
+      await(servers.vertx().undeploy(idle));
+      assertTrue(servers.rafty("a", "backup", backup, "--overwrite").ends(ExitCode.UNAVAILABLE).err()
+        .contains("group idle: it exists, but"));
+      assertTrue(Files.exists(backup.resolve("incomplete")));
+
+      await(host.delete("idle"));
+      assertTrue(Program.run("backup", backup, "--servers", servers.address("a") + "," + servers.address("b"))
+        .ends(ExitCode.UNAVAILABLE).err().contains(servers.address("b") + " does not list its groups"));
+      assertTrue(Files.exists(backup.resolve("incomplete")));
+
+      servers.rafty("a", "backup", backup, "--overwrite").ends(ExitCode.OK);
+      assertTrue(Files.exists(backup.resolve("idle.backup.old")));
+      Program.run("restore", backup, servers.data("b"), "--id", "b", "--address", servers.address("b"))
+        .ends(ExitCode.OK).prints("Restored 2 of 2 groups.");
     }
   }
 }

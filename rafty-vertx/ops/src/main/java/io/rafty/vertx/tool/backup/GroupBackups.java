@@ -2,6 +2,7 @@ package io.rafty.vertx.tool.backup;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.FolderReport;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The backup of all groups: a folder with an ordinary backup for each. */
@@ -31,6 +33,9 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
 
   /** This file is there until every group has its backup. */
   private static final String INCOMPLETE = "incomplete";
+
+  /** Follows the name of a backup whose group has gone, so that a restore does not bring that back. */
+  private static final String OLD = ".old";
 
   /** A second attempt takes all backups again: each must have what was acknowledged before the command began. */
   int take(Cluster.HasGroups groups, Duration timeout, boolean overwrite) throws IOException {
@@ -51,7 +56,10 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
             .to(folder.resolve(name + SUFFIX), true);
           return true;
         });
+      groups.doubts().forEach(doubt -> context.err().println("rafty: the backup is incomplete: " + doubt));
+      code = groups.doubts().isEmpty() ? code : Math.max(code, ExitCode.UNAVAILABLE.number());
       if (code == ExitCode.OK.number()) {
+        retireAllBut(Set.copyOf(groups.names()), disk);
         disk.delete(INCOMPLETE);
         disk.syncFolder();
       }
@@ -59,6 +67,17 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     } finally {
       disk.close();
     }
+  }
+
+  private void retireAllBut(Set<String> groups, Disk disk) throws IOException {
+    for (String name : names()) {
+      if (!groups.contains(name)) {
+        disk.rename(name + SUFFIX, name + SUFFIX + OLD);
+        context.err().println("rafty: the servers have no group " + name + ": its earlier backup is now "
+          + folder.resolve(name + SUFFIX + OLD));
+      }
+    }
+    disk.syncFolder();
   }
 
   private List<String> names() throws IOException {
@@ -81,23 +100,39 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     return new AllGroups(context, format).run(names, 1, "Restored", name -> {
       Path backup = folder.resolve(name + SUFFIX);
       DataFolder target = DataFolder.of(data.resolve("groups").resolve(name), Optional.empty());
-      if (isRestored(target, backup)) {
-        return false;
-      }
       Member server = first.get();
-      new ClusterRestore(context, backup, false).into(target, server.at(server.address() + GroupName.path(name)));
+      Member member = server.at(server.address() + GroupName.path(name));
+      if (!Files.exists(target.log())) {
+        restoreAtOnce(backup, target.log(), member);
+      } else if (isRestored(target, backup, member)) {
+        return false;
+      } else {
+        new ClusterRestore(context, backup, false).into(target, member);
+      }
       return true;
     });
   }
 
-  /** The hard state is written last. */
-  private boolean isRestored(DataFolder target, Path backup) throws IOException {
+  /** A run that is killed leaves no half of a group, which the next one would refuse. No group has such a name. */
+  private void restoreAtOnce(Path backup, Path target, Member member) throws IOException {
+    Path part = target.resolveSibling("." + target.getFileName() + ".restoring");
+    FileChanges changes = new FileChanges();
+    changes.delete(part);
+    new ClusterRestore(context, backup, false).into(DataFolder.of(part, Optional.empty()), member);
+    changes.move(part, target);
+  }
+
+  /** True if the folder is what this command would make: of this backup and member, and without anything since. */
+  private boolean isRestored(DataFolder target, Path backup, Member member) throws IOException {
     if (!Files.isDirectory(target.snapshots())) {
       return false;
     }
     SnapshotMeta meta = BackupFile.check(context, backup, false).meta();
     FolderReport found = target.verify(context, false);
     return found.hardState().clusterId().endsWith(HardState.successorSuffix(meta.configuration().clusterId()))
-      && found.snapshot().filter(own -> own.lastIncludedIndex() == meta.lastIncludedIndex()).isPresent();
+      && found.snapshot().filter(own -> own.lastIncludedIndex() == meta.lastIncludedIndex()).isPresent()
+      && found.hardState().term() == meta.lastIncludedTerm() && found.lastIndex() <= meta.lastIncludedIndex()
+      && found.configuration().member(member.id()).filter(own -> Addresses.same(own.address(), member.address()))
+        .isPresent();
   }
 }

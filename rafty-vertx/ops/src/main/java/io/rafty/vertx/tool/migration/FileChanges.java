@@ -38,7 +38,7 @@ public class FileChanges {
   }
 
   /** Renames in one step, and replaces what has the new name. */
-  final void move(Path from, Path to) throws IOException {
+  public final void move(Path from, Path to) throws IOException {
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     changed(to);
     changed(from);
@@ -82,7 +82,7 @@ public class FileChanges {
   }
 
   /** Deletes a file, or a folder with all that it contains, if it exists. */
-  final void delete(Path path) throws IOException {
+  public final void delete(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       for (Path each : list(path)) {
         delete(each);

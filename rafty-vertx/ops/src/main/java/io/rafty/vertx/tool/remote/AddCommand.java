@@ -50,7 +50,8 @@ public final class AddCommand implements Callable<Integer> {
     try {
       return addTo(options.cluster());
     } catch (Cluster.HasGroups groups) {
-      return new AllGroups(context, format).run(groups.names(), AllGroups.MANY, "Changed the members of", name -> {
+      groups.mustKnow(leaving, true);
+      return new AllGroups(context, format).run(groups, AllGroups.MANY, "Changed the members of", name -> {
         Cluster cluster = groups.settled(name);
         Configuration members = cluster.members();
         Map<String, String> added = added(cluster, GroupName.path(name));

@@ -48,6 +48,12 @@ public final class AllGroups {
     this.format = format;
   }
 
+  /** For the groups of running servers, with a warning if there may be others. */
+  int run(Cluster.HasGroups groups, int atOnce, String done, Work work) {
+    groups.doubts().forEach(doubt -> context.err().println("rafty: warning: " + doubt));
+    return run(groups.names(), atOnce, done, work);
+  }
+
   /**
    * Prints a line for each failure, and a summary. Returns the highest exit code.
    *

@@ -3,7 +3,6 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
-import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.options.FixedLimits;
@@ -19,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -89,7 +89,7 @@ public final class Cluster {
     List<Reply> replies = ask(named, "/status", timeout,
       reply -> Contact.of(reply).filter(found -> !found.retired).isPresent() || isUnrouted(reply));
     List<Contact> contacts = contacts(replies).toList();
-    Contact best = contacts.stream().max(Contact.BEST_INFORMED).orElseThrow(() -> noContact(replies, timeout));
+    Contact best = contacts.stream().max(Contact.BEST_INFORMED).orElseThrow(() -> noContact(named, replies, timeout));
     List<Contact> joined = contacts.stream().filter(each -> !each.retired && !each.members.clusterId().isEmpty())
       .toList();
     for (Contact other : joined) {
@@ -140,17 +140,11 @@ public final class Cluster {
   }
 
   /** Reports the most telling failure: a server that denies access says more than one that is down. */
-  private static ToolException noContact(List<Reply> replies, Duration timeout) {
+  private static ToolException noContact(List<Server> named, List<Reply> replies, Duration timeout) {
     List<Server> unrouted = replies.stream().filter(Cluster::isUnrouted).map(Reply::server).toList();
-    Map<String, String> leaders = new TreeMap<>();
-    ask(unrouted, "/groups", timeout, reply -> true).stream()
-      .flatMap(reply -> reply.as(json -> json.getJsonArray("groups").stream().map(JsonObject.class::cast)
-        .map(group -> Map.entry(GroupName.check(group.getString("name")),
-          group.getValue("leader") instanceof String leader ? leader : "")).toList()).stream())
-      .flatMap(List::stream)
-      .forEach(group -> leaders.merge(group.getKey(), group.getValue(), (one, other) -> one.isEmpty() ? other : one));
-    if (!leaders.isEmpty()) {
-      return new HasGroups(unrouted, leaders, timeout);
+    GroupList groups = GroupList.of(named, ask(unrouted, "/groups", timeout, reply -> true));
+    if (!groups.leaders().isEmpty()) {
+      return new HasGroups(unrouted, groups, timeout);
     }
     ToolException failure = Collections.max(replies, Comparator
       .comparing((Reply reply) -> reply.failure().code() == ExitCode.DENIED)
@@ -164,27 +158,69 @@ public final class Cluster {
   public static final class HasGroups extends ToolException {
 
     final List<Server> servers;
+
+    /** The groups that some of these servers have deployed. */
     final List<String> names;
 
     /** The id of each group's leader; empty if it has none. */
     final Map<String, String> leaders;
+    private final GroupList list;
     private final Duration timeout;
 
-    private HasGroups(List<Server> servers, Map<String, String> leaders, Duration timeout) {
+    private HasGroups(List<Server> servers, GroupList list, Duration timeout) {
       super(ExitCode.USAGE, servers.get(0) + " has groups: choose one, as in --group "
-        + leaders.keySet().iterator().next() + "; 'rafty status' lists them");
+        + list.leaders().keySet().iterator().next() + "; 'rafty status' lists them");
       this.servers = servers;
-      this.names = List.copyOf(leaders.keySet());
-      this.leaders = leaders;
+      this.names = List.copyOf(list.leaders().keySet());
+      this.leaders = list.leaders();
+      this.list = list;
       this.timeout = timeout;
     }
 
+    /** All groups that exist, as far as the servers know. */
     public List<String> names() {
-      return names;
+      return Stream.concat(names.stream(), list.absent().stream()).sorted().toList();
+    }
+
+    /** Why there may be groups that {@link #names()} lacks: a line for each server that may have some. */
+    public List<String> doubts() {
+      return list.unheard().stream().map(server -> server + " does not list its groups, and may have some that the"
+        + " others do not know: start it, or leave it out of --servers").toList();
     }
 
     public Cluster cluster(String name) {
-      return find(servers.stream().map(server -> server.group(name)).toList(), timeout);
+      try {
+        return find(servers.stream().map(server -> server.group(name)).toList(), timeout);
+      } catch (ToolException e) {
+        throw !list.absent().contains(name) ? e : new ToolException(ExitCode.UNAVAILABLE, "it exists, but none of the"
+          + " servers that answer has deployed it: wait until one has, or add one to --servers", e);
+      }
+    }
+
+    /**
+     * Refuses ids that no group knows, since for them there would be nothing to do in any.
+     *
+     * @param orRemoved whether a former member counts, as when a removal is repeated
+     */
+    void mustKnow(List<String> ids, boolean orRemoved) {
+      Set<String> known = new TreeSet<>();
+      Optional<ToolException> unasked = Optional.empty();
+      for (int i = 0; i < names.size() && !known.containsAll(ids); i++) {
+        try {
+          Configuration members = cluster(names.get(i)).read("/members", Cluster::configuration);
+          members.everybody().forEach(member -> known.add(member.id()));
+          members.removed().stream().filter(server -> orRemoved).forEach(server -> known.add(server.name()));
+        } catch (ToolException e) {
+          unasked = Optional.of(e);
+        }
+      }
+      for (String id : ids) {
+        if (!known.contains(id)) {
+          throw new ToolException(unasked.map(ToolException::code).orElse(ExitCode.REFUSED), "'" + id + "' is a member"
+            + " of no group" + unasked.map(e -> " that answers (" + e.getMessage() + ")").orElse("") + ": choose from "
+            + String.join(", ", known) + ". Nothing was changed");
+        }
+      }
     }
 
     /** The same through a server that follows a leader: only its members show that a change is made already. */

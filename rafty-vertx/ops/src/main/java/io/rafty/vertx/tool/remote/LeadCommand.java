@@ -41,10 +41,13 @@ public final class LeadCommand implements Callable<Integer> {
     try {
       return leadIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
+      groups.mustKnow(id.stream().toList(), false);
+      id.ifPresent(named -> context.err().println("rafty: note: the servers spread their leaders again within seconds,"
+        + " unless balanceLeaders is off. To keep them on " + named + ", give it a higher priority"));
       Map<String, Integer> counts = new HashMap<>();
       groups.leaders.values().forEach(leader -> counts.merge(leader, 1, Integer::sum));
       // each choice of a less busy server depends on those before it
-      return new AllGroups(context, format).run(groups.names(), id.isPresent() ? AllGroups.FEW : 1,
+      return new AllGroups(context, format).run(groups, id.isPresent() ? AllGroups.FEW : 1,
         "Moved the leader of", name -> {
           Cluster cluster = groups.settled(name);
           Configuration members = cluster.members();

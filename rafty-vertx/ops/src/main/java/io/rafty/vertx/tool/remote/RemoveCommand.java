@@ -42,7 +42,8 @@ public final class RemoveCommand implements Callable<Integer> {
     try {
       return removeFrom(options.cluster());
     } catch (Cluster.HasGroups groups) {
-      return new AllGroups(context, format).run(groups.names(), AllGroups.MANY,
+      groups.mustKnow(ids, true);
+      return new AllGroups(context, format).run(groups, AllGroups.MANY,
         "Removed " + String.join(", ", ids) + " from", name -> {
           Cluster cluster = groups.settled(name);
           List<String> present = among(ids, cluster.members());

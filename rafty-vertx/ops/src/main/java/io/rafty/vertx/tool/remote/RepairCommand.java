@@ -4,6 +4,7 @@ import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +36,8 @@ public final class RepairCommand implements Callable<Integer> {
     try {
       return repairIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
-      return new AllGroups(context, format).run(groups.names(), AllGroups.FEW, "Server " + id + " is being repaired in",
+      groups.mustKnow(List.of(id), false);
+      return new AllGroups(context, format).run(groups, AllGroups.FEW, "Server " + id + " is being repaired in",
         name -> {
           Cluster cluster = groups.settled(name);
           boolean advised = cluster.members().member(id).isPresent()

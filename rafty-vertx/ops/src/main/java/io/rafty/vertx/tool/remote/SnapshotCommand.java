@@ -40,7 +40,8 @@ public final class SnapshotCommand implements Callable<Integer> {
     try {
       return takeIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
-      return new AllGroups(context, format).run(groups.names(), AllGroups.FEW, "Took snapshots of",
+      groups.mustKnow(ids, false);
+      return new AllGroups(context, format).run(groups, AllGroups.FEW, "Took snapshots of",
         name -> takeInGroup(groups.cluster(name)));
     }
   }
