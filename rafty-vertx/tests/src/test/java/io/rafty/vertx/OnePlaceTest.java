@@ -39,6 +39,9 @@ class OnePlaceTest {
         + " use Addresses.parse and Addresses.same",
       "a.replace(\"127.0.0.1:\", b)", "server.split(\":\")",
       "member.address().lastIndexOf(':')", "text.matches(\".+:\\\\d+\")"),
+    // servers also compare texts that they have sent each other, but a command always has what a person has typed
+    new Rule("package io.rafty.vertx.tool", "address\\(\\)\\.equals\\(", "Addresses",
+      "compares addresses as text: use Addresses.same", "package io.rafty.vertx.tool; member.address().equals(typed)"),
     new Rule(IN_ROUTES, "BodyHandler\\.create|\\.bodyHandler\\(|context\\.body\\(\\)|request\\(\\)\\.body\\("
       + "|new JsonObject\\(body\\)|\\bbody\\.to(String|Json\\w*)\\(|Json\\.decodeValue\\(",
       "Bodies",

@@ -3,6 +3,7 @@ package io.rafty.vertx.tool.migration;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.input.internal.Addresses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -35,7 +36,7 @@ final class OldMembers {
 
   /** Members that share an address get none. The one that is there announces itself when it starts. */
   private static List<Member> apart(List<Member> members, List<Member> all) {
-    return members.stream().map(member -> all.stream().anyMatch(other -> other.address().equals(member.address())
-      && !other.id().equals(member.id())) ? member.at("") : member).toList();
+    return members.stream().map(member -> all.stream().anyMatch(other -> !other.id().equals(member.id())
+      && Addresses.same(other.address(), member.address())) ? member.at("") : member).toList();
   }
 }
