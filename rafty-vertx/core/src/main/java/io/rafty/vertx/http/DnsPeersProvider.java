@@ -70,7 +70,7 @@ public final class DnsPeersProvider implements PeersProvider {
    */
   @Override
   public Future<List<String>> addresses() {
-    return names.lookUp(serviceName, peers.ownAddress().startsWith("["))
+    return names.follow(serviceName, peers.ownAddress().startsWith("["))
       .map(found -> found.stream().map(this::address).sorted().toList())
       .recover(failure -> Future.failedFuture(new IllegalStateException("DNS has no address for service '"
         + serviceName + "': " + failure.getMessage(), failure)));

@@ -60,6 +60,11 @@ public final class NameResolver {
     return NameLookup.of(vertx, options, name, ipv6);
   }
 
+  /** As {@link #lookUp}, for a name that is asked for again and again: see {@link KnownHost#all}. */
+  Future<List<InetAddress>> follow(String name, boolean ipv6) {
+    return ask(name, host -> host.all(ipv6));
+  }
+
   /**
    * A view of a client whose requests go to the present address of their host. The client alone would keep to the first
    * address for as long as it is used.
@@ -126,7 +131,7 @@ public final class NameResolver {
 
   private void with(String name, Consumer<KnownHost> work) {
     Dispatcher.on(context, Future.succeededFuture(), (nothing, never) -> {
-      KnownHost host = hosts.computeIfAbsent(name, first -> new KnownHost(vertx, name, six -> lookUp(name, six)));
+      KnownHost host = hosts.computeIfAbsent(name, first -> new KnownHost(vertx, name, options));
       if (hosts.size() > MOST_NAMES) {
         hosts.remove(hosts.keySet().iterator().next());
       }

@@ -11,11 +11,13 @@ import io.vertx.core.net.NetSocket;
 import io.vertx.core.parsetools.RecordParser;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -25,11 +27,12 @@ final class NameServer implements AutoCloseable {
 
   static final int SERVER_FAILURE = 2;
   static final int REFUSED = 5;
+  static final int NO_ANSWER = -1;
+  static final int TYPE_A = 1;
+  static final int TYPE_AAAA = 28;
 
   private static final int HEADER = 12;
-  private static final int TYPE_A = 1;
   private static final int TYPE_CNAME = 5;
-  private static final int TYPE_AAAA = 28;
   private static final int NO_SUCH_NAME = 3;
 
   final Map<String, String> aliases = new ConcurrentHashMap<>();
@@ -38,10 +41,19 @@ final class NameServer implements AutoCloseable {
   volatile boolean silent;
   /** Whether answers need TCP. */
   volatile boolean truncating;
-  /** Names with this ending get that code. */
+  /** Whether TCP connections are closed at once. A truncated answer then has records. */
+  volatile boolean withoutTcp;
+  /** Whether a question that offers to take a large packet gets all of its answer over UDP. */
+  volatile boolean largePackets;
+  /** Whether an alias comes without the addresses of its target. */
+  volatile boolean bareAliases;
+  /** Names with this ending get that code, for questions of these types. */
   volatile String brokenZone = " ";
   volatile int brokenCode = SERVER_FAILURE;
+  volatile List<Integer> brokenTypes = List.of(TYPE_A, TYPE_AAAA);
 
+  private final Set<Integer> askers = ConcurrentHashMap.newKeySet();
+  private final List<NameServer> neighbours = new ArrayList<>();
   private final Vertx vertx = Vertx.vertx();
   private final DatagramSocket socket;
   private final Map<String, List<InetAddress>> records = new ConcurrentHashMap<>();
@@ -54,11 +66,40 @@ final class NameServer implements AutoCloseable {
     // a port that is free for TCP is nearly always free for UDP, but not the other way round
     int chosen = await(vertx.createNetServer().connectHandler(this::serve).listen(port, host)).actualPort();
     socket = vertx.createDatagramSocket();
-    await(socket.handler(packet -> answer(packet.data(), truncating)
-      .ifPresent(answer -> socket.send(answer, packet.sender().port(), packet.sender().host()))).listen(chosen, host));
+    await(socket.handler(packet -> {
+      askers.add(packet.sender().port());
+      answer(packet.data(), truncating && !(largePackets && packet.data().getShort(HEADER - 2) > 0))
+        .ifPresent(answer -> socket.send(answer, packet.sender().port(), packet.sender().host()));
+    }).listen(chosen, host));
+  }
+
+  /** Another server, which knows no name, and is closed with this one. */
+  NameServer neighbour() {
+    neighbours.add(new NameServer());
+    return neighbours.get(neighbours.size() - 1);
+  }
+
+  String address() {
+    return HttpWorld.address(socket.localAddress().port());
+  }
+
+  /** How many of the sockets that have asked over UDP are still open. */
+  long openSockets() {
+    return askers.stream().filter(port -> {
+      try {
+        new java.net.DatagramSocket(new InetSocketAddress(HttpWorld.LOOPBACK, port)).close();
+        return false;
+      } catch (SocketException taken) {
+        return true;
+      }
+    }).count();
   }
 
   private void serve(NetSocket stream) {
+    if (withoutTcp) {
+      stream.handler(question -> stream.close());
+      return;
+    }
     RecordParser parser = RecordParser.newFixed(2, stream);
     parser.exceptionHandler(reset -> { }).handler(piece -> {
       parser.fixedSizeMode(piece.length() == 2 ? piece.getUnsignedShort(0) : 2);
@@ -77,7 +118,7 @@ final class NameServer implements AutoCloseable {
 
   /** The settings of a pod that has only this name server. */
   AddressResolverOptions settings() {
-    return new AddressResolverOptions().addServer(HttpWorld.address(socket.localAddress().port()))
+    return new AddressResolverOptions().addServer(address())
       .setSearchDomains(List.of("shop.svc", "svc")).setNdots(5).setHostsValue(Buffer.buffer());
   }
 
@@ -101,17 +142,20 @@ final class NameServer implements AutoCloseable {
       found.add(entry(asked, TYPE_CNAME, encoded(name)));
     }
     records.getOrDefault(name, List.of()).stream().map(InetAddress::getAddress)
-      .filter(bytes -> type == (bytes.length == 4 ? TYPE_A : TYPE_AAAA))
+      .filter(bytes -> type == (bytes.length == 4 ? TYPE_A : TYPE_AAAA) && (name.equals(asked) || !bareAliases))
       .forEach(bytes -> found.add(entry(name, type, Buffer.buffer(bytes))));
-    int code = failing ? SERVER_FAILURE : asked.endsWith(brokenZone) ? brokenCode
-      : records.containsKey(name) ? 0 : NO_SUCH_NAME;
-    found.removeIf(any -> truncated || code != 0);
+    int code = failing ? SERVER_FAILURE : asked.endsWith(brokenZone) && brokenTypes.contains(type) ? brokenCode
+      : records.containsKey(name) || (bareAliases && !name.equals(asked)) ? 0 : NO_SUCH_NAME;
+    if (silent || code == NO_ANSWER) {
+      return Optional.empty();
+    }
+    found.removeIf(any -> (truncated && !withoutTcp) || code != 0);
     Buffer answer = Buffer.buffer().appendUnsignedShort(question.getUnsignedShort(0))
       .appendUnsignedShort(0x8180 | (truncated && code == 0 ? 0x200 : code))
       .appendUnsignedShort(1).appendUnsignedShort(found.size()).appendInt(0)
       .appendBuffer(question, HEADER, end + 5 - HEADER);
     found.forEach(answer::appendBuffer);
-    return Optional.of(answer).filter(any -> !silent);
+    return Optional.of(answer);
   }
 
   private static Buffer entry(String name, int type, Buffer data) {
@@ -129,6 +173,7 @@ final class NameServer implements AutoCloseable {
 
   @Override
   public void close() {
+    neighbours.forEach(NameServer::close);
     await(vertx.close());
   }
 }

@@ -3,6 +3,7 @@ package io.rafty.vertx.http.names;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.dns.AddressResolverOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Where a host name leads. An answer serves for half a second, whatever its time to live: a server that has moved is
@@ -26,7 +27,9 @@ public final class KnownHost {
 
   private final Vertx vertx;
   private final String name;
-  private final Function<Boolean, Future<List<InetAddress>>> lookUp;
+  private final AddressResolverOptions options;
+  private final AtomicReference<String> origin = new AtomicReference<>("");
+  private final List<NameLookup> open = new ArrayList<>();
   private final Set<Promise<String>> waiting = new LinkedHashSet<>();
   /** The first one is in use. */
   private final List<String> addresses = new ArrayList<>();
@@ -39,11 +42,15 @@ public final class KnownHost {
   /** True while DNS keeps requests waiting in vain. */
   private boolean slow;
 
-  /** {@code lookUp} is told whether to prefer IPv6. */
-  public KnownHost(Vertx vertx, String name, Function<Boolean, Future<List<InetAddress>>> lookUp) {
+  public KnownHost(Vertx vertx, String name, AddressResolverOptions options) {
     this.vertx = vertx;
     this.name = name;
-    this.lookUp = lookUp;
+    this.options = options;
+  }
+
+  /** Looks the name up now. Fails rather than turn to another domain or family while the last one has trouble. */
+  public Future<List<InetAddress>> all(boolean ipv6) {
+    return new NameLookup(vertx, options, name, ipv6, origin, false).run();
   }
 
   /**
@@ -81,7 +88,7 @@ public final class KnownHost {
     }
   }
 
-  /** Does not wait for the last lookup: its packet may be lost. */
+  /** Does not wait for the last lookup: its packet may be lost. Of those that are open only the oldest goes on. */
   private void ask() {
     long question = ++asked;
     fresh = true;
@@ -91,8 +98,13 @@ public final class KnownHost {
       failures = 0;
       six = !six;
     }
-    lookUp.apply(six).onComplete((found, why) -> {
-      if (question > answered) {
+    if (open.size() > 1) {
+      open.remove(1).end();
+    }
+    NameLookup lookup = new NameLookup(vertx, options, name, six, origin, false);
+    open.add(lookup);
+    lookup.run().onComplete((found, why) -> {
+      if (open.remove(lookup) && question > answered) {
         answered = question;
         failure = Optional.ofNullable(why);
         slow = why != null && !(why instanceof NameLookup.Gone);

@@ -5,8 +5,10 @@ import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.util.NetUtil;
+import io.rafty.vertx.http.names.DnsCall.Kind;
 import io.rafty.vertx.http.names.DnsCall.Reply;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.internal.ContextInternal;
@@ -30,10 +32,11 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
- * One lookup of a host name, which remembers nothing: in the hosts file, then in DNS as the C library would, and last
+ * One lookup of a host name, which caches no answer: in the hosts file, then in DNS as the C library would, and last
  * through the JVM, which knows the system's other sources. The JVM does not come first because it keeps answers for 30
  * seconds; the resolvers of Vert.x and Netty search in another way, and know a public server to fall back on.
  */
@@ -56,6 +59,10 @@ public final class NameLookup {
   private static final Executor JVM = threads(8, new SynchronousQueue<>());
 
   private static final AtomicInteger ROTATION = new AtomicInteger();
+  private static final int MOST_ALIASES = 8;
+
+  /** The milliseconds to wait for AAAA once A has denied the name: some servers never answer that. */
+  private static final long AFTER_DENIAL = 200;
 
   private record Sources(List<InetAddress> listed, ResolvConf dns) {
   }
@@ -65,8 +72,22 @@ public final class NameLookup {
   private final String name;
   private final boolean six;
   private final boolean ownServers;
+  private final AtomicReference<String> origin;
+  private final boolean whole;
+  private final Promise<Void> over = Promise.promise();
+  /** Not empty if the question of the origin has had trouble. */
+  private String doubt = "";
 
-  private NameLookup(Vertx vertx, AddressResolverOptions options, String name, boolean six) {
+  /**
+   * Prepares a lookup.
+   *
+   * @param origin the question that gave the last answer. No other may answer in its place while it has trouble
+   * @param whole  whether a part of the addresses is no answer
+   */
+  NameLookup(Vertx vertx, AddressResolverOptions options, String name, boolean six, AtomicReference<String> origin,
+             boolean whole) {
+    this.origin = origin;
+    this.whole = whole;
     this.context = (ContextInternal) vertx.getOrCreateContext();
     this.options = options;
     this.name = name;
@@ -86,8 +107,16 @@ public final class NameLookup {
    * @return at least one address, all of one family. Fails with {@link UnknownHostException}
    */
   public static Future<List<InetAddress>> of(Vertx vertx, AddressResolverOptions options, String name, boolean six) {
-    NameLookup lookup = new NameLookup(vertx, options, name, six);
-    return lookup.find().map(lookup::ofOneFamily);
+    return new NameLookup(vertx, options, name, six, new AtomicReference<>(""), true).run();
+  }
+
+  Future<List<InetAddress>> run() {
+    return find().onComplete(ended -> end()).map(this::ofOneFamily);
+  }
+
+  /** Closes the sockets, and asks nobody else. */
+  void end() {
+    over.tryComplete();
   }
 
   public static boolean isLiteral(String host) {
@@ -99,9 +128,19 @@ public final class NameLookup {
       return askJvm();
     }
     return on(FILES, this::read).compose(sources -> !sources.listed.isEmpty() ? Future.succeededFuture(sources.listed)
-      : sources.dns.servers().isEmpty() ? askJvm() : search(sources.dns, sources.dns.candidates(name), "")
-      .recover(failure -> ownServers ? Future.failedFuture(failure)
-        : askJvm().recover(unknown -> Future.failedFuture(failure))));
+      : askDns(sources.dns));
+  }
+
+  private Future<List<InetAddress>> askDns(ResolvConf dns) {
+    if (dns.servers().isEmpty()) {
+      return !ownServers ? askJvm() : Future.failedFuture(new UnknownHostException("none of the name servers "
+        + options.getServers() + " has an address, so the host '" + name + "' cannot be looked up"));
+    }
+    return search(dns, dns.candidates(name), "").compose(
+      found -> doubt.isEmpty() ? Future.succeededFuture(found) : search(dns, List.of(), doubt),
+      // the JVM, too, would turn to another domain or family
+      failure -> ownServers || !doubt.isEmpty() || over.future().isComplete() ? Future.failedFuture(failure)
+        : askJvm().recover(unknown -> Future.failedFuture(failure)));
   }
 
   /** A machine with both kinds of address must not count as two. */
@@ -124,8 +163,10 @@ public final class NameLookup {
     List<String> more = List.of(options.isOptResourceEnabled() ? "edns0" : "",
       options.getSearchDomains() == null ? "" : "ndots:" + options.getNdots());
     boolean ownTimeout = ownServers || options.getQueryTimeout() != AddressResolverOptions.DEFAULT_QUERY_TIMEOUT;
-    return new ResolvConf(ownServers ? options.getServers().stream().map(NameLookup::server).toList()
-      : system.servers(), Objects.requireNonNullElse(options.getSearchDomains(), system.search()),
+    // Netty would resolve the name of a server on the event loop
+    return new ResolvConf(ownServers ? options.getServers().stream().map(NameLookup::server)
+      .filter(server -> !server.isUnresolved()).toList() : system.servers(),
+      Objects.requireNonNullElse(options.getSearchDomains(), system.search()),
       Stream.concat(system.options().stream(), more.stream()).toList(),
       ownTimeout ? options.getQueryTimeout() : system.timeout(), options.getRdFlag());
   }
@@ -154,34 +195,77 @@ public final class NameLookup {
         : new Gone("the host '" + name + "' is unknown to the hosts file and to " + who
           + (dns.search().isEmpty() ? "" : ", also in the search domains " + String.join(", ", dns.search()))));
     }
-    Future<Reply> preferred = ask(dns, names.get(0), six);
-    Future<Reply> other = ask(dns, names.get(0), !six);
-    return preferred.compose(first -> !first.addresses().isEmpty() ? preferred
-      : other.map(second -> first.trouble().isEmpty() || !second.addresses().isEmpty() ? second : first))
-      .compose(reply -> {
-        // only a failure of one zone lets the search go on: a later domain may have another host of this name
-        boolean on = reply.trouble().isEmpty() || reply.trouble().contains("ServFail") || names.get(0).equals(name);
-        return !reply.addresses().isEmpty() ? Future.succeededFuture(reply.addresses())
-          : search(dns, names.stream().skip(1).filter(next -> on || next.equals(name)).toList(),
-            trouble.isEmpty() ? reply.trouble() : trouble);
-      });
+    return askBoth(dns, names.get(0)).compose(reply -> {
+      // only a failure of one zone lets the search go on: a later domain may have another host of this name
+      boolean on = reply.trouble().isEmpty() || reply.denies() || reply.trouble().contains("ServFail")
+        || names.get(0).equals(name);
+      return !reply.addresses().isEmpty() ? Future.succeededFuture(reply.addresses()) : search(dns,
+        names.stream().skip(1).filter(next -> on || next.equals(name) || origin.get().startsWith(next + " ")).toList(),
+        trouble.isEmpty() ? reply.trouble() : trouble);
+    });
   }
 
-  /** Asks each server in turn, until one knows, or answers over TCP. A bad answer says more than none. */
-  private Future<Reply> ask(ResolvConf dns, String candidate, boolean ipv6) {
+  /** Only the question for A can deny a name for both families: some servers deny AAAA wrongly (RFC 4074). */
+  private Future<Reply> askBoth(ResolvConf dns, String candidate) {
+    Future<Reply> preferred = ask(dns, candidate + ".", six, MOST_ALIASES);
+    Future<Reply> other = ask(dns, candidate + ".", !six, MOST_ALIASES);
+    return preferred.compose(first -> !noted(candidate, six, first).addresses().isEmpty() ? preferred
+      : (first.denies() && !six ? soon(other, first) : other)
+      .map(second -> {
+        Reply four = six ? second : first;
+        return !noted(candidate, !six, second).addresses().isEmpty() ? second : four.denies() ? four
+          : first.trouble().isEmpty() ? second : first;
+      }));
+  }
+
+  private Future<Reply> soon(Future<Reply> other, Reply denial) {
+    Promise<Reply> sooner = context.promise();
+    long timer = context.setTimer(AFTER_DENIAL, late -> sooner.tryComplete(denial));
+    other.onSuccess(sooner::tryComplete);
+    return sooner.future().onComplete(ended -> context.owner().cancelTimer(timer));
+  }
+
+  private Reply noted(String candidate, boolean ipv6, Reply reply) {
+    String question = candidate + (ipv6 ? " AAAA" : " A");
+    boolean known = question.equals(origin.get());
+    if (known && reply.addresses().isEmpty() && !reply.trouble().isEmpty()) {
+      doubt = reply.trouble();
+    } else if (doubt.isEmpty() && (known || !reply.addresses().isEmpty())) {
+      origin.set(reply.addresses().isEmpty() ? "" : question);
+    }
+    return reply;
+  }
+
+  /** Asks each server in turn, until one knows, or answers over TCP; then for the target of a bare alias. */
+  private Future<Reply> ask(ResolvConf dns, String absolute, boolean ipv6, int aliases) {
     Future<DnsQuestion> question =
-      outcome(() -> new DefaultDnsQuestion(candidate + ".", ipv6 ? DnsRecordType.AAAA : DnsRecordType.A));
+      outcome(() -> new DefaultDnsQuestion(absolute, ipv6 ? DnsRecordType.AAAA : DnsRecordType.A));
     // what is no name has no address
-    Future<Reply> reply = Future.succeededFuture(question.failed() ? DnsCall.NONE : DnsCall.SILENCE);
+    Future<Reply> reply = context.succeededFuture(question.failed() ? new Reply("", Kind.DENIAL) : DnsCall.SILENCE);
     boolean tcp = dns.has("use-vc");
     int first = dns.has("rotate") && ipv6 == six ? ROTATION.getAndIncrement() : 0;
     for (int i = 0; i < dns.attempts() * dns.servers().size(); i++) {
       InetSocketAddress server = dns.servers().get(Math.floorMod(first + i, dns.servers().size()));
-      reply = reply.compose(last -> last.trouble().isEmpty() || (tcp && last.answered()) ? Future.succeededFuture(last)
-        : DnsCall.ask(context, server, question.result(), dns, tcp)
-        .map(next -> last.answered() && !next.answered() ? last : next));
+      // in the list of Vert.x, unlike in resolv.conf, each server may know other names
+      boolean afterHearsay = ownServers && i < dns.servers().size();
+      reply = reply.compose(last -> over.future().isComplete() || (last.kind() == Kind.HEARSAY ? !afterHearsay
+        : last.trouble().isEmpty() || (tcp && last.answered())) ? Future.succeededFuture(last)
+        : DnsCall.ask(context, server, question.result(), dns, tcp, over.future()).map(next -> better(last, next)));
     }
-    return reply;
+    return reply.compose(last -> last.alias().isEmpty() ? Future.succeededFuture(last)
+      : aliases > 0 ? ask(dns, last.alias(), ipv6, aliases - 1)
+      : Future.succeededFuture(new Reply("answers with endless aliases", Kind.PLAIN)));
+  }
+
+  /** A bad answer says more than none, and hearsay is no proof while another server has trouble. */
+  private Reply better(Reply last, Reply next) {
+    if (!next.addresses().isEmpty()) {
+      return next.kind() == Kind.PART && whole ? new Reply(next.trouble(), Kind.PART)
+        : new Reply(next.addresses(), "", Kind.PLAIN, "");
+    } else if (last.kind() == Kind.HEARSAY && (next.kind() == Kind.HEARSAY || !next.trouble().isEmpty())) {
+      return new Reply(last.trouble().isEmpty() ? next.trouble() : last.trouble(), Kind.HEARSAY);
+    }
+    return last.answered() && !next.answered() && next.alias().isEmpty() ? last : next;
   }
 
   private Future<List<InetAddress>> askJvm() {
