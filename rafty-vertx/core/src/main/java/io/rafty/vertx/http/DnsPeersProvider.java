@@ -2,7 +2,7 @@ package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.names.ResolvConf;
-import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.input;
 
-import io.rafty.vertx.input.internal.WrittenPath;
+import io.rafty.vertx.options.ShellText;
 import java.io.File;
 import java.math.BigInteger;
 import java.util.List;
@@ -99,8 +99,8 @@ public final class Settings {
   }
 
   private static boolean isForAShell(String text) {
-    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && WrittenPath.hasVariable(text)
-      : text.matches("(?s)[\"'#\\p{Pi}].*") || WrittenPath.isForAShell(text, false);
+    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && ShellText.hasVariable(text)
+      : text.matches("(?s)[\"'#\\p{Pi}].*") || ShellText.isIn(text);
   }
 
   private static String unquoted(String written) {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
-    + ".conditions.* .options.(FixedLimits|HeapShare|Hosts) ";
+    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellText) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX;

@@ -2,19 +2,15 @@ package io.rafty.vertx.input.internal;
 
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.options.ShellText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** Names of folders. A name that differs from the intended one leads to an empty folder, and so to a new server. */
 public final class WrittenPath {
-
-  /** Neither the name of a nested class, such as {@code Shop$Orders}, nor percent escapes. */
-  private static final Pattern VARIABLE = Pattern.compile(
-    "^\\$\\w|\\$[{(]\\w|(?<!\\p{Alnum})\\$[A-Za-z_]|\\$[A-Z_][A-Z_\\d]*\\b|%(?!\\p{XDigit}{2}%\\p{XDigit}{2})\\w+%");
 
   private WrittenPath() {
   }
@@ -73,11 +69,6 @@ public final class WrittenPath {
 
   /** True if a name has what a shell would have removed or replaced; {@code first} is true where a path begins. */
   public static boolean isForAShell(String name, boolean first) {
-    return (first && name.matches("[~\"'].*")) || name.matches("(?s).*\\s#(?!\\d).*") || hasVariable(name);
-  }
-
-  /** True if the text has a variable, as a shell, Kubernetes or Windows writes it. */
-  public static boolean hasVariable(String text) {
-    return VARIABLE.matcher(text).find();
+    return (first && name.matches("[~\"'].*")) || ShellText.isIn(name);
   }
 }

@@ -6,7 +6,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
-import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;

@@ -11,7 +11,7 @@ import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
-import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;

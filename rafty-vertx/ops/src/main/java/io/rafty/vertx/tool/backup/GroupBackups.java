@@ -2,10 +2,10 @@ package io.rafty.vertx.tool.backup;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.http.GroupName;
-import io.rafty.vertx.input.internal.Addresses;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.FolderReport;
+import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.folder.BackupFile;

@@ -3,7 +3,7 @@ package io.rafty.vertx.tool.migration;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Addresses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

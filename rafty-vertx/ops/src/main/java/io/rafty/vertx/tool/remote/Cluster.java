@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.http.PeerAddress;
-import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Reports;

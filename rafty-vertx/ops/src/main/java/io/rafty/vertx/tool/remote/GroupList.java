@@ -1,7 +1,7 @@
 package io.rafty.vertx.tool.remote;
 
 import io.rafty.vertx.http.GroupName;
-import io.rafty.vertx.input.internal.Addresses;
+import io.rafty.vertx.options.Addresses;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

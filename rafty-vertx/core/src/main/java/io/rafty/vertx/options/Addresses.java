@@ -1,4 +1,4 @@
-package io.rafty.vertx.input.internal;
+package io.rafty.vertx.options;
 
 import java.util.Locale;
 import java.util.Optional;
@@ -36,12 +36,15 @@ public final class Addresses {
 
   /** True if both addresses lead to the same place, as far as their text shows. */
   public static boolean same(String one, String other) {
+    if (isPlain(one) && isPlain(other) && one.startsWith("localhost:") == other.startsWith("localhost:")) {
+      return one.equals(other);
+    }
     return one.equals(other) || normal(one).equals(normal(other));
   }
 
   /** A form that is equal for all addresses of one place, for comparisons only. Connections use the original. */
   public static String normal(String address) {
-    return isPlain(address) ? address
+    return isPlain(address) && !address.startsWith("127.0.0.1:") ? address
       : parse(address).map(parts -> host(parts.host()) + ":" + parts.port() + parts.path()).orElse(address);
   }
 
@@ -49,11 +52,11 @@ public final class Addresses {
   private static boolean isPlain(String address) {
     for (int i = 0; i < address.length(); i++) {
       char c = address.charAt(i);
-      if ((c < 'a' || c > 'z') && (c < '0' || c > ':') && c != '.' && c != '-') {
+      if ((c < 'a' || c > 'z') && (c < '0' || c > ':') && c != '.' && c != '-' && c != '/') {
         return false;
       }
     }
-    return !address.contains(":0") && !address.contains(".:") && !address.startsWith("127.0.0.1:");
+    return !address.contains(":0") && !address.contains(".:") && !address.contains("//") && !address.endsWith("/");
   }
 
   /** A name may end with the dot of the root. A server that listens on localhost does so on 127.0.0.1. */
