@@ -5,9 +5,7 @@ import static io.rafty.vertx.Waiting.until;
 import static io.rafty.vertx.cluster.ManagedNodes.loopback;
 import static io.rafty.vertx.cluster.ManagedNodes.overview;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Waiting;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -20,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,12 +84,8 @@ class BusyMachineTrial {
     await(Future.join(puts).otherwiseEmpty());
 
     assertNoneWasIsolated(all);
-    puts.stream().filter(Future::failed).map(Future::cause).forEach(cause -> assertTrue(
-      cause instanceof RejectedException full && full.reason() == RejectedException.Reason.OVERLOADED,
-      cause::toString));
-    long written = puts.stream().filter(Future::succeeded).count();
-    assertEquals(written, (long) await(map.size()));
-    System.out.println(written + " puts were written, and the rest refused");
+    assertEquals(Optional.empty(), puts.stream().filter(Future::failed).map(Future::cause).findFirst());
+    assertEquals(puts.size(), await(map.size()));
   }
 
   private List<Vertx> startTogether(int count) throws IOException {

@@ -27,7 +27,7 @@ final class Intake {
   /** What a call takes of the heap besides its key and values. */
   static final int CALL_BYTES = 512;
 
-  /** A call that has waited for so long is refused. */
+  /** A call is refused if it has waited for so long, and no other has succeeded meanwhile. Slow is not dead. */
   static final long PATIENCE_MILLIS = 10_000;
 
   /** An answer of up to so many bytes is never refused: small calls go on beside a caller that is blocked. */
@@ -73,6 +73,7 @@ final class Intake {
   private volatile boolean closed;
   private int openCalls;
   private long openBytes;
+  private long lastSuccess = Long.MIN_VALUE;
   private boolean blocked;
 
   /** Calls of up to {@code room} bytes may wait, and answers of as many. */
@@ -141,7 +142,7 @@ final class Intake {
 
   private <T> void begin(Call<T> call) {
     waitingBytes.addAndGet(-call.weight.whileWaiting());
-    if (call.kind != Kind.RELEASE && env.now() - call.since > PATIENCE_MILLIS) {
+    if (call.kind != Kind.RELEASE && env.now() - Math.max(call.since, lastSuccess) > PATIENCE_MILLIS) {
       call.result.fail(overloaded("this call has waited behind others for more than " + PATIENCE_MILLIS + " ms"));
       return;
     }
@@ -155,12 +156,13 @@ final class Intake {
       long bytes = call.weight.whileWaiting() + answer;
       openCalls++;
       openBytes += bytes;
-      outcome.onComplete(over -> ended(bytes));
+      outcome.onComplete(over -> ended(bytes, over.succeeded()));
     }
     outcome.onComplete(call.result);
   }
 
-  private void ended(long bytes) {
+  private void ended(long bytes, boolean succeeded) {
+    lastSuccess = succeeded ? env.now() : lastSuccess;
     openCalls--;
     openBytes -= bytes;
     if (blocked) {

@@ -123,11 +123,26 @@ class IntakeTest {
   }
 
   @Test
-  void aCallThatHasWaitedTooLongIsRefused() {
+  void aBurstWaitsForAsLongAsTheClusterWorksThroughIt() {
+    List<Future<Integer>> calls = burst(Kind.DATA, Intake.OPEN_CALLS + 10, 0);
+    for (int i = 0; i < 10; i++) {
+      time.pass(Intake.PATIENCE_MILLIS / 2);
+      begun.get(i).complete(i);
+    }
+
+    answerAll();
+
+    assertTrue(calls.stream().allMatch(Future::succeeded));
+  }
+
+  @Test
+  void aCallThatHasWaitedTooLongWhileNoneSucceedsIsRefused() {
     List<Future<Integer>> calls = burst(Kind.DATA, Intake.OPEN_CALLS + 1, 0);
     Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
     time.pass(Intake.PATIENCE_MILLIS + 1);
 
+    List.copyOf(begun).forEach(open -> open.fail("no answer"));
+    time.pass(10);
     answerAll();
 
     assertOverloaded(calls.get(Intake.OPEN_CALLS));
