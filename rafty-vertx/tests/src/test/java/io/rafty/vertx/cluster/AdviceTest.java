@@ -56,6 +56,44 @@ class AdviceTest {
   }
 
   @Test
+  void oneMoreNodeShortensTheWaitForDeadNodesThatDnsHasNeverShown() {
+    fleet.start(1);
+    fleet.settle();
+    Future<List<String>> cached = fleet.listing();
+    SimNode first = fleet.nodes().get(0);
+    fleet.dns(1, asker -> asker == first ? cached : fleet.listing());
+    List<SimNode> brief = fleet.start(2);
+    fleet.awaitJoins();
+    fleet.run(NODE_TIMEOUT);
+    brief.forEach(fleet.data::mayLoseLastWrites);
+    brief.forEach(fleet::kill);
+    fleet.heal();
+    String log = logAfterAWhile();
+    assertTrue(log.contains("start one more node"), log);
+
+    fleet.start(1);
+    fleet.run(6 * NODE_TIMEOUT);
+
+    fleet.settle();
+  }
+
+  @Test
+  void aStrangerThatDeniesAccessKeepsOnlyTheSharedDataWaiting() {
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    fleet.startDenying("stranger:7700");
+    List<SimNode> two = fleet.start(2);
+    fleet.settle();
+    String log = logAfterAWhile();
+    assertTrue(log.contains("it waits for [stranger:7700]"), log);
+    assertTrue(two.get(0).manager.cluster().isEmpty());
+
+    fleet.unlist("stranger:7700");
+    fleet.data.unusedUntil(fleet.now());
+
+    fleet.settle();
+  }
+
+  @Test
   void aNodeThatIsMissingFromItsPeersNamesItsPort() {
     fleet.options.setDns("").setPeers(List.of("a:7701"));
     fleet.dns(1, asker -> Future.succeededFuture(fleet.options.getPeers()));

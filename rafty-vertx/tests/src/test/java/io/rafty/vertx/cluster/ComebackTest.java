@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataOptions;
@@ -113,6 +115,92 @@ class ComebackTest {
     String refusal = three.get(0).await(fleet.data::count).cause().getMessage();
     assertTrue(refusal.contains("until DNS lists this node"), refusal);
     fleet.settle();
+  }
+
+  @Test
+  void dnsThatFallsBackToAnEarlierAnswerProvesNothingForFiveMinutes() {
+    SimNode first = clusterOf(1).get(0);
+    Future<List<String>> early = fleet.listing();
+    SimNode holder = clusterOf(2).get(0);
+    fleet.run(2 * NODE_TIMEOUT);
+    FencedLock held = holder.await(node -> fleet.data.lock(node, 0)).await();
+
+    fleet.isolate(List.of(first));
+    fleet.dns(1, asker -> asker == first ? early : fleet.listing());
+    fleet.run(Fleet.STALE_DNS - 2 * NODE_TIMEOUT);
+
+    assertTrue(first.await(node -> fleet.data.lock(node, 0)).failed());
+    assertTrue(held.isHeld() && first.manager.cluster().isEmpty());
+    holder.run(held::release);
+    fleet.settle();
+  }
+
+  @Test
+  void theFirstCallOfANodeWaitsForAPodThatIsSlowToStart() {
+    fleet.options.setJoinTimeout(RaftClusterOptions.DEFAULT_JOIN_TIMEOUT);
+    fleet.list("slow:7700");
+    SimNode early = fleet.start(2).get(0);
+    fleet.awaitJoins();
+    fleet.run(NODE_TIMEOUT);
+    fleet.after(30_000, () -> fleet.startAt("slow:7700"));
+
+    assertEquals(1, count(early));
+  }
+
+  @Test
+  void theFirstCallFailsWithTheReasonWhenTheJoinTimeoutIsOver() {
+    fleet.options.setJoinTimeout(30_000);
+    fleet.list("dead:7700");
+    SimNode early = fleet.start(2).get(0);
+    fleet.awaitJoins();
+    fleet.run(NODE_TIMEOUT);
+
+    String refusal = early.await(fleet.data::count).cause().getMessage();
+
+    assertTrue(refusal.contains("it waits for [dead:7700]"), refusal);
+    assertEquals(30_000, fleet.now(), 1000);
+  }
+
+  @Test
+  void dataThatBeginsEmptyGrantsNoLockForALease() {
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    SimNode holder = clusterOf(1).get(0);
+    holder.await(node -> node.manager.lock("lock", 0)).await();
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.runUntil(NODE_TIMEOUT, newcomer::connected);
+    fleet.kill(holder);
+    fleet.startAt(holder.address);
+    fleet.runUntil(4 * NODE_TIMEOUT, () -> fleet.leader(DataGroup.NAME).isPresent());
+
+    Future<FencedLock> early = newcomer.await(node -> node.manager.lock("lock", 100));
+
+    assertTrue(Stories.last(200, fleet.world).contains("it begins empty"));
+    assertTrue(early.failed() && early.cause().getMessage().contains("leases have run out"), early::toString);
+  }
+
+  @Test
+  void aNodeOfTheLastReleaseIsShownNoSplinterToJoin() {
+    List<SimNode> five = clusterOf(5);
+    SimNode splinter = five.get(0);
+    fleet.isolate(five.subList(0, 2));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    Seat shown = splinter.manager.presenceForOlderRelease("old").seat(Directory.GROUP).orElseThrow();
+
+    assertTrue(splinter.manager.presence("new").seat(Directory.GROUP).orElseThrow().hasLeader());
+    assertEquals(List.of("", 0L), List.of(shown.leader(), shown.size()));
+  }
+
+  @Test
+  void aNodeOfTheLastReleaseMayJoinOnceNoClusterCanBeHidden() {
+    List<SimNode> three = clusterOf(3);
+    SimNode survivor = three.get(0);
+    kill(three.subList(1, 3));
+
+    fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presenceForOlderRelease("old").seat(Directory.GROUP)
+      .filter(seat -> seat.inDoubt() && seat.hasLeader()).isPresent());
+
+    assertTrue(survivor.manager.cluster().isEmpty(), "the doubt must not have to end first");
   }
 
   @Test

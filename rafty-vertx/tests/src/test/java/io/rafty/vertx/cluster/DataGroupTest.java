@@ -126,7 +126,7 @@ class DataGroupTest {
   void dataInFoldersIsNotBegunByAMinorityOfThePeers() {
     eachSeed(() -> {
       List<String> peers = List.of("a:7700", "b:7700", "c:7700");
-      fleet.options.setDataFolder("data").setDns("").setPeers(peers);
+      fleet.options.setDataFolder("data").setDns("").setPeers(peers).setJoinTimeout(30_000);
       List<SimNode> three = peers.stream().map(fleet::startAt).toList();
       fleet.awaitJoins();
       three.subList(1, 3).forEach(SimNode::leave);
@@ -138,7 +138,7 @@ class DataGroupTest {
   @Test
   void anEmptyFolderThatIsLeftAloneDoesNotBeginAnew() {
     eachSeed(() -> {
-      fleet.options.setDataFolder("data");
+      fleet.options.setDataFolder("data").setJoinTimeout(30_000);
       List<SimNode> old = start(2);
       counts(1, old.get(0));
       old.get(0).leave();

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,8 @@ import java.util.stream.Stream;
 final class Fleet {
 
   static final long NODE_TIMEOUT = RaftClusterOptions.DEFAULT_NODE_TIMEOUT;
+  /** For so long, the manual lets DNS repeat an earlier answer before the nodes believe it. */
+  static final long STALE_DNS = 300_000;
   /** Keeps messages in order, as a connection does. */
   static final Weather CLEAR = new Weather(0, 0, 250, 250, 0);
 
@@ -49,6 +52,10 @@ final class Fleet {
   /** Addresses in DNS at which no node of this application runs. */
   private final Set<String> ghosts = new TreeSet<>();
   private final Set<String> foreign = new HashSet<>();
+  private final Set<String> denying = new HashSet<>();
+  /** The different answers that each node has had from DNS while that was well. */
+  private final Map<SimNode, Set<List<String>>> answered = new HashMap<>();
+  private final Map<Set<String>, Long> firstAnswers = new HashMap<>();
   private final Set<String> switchedOff = new HashSet<>();
   /** Until when connections from one address to another are refused. */
   private final Map<List<String>, Long> rejected = new HashMap<>();
@@ -58,6 +65,7 @@ final class Fleet {
   private long dnsDelay = 1;
   private long delaysUntil;
   private long skipped;
+  private long lastEnd;
   private boolean shortLogs;
   private boolean gentle;
   private boolean busy;
@@ -144,6 +152,7 @@ final class Fleet {
 
   void end(SimNode node) {
     nodes.remove(node.address);
+    lastEnd = now();
     node.host.env().die();
     folder(node.address).log().close();
     folder(node.address).snapshots().close();
@@ -212,7 +221,21 @@ final class Fleet {
   }
 
   Future<List<String>> lookUp(SimNode asker) {
-    return wrongDns.map(dns -> dns.apply(asker)).orElseGet(this::listing);
+    return wrongDns.map(dns -> dns.apply(asker)).orElseGet(() -> listing()
+        .onSuccess(answered.computeIfAbsent(asker, first -> new LinkedHashSet<>())::add))
+      .onSuccess(addresses -> firstAnswers.putIfAbsent(Set.copyOf(addresses), now()));
+  }
+
+  /** What a cache may still have for a node. The same number gives the same answer, until DNS is well again. */
+  Future<List<String>> earlierAnswer(SimNode asker, long number) {
+    List<List<String>> earlier = List.copyOf(answered.getOrDefault(asker, Set.of()));
+    return earlier.isEmpty() ? Future.failedFuture("no answer")
+      : Future.succeededFuture(earlier.get((int) (number % earlier.size())));
+  }
+
+  /** True if a node has died since DNS first gave the answer that it gives now. */
+  boolean dnsRepeatsItself() {
+    return firstAnswers.getOrDefault(Set.copyOf(listing().result()), lastEnd) < lastEnd;
   }
 
   /** What DNS answers when it is well. */
@@ -234,6 +257,16 @@ final class Fleet {
     happens("another application", address);
     foreign.add(address);
     list(address);
+  }
+
+  /** The same with keys of its own, so that it does not even tell that it is another. */
+  void startDenying(String address) {
+    denying.add(address);
+    list(address);
+  }
+
+  boolean denies(String address) {
+    return denying.contains(address);
   }
 
   boolean isForeign(String address) {

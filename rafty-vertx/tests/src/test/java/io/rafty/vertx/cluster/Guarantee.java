@@ -16,6 +16,8 @@ enum Guarantee {
   BUS_WITHOUT_MAJORITY,
   /** A running node knows that it is isolated before the others take it for dead. */
   ISOLATED_FIRST,
+  /** Unless they were founded apart, no two clusters run HA verticles at the same time. */
+  ONE_CLUSTER,
   /** Three to five voters, and no loss of the majority, while deaths are a node timeout apart. */
   MAJORITY,
   /** In a rolling update, a node that is ready stays so until its own turn. */

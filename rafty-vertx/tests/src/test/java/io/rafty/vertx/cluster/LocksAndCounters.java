@@ -1,8 +1,10 @@
 package io.rafty.vertx.cluster;
 
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
+import io.rafty.vertx.shared.SharedDataOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
@@ -68,6 +70,8 @@ final class LocksAndCounters {
   private final Set<String> discarded = new HashSet<>();
   /** By the history of the data: the time of its latest gap. */
   private final Map<String, Long> gaps = new HashMap<>();
+  /** When each gap was, by its time on the clock of the node that continued. */
+  private final Map<Long, Long> gapTimes = new HashMap<>();
   private boolean majorityDied;
   private boolean allCopiesDied;
   private long firstUse;
@@ -102,16 +106,29 @@ final class LocksAndCounters {
   void mayLoseLastWrites(SimNode victim) {
     majorityDied = true;
     origin(victim).filter(origin -> fleet.staying().stream().noneMatch(other -> other != victim
-      && other.host.state(DataGroup.NAME).filter(state -> state.configuration().isVoter(state.id())).isPresent()
+      && other.host.state(DataGroup.NAME).filter(LocksAndCounters::isCopy).isPresent()
       && origin(other).equals(Optional.of(origin)))).ifPresent(origin -> {
         discarded.add(origin);
         allCopiesDied = true;
       });
   }
 
+  /** Also a learner has a copy, once it has read its own admission. */
+  private static boolean isCopy(NodeState state) {
+    return state.configuration().isVoter(state.id())
+      || state.configuration().member(state.id()).filter(own -> own.since() <= state.commitIndex()).isPresent();
+  }
+
   void everyNodeHasAll() {
-    fleet.nodes().stream().filter(node -> origin(node).isPresent()).findFirst().map(this::ledger)
-      .ifPresent(Ledger::settle);
+    fleet.nodes().stream().filter(node -> origin(node).isPresent()).findFirst().ifPresent(node -> {
+      ledger(node).settle();
+      if (allCopiesDied) {
+        // The data that has begun since must stay, as the first had to.
+        births.put(origin(node).orElseThrow(), new Birth(directory(node), false));
+        origins.put(directory(node), origin(node).orElseThrow());
+        allCopiesDied = false;
+      }
+    });
     majorityDied = false;
   }
 
@@ -181,8 +198,11 @@ final class LocksAndCounters {
     return node.manager.sharedData().compose(data -> {
       Ledger ledger = ledger(node);
       long before = ledger.holders.isEmpty() ? 0 : ledger.holders.lastKey();
+      Optional<Long> gap = clusterOf(node).gap().map(gapTimes::get);
       return node.manager.lock("lock", timeout).onSuccess(lock -> {
         fleet.coverage.count("locked");
+        gap.ifPresent(time -> fleet.check(fleet.now() - time >= trustedLease(), Guarantee.LOCKS_AND_COUNTERS,
+          () -> node + " gets the lock " + (fleet.now() - time) + " ms after a gap"));
         fleet.check(lock.token() > before && ledger.holders.put(lock.token(), new Holder(node, lock)) == null,
           Guarantee.LOCKS_AND_COUNTERS, () -> node + " gets token " + lock.token() + " after " + before);
         ledger.holders.headMap(ledger.holders.lastKey()).values().forEach(earlier ->
@@ -190,6 +210,12 @@ final class LocksAndCounters {
             () -> earlier.node + " still holds the lock that " + node + " gets"));
       });
     });
+  }
+
+  /** For so long a holder relies on a renewal. The rest of the lease is for clocks that run at different speeds. */
+  private double trustedLease() {
+    SharedDataOptions options = fleet.options.getSharedData();
+    return options.getLeaseMillis() * (1 - options.getMaxClockDrift());
   }
 
   void discard(SimNode holder) {
@@ -215,8 +241,21 @@ final class LocksAndCounters {
     return node.host.state(DataGroup.NAME).map(state -> ClusterId.parse(state.configuration().clusterId()).origin());
   }
 
-  void held(SimNode node, ClusterId data) {
+  void held(SimNode node, NodeState state) {
+    ClusterId data = ClusterId.parse(state.configuration().clusterId());
+    if (data.gap().isPresent() && gapTimes.putIfAbsent(data.gap().get(), fleet.now()) == null && majorityDied) {
+      checkNewest(node, data, state.lastIndex());
+    }
     births.computeIfAbsent(data.origin(), founded -> new Birth(directory(node), withData.contains(directory(node))));
+  }
+
+  /** A gap may lose only what no survivor knows to be committed. The founder's last entry is a new one. */
+  private void checkNewest(SimNode founder, ClusterId data, long lastIndex) {
+    Voters.states(DataGroup.NAME, fleet.staying()).stream().filter(other -> {
+      ClusterId its = ClusterId.parse(other.configuration().clusterId());
+      return its.origin().equals(data.origin()) && its.foundedAt() < data.foundedAt();
+    }).forEach(other -> fleet.check(other.commitIndex() < lastIndex, Guarantee.LOCKS_AND_COUNTERS,
+      () -> founder + " continues at " + lastIndex + " without the newer copy: " + Voters.describe(other)));
   }
 
   private String directory(SimNode node) {
@@ -224,9 +263,12 @@ final class LocksAndCounters {
       : "any";
   }
 
+  private static ClusterId clusterOf(SimNode node) {
+    return ClusterId.parse(node.host.state(DataGroup.NAME).map(state -> state.configuration().clusterId()).orElse(""));
+  }
+
   private Ledger ledger(SimNode node) {
-    ClusterId data = ClusterId.parse(node.host.state(DataGroup.NAME).map(state -> state.configuration().clusterId())
-      .orElse(""));
+    ClusterId data = clusterOf(node);
     boolean waits = fleet.options.getOnLostMajority() == OnLostMajority.WAIT;
     if (waits && node.connected() && !data.text().isEmpty()) {
       withData.add(directory(node));

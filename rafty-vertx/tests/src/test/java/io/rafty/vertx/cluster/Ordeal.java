@@ -5,7 +5,6 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Replica;
-import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.sim.Network.Weather;
 import io.vertx.core.Future;
 import java.util.List;
@@ -242,8 +241,10 @@ enum Ordeal {
         fleet.run(moment(fleet, 5000));
         List<SimNode> victims = fleet.some(fleet.nodes().size() - fleet.random.nextInt(1, 3));
         // so that the survivors lack the last entries, and perhaps the grant of a lock
-        fleet.isolate(fleet.some(fleet.random.nextInt(3)));
-        fleet.run(moment(fleet, 2000));
+        boolean unequal = fleet.random.nextBoolean();
+        fleet.isolate(unequal ? fleet.staying().stream().filter(node -> !victims.contains(node)).limit(1).toList()
+          : fleet.some(fleet.random.nextInt(3)));
+        fleet.run(unequal ? 2000 : moment(fleet, 2000));
         victims.stream().filter(victim -> mayDie(fleet, victim)).forEach(fleet::kill);
         fleet.heal();
         for (SimNode victim : victims) {
@@ -293,9 +294,45 @@ enum Ordeal {
       begin(fleet, fleet.random.nextInt(2, 8));
       new Storm(fleet, victim -> fleet.staying().size() > 1 && mayDie(fleet, victim)).rage(10);
       fleet.heal();
-      // If DNS has never shown a node that has died, a change must prove that it is not stale.
-      fleet.start(1);
-      fleet.run(fleet.data.inUse() && fleet.leader(DataGroup.NAME).isEmpty() ? 6 * NODE_TIMEOUT : 0);
+      runWhile(fleet, 6 * NODE_TIMEOUT, trouble -> !trouble.isEmpty());
+      // Only time tells DNS that repeats an earlier answer from stale DNS.
+      if (fleet.dnsRepeatsItself()) {
+        runWhile(fleet, Fleet.STALE_DNS, trouble -> trouble.contains("may be stale"));
+      }
+    }
+  },
+
+  /** Nodes join one that runs alone, and die. DNS returns to its first answer, or has never changed it. */
+  ROLLBACK {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.neverApart();
+      begin(fleet, 1);
+      SimNode first = fleet.nodes().get(0);
+      Future<List<String>> cached = fleet.listing();
+      boolean lags = fleet.random.nextBoolean();
+      fleet.dns(1, asker -> lags && asker == first ? cached : fleet.listing());
+      List<SimNode> brief = fleet.start(fleet.random.nextInt(1, 4));
+      fleet.awaitJoins();
+      fleet.run(moment(fleet, 10_000));
+      brief.stream().filter(victim -> mayDie(fleet, victim)).forEach(fleet::kill);
+      fleet.heal();
+      fleet.run(Fleet.STALE_DNS);
+    }
+  },
+
+  /** DNS drops nodes that are cut off but alive. Both sides go on, and neither may lose a write when they meet. */
+  FORK {
+    @Override
+    void inflict(Fleet fleet) {
+      fleet.data.unusedUntil(Long.MAX_VALUE);
+      int size = fleet.random.nextInt(3, 7);
+      Fork fork = new Fork(fleet, size, fleet.random.nextInt(1, (size + 1) / 2));
+      fork.grow(fleet.random.nextInt(4), fleet.random.nextInt(2));
+      fleet.run(moment(fleet, 5000));
+      fork.heal();
+      fork.checkThatTheMajorityServes();
+      fork.choose(fleet.random.nextBoolean());
     }
   },
 
@@ -307,7 +344,7 @@ enum Ordeal {
       fleet.data.unusedUntil(moment(fleet, 40_000));
       begin(fleet, fleet.random.nextInt(1, 4));
       Future<List<String>> early = fleet.listing();
-      int dns = fleet.random.nextInt(3);
+      int dns = fleet.random.nextInt(4);
       fleet.dns(1, asker -> dns == 1 ? early : fleet.listing());
       fleet.start(fleet.random.nextInt(2, 5));
       fleet.awaitJoins();
@@ -316,6 +353,9 @@ enum Ordeal {
       fleet.isolate(side);
       if (dns == 2) {
         fleet.dns(moment(fleet, 8000), asker -> Future.failedFuture("no answer"));
+      }
+      if (dns == 3) {
+        fleet.dns(1, asker -> side.contains(asker) ? early : fleet.listing());
       }
       for (SimNode old : dns == 0 ? fleet.staying() : List.<SimNode>of()) {
         if (!side.contains(old)) {
@@ -378,6 +418,14 @@ enum Ordeal {
       fleet.data.mayLoseLastWrites(victim);
     }
     return true;
+  }
+
+  private static void runWhile(Fleet fleet, long millis, Predicate<String> trouble) {
+    long end = fleet.now() + millis;
+    while (fleet.now() < end
+      && fleet.nodes().stream().map(node -> node.manager.overview().trouble()).anyMatch(trouble)) {
+      fleet.run(NODE_TIMEOUT / 5);
+    }
   }
 
   private static void begin(Fleet fleet, int nodes) {

@@ -4,11 +4,11 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Application;
-import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Storage;
@@ -83,6 +83,10 @@ final class SimHost implements Host {
 
   @Override
   public Future<Presence> ask(String address) {
+    if (fleet.denies(address)) {
+      return Future.future(answer -> env.schedule(1,
+        () -> answer.fail(new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access"))));
+    }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
         () -> answer.complete(Presence.ofStranger(new Application("another", "", "")))));
@@ -152,7 +156,7 @@ final class SimHost implements Host {
     return node.onChange(state -> {
       fleet.voters.changed(group, state);
       if (group.equals(DataGroup.NAME)) {
-        fleet.data.held(owner, ClusterId.parse(state.configuration().clusterId()));
+        fleet.data.held(owner, state);
       }
     });
   }

@@ -4,6 +4,7 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.View;
+import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -33,6 +34,7 @@ final class SimNode implements View.Observer {
 
   private final Fleet fleet;
   private Rosters.Reader replica;
+  private Optional<ClusterId> certainOf = Optional.empty();
   private boolean joined;
   private boolean leaving;
   private boolean connected;
@@ -172,6 +174,17 @@ final class SimNode implements View.Observer {
       }
       replica.connected();
     }
+    if (!fleet.data.mayBeApart() && !manager.cluster().equals(certainOf)) {
+      certainOf = manager.cluster();
+      certainOf.ifPresent(this::checkAlone);
+    }
+  }
+
+  /** HA verticles run wherever a node is certain of its cluster. One that has stood still needs a moment to notice. */
+  private void checkAlone(ClusterId own) {
+    fleet.staying().stream().filter(other -> other.awakeSince(fleet.now() - Fleet.NODE_TIMEOUT / 10))
+      .forEach(other -> fleet.check(other.manager.cluster().orElse(own).equals(own), Guarantee.ONE_CLUSTER,
+        () -> id + " and " + other + " would run HA verticles in different clusters"));
   }
 
   @Override

@@ -75,10 +75,16 @@ final class Storm {
   }
 
   /**
-   * Stale DNS keeps one answer for as long as it likes. Before that it may omit running nodes, but for less than a
-   * lease: a node that is unlisted and silent for longer is gone by definition.
+   * Stale DNS keeps one answer for as long as it likes: any that a node has had, or a new one. Before a new one, it may
+   * omit running nodes, but for less than a lease. {@link Ordeal#FORK} plays DNS that omits them for longer.
    */
   private void spoilDns(List<SimNode> listed) {
+    if (fleet.world.seed() % 2 == 0 && fleet.random.nextBoolean()) {
+      int number = fleet.random.nextInt(100);
+      fleet.happens("DNS falls back", "to earlier answers");
+      fleet.dns(Ordeal.moment(fleet, 8000), asker -> fleet.earlierAnswer(asker, number));
+      return;
+    }
     boolean fails = fleet.random.nextBoolean();
     long omitsUntil = fleet.now() < nextOmission ? 0 : fleet.now() + 9000;
     nextOmission = Math.max(nextOmission, omitsUntil + 3 * Fleet.NODE_TIMEOUT);

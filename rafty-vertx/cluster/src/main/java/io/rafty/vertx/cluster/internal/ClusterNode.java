@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The cluster manager without threads and sockets. All its methods are called on the thread of its host. */
@@ -340,20 +341,29 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   private void found(RollCall roll) {
-    if (!roll.silent().isEmpty()) {
-      host.log(Env.Level.WARNING, "this node founds a cluster without " + roll.silent() + ", from where no answer has"
+    if (!roll.unknown().isEmpty()) {
+      host.log(Env.Level.WARNING, "this node founds a cluster without " + roll.unknown() + ", from where no answer has"
         + " come. If a cluster runs there, each has its own event bus until they meet");
     }
     ClusterId cluster = ClusterId.create(host, ClusterId.newOrigin(host));
     // A former member that finds no cluster may merely be cut off.
-    boolean sure = self.continues() || roll.silent().isEmpty() && listedSince.isEmpty();
+    boolean sure = self.continues() || roll.unknown().isEmpty() && listedSince.isEmpty();
     group.found(sure ? cluster : cluster.inDoubt(0));
   }
 
   public Presence presence(String callerHost) {
+    return presence(callerHost, seat -> seat);
+  }
+
+  /** The answer to a node of release 590f2758 or before. */
+  public Presence presenceForOlderRelease(String callerHost) {
+    return presence(callerHost, seat -> seat.forOlderRelease(certainty.isGathering()));
+  }
+
+  private Presence presence(String callerHost, UnaryOperator<Presence.Seat> shown) {
     self.fates().heardFrom(callerHost);
     return new Presence(Application.of(options), self.id(), callerHost, !left, self.durable(), data.holdsOtherData(),
-      certainty.standing(), Stream.concat(group.seat().stream(), data.seat().stream()).toList());
+      certainty.standing(), Stream.concat(group.seat().stream(), data.seat().stream()).map(shown).toList());
   }
 
   public Future<Void> addRegistration(String address, RegistrationInfo info) {

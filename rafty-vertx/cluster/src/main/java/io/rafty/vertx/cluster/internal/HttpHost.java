@@ -182,7 +182,10 @@ public final class HttpHost implements Host {
 
   private static void present(ClusterNode node, RoutingContext context) {
     if (!context.response().closed()) {
-      context.json(node.presence(context.request().remoteAddress().hostAddress()).toJson());
+      String caller = context.request().remoteAddress().hostAddress();
+      // Only the roll calls of later releases than 590f2758 name their application.
+      context.json((context.queryParams().contains(CLUSTER_NAME) ? node.presence(caller)
+        : node.presenceForOlderRelease(caller)).toJson());
     }
   }
 

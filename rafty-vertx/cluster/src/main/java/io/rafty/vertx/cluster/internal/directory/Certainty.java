@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster.internal.directory;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Fates;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Presence.Standing;
@@ -35,6 +36,8 @@ public final class Certainty {
   private List<String> missing = List.of();
   private boolean accounted;
   private boolean endsInTime;
+  /** The cluster in doubt that only waits for nodes which answer to join it. */
+  private Optional<ClusterId> gathering = Optional.empty();
   private String reason = UNSETTLED;
 
   public Certainty(Self self, Enrollment enrollment) {
@@ -65,6 +68,11 @@ public final class Certainty {
   /** True if the options end the doubt within half of the join timeout. */
   public boolean endsInTime() {
     return doubt().isPresent() && (endsInTime || reason.equals(UNSETTLED));
+  }
+
+  /** True if nothing but nodes that answer, and are in another cluster, keeps this one in doubt. */
+  public boolean isGathering() {
+    return gathering.isPresent() && gathering.equals(replica.map(Replica::cluster));
   }
 
   public Standing standing() {
@@ -99,6 +107,8 @@ public final class Certainty {
       && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
     boolean waived = outvoted || (endsInTime && fates.silentFor(silent, options.getJoinTimeout() / 2));
     Optional<String> hidden = fates.doubt(standing() == Standing.MINORITY ? missing : List.of(), roll);
+    gathering = Optional.of(own.cluster())
+      .filter(cluster -> !standings.contains(Standing.MINORITY) && (waived || hidden.isEmpty()));
     boolean settled = !standings.contains(Standing.MINORITY) && own.hasMajority()
       && own.nodesWithAddress().stream().allMatch(id -> id.equals(self.id()) || roll.present().contains(id))
       && others.stream().flatMap(there -> there.seat(Directory.GROUP).stream())

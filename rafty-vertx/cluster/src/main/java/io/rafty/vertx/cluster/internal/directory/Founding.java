@@ -42,10 +42,11 @@ public final class Founding {
     if (roll.seats(Directory.GROUP).findAny().isPresent()) {
       return Optional.of("the cluster at " + roll.answers().keySet() + " has no majority: see the logs of its nodes");
     }
-    if (!roll.refusals().isEmpty()) {
+    // A node that most others refuse probably has the wrong keys. A few that refuse count as silent.
+    if (!roll.refusals().isEmpty() && roll.refusals().size() >= present.size()) {
       return Optional.of(roll.refusals().values().iterator().next() + ". If that is another application, "
-        + (options.getSecurity().isTls() ? "keep its nodes out of 'dns' and 'peers', and off this node's ports"
-        : "set another option 'clusterName' here"));
+        + (options.getSecurity().isTls() ? "" : "set another option 'clusterName' here; if this message stays, ")
+        + "keep its nodes out of 'dns' and 'peers', and off this node's ports");
     }
     if (!present.contains(self.id())) {
       return Optional.of("no cluster answers at " + roll.asked() + ", and only a node at one of these addresses can"
@@ -80,8 +81,8 @@ public final class Founding {
         + options.getExpectedNodes());
     }
     boolean waits = options.getExpectedNodes() > 0 && !wasMember && !self.continues()
-      && !areTooFewToMatter(options, roll.silent().size(), present.size());
-    return Optional.of("it waits for " + roll.silent() + ", where a cluster may be: check the firewall or network"
+      && !areTooFewToMatter(options, roll.unknown().size(), present.size());
+    return Optional.of("it waits for " + roll.unknown() + ", where a cluster may be: check the firewall or network"
       + " policy. If these are dead, take them out of DNS, or remove option 'expectedNodes'").filter(why -> waits);
   }
 

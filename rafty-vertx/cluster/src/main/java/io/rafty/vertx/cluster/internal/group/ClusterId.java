@@ -20,6 +20,7 @@ public record ClusterId(String text, String origin, long foundedAt) {
   private static final Pattern FORM = Pattern.compile("\\w+\\.(\\w+)\\.(\\d{1,18})");
   private static final Pattern DOUBT = Pattern.compile("^\\w*_d(\\d{1,9})[_.]");
   private static final Pattern GAP = Pattern.compile("^\\w*_g(\\d{1,18})[_.]");
+  private static final Pattern INDEX = Pattern.compile("^\\w*_i(\\d{1,18})[_.]");
 
   public static String newOrigin(Host host) {
     return Long.toUnsignedString(host.env().random().nextLong(), Character.MAX_RADIX);
@@ -57,13 +58,28 @@ public record ClusterId(String text, String origin, long foundedAt) {
   }
 
   /** Marks a cluster whose log may lack the last entries of the one before. */
-  ClusterId afterGap() {
+  public ClusterId afterGap() {
     return marked("_g" + foundedAt);
   }
 
   /** When the latest gap in this cluster's history was, by the wall clock of the node that continued. */
   public Optional<Long> gap() {
     return mark(GAP);
+  }
+
+  /** Marks a cluster that continues a log which ended at this index. */
+  ClusterId from(long lastIndex) {
+    return marked("_i" + lastIndex);
+  }
+
+  /** True if this cluster is of the other's origin, and was founded before it. */
+  public boolean precedes(ClusterId other) {
+    return origin.equals(other.origin) && OLDEST_FIRST.compare(this, other) < 0;
+  }
+
+  /** False if this cluster cannot have all that the other has committed up to that index. */
+  boolean mayContinue(ClusterId other, long commitIndex) {
+    return other.precedes(this) && mark(INDEX).filter(lastIndex -> lastIndex < commitIndex).isEmpty();
   }
 
   private ClusterId marked(String mark) {

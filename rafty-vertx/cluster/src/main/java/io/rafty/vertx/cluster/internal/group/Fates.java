@@ -22,21 +22,39 @@ public final class Fates {
 
   /** DNS may take this many milliseconds to show a new node: twice what Kubernetes lets its answers be cached. */
   private static final long DNS_LAG = 60_000;
+  /**
+   * An answer that DNS gave before a node came is either stale, or true again because the node is gone. Only time can
+   * tell: after these milliseconds it counts. Kubernetes waits as long before it gives up the pods of a silent machine.
+   */
+  private static final long STALE_DNS = 300_000;
   private static final int MOST_NODES = 2_000;
+  private static final int MOST_LISTINGS = 100;
 
   /** One life of a node. */
   private static final class Life {
 
     private final String address;
-    /** What discovery listed when this life became known. */
-    private final Set<String> firstListing;
+    /** The listings up to this number may be older than this life: they came before it was known, or listed. */
+    private long lastEarlier;
     private boolean wasListed;
     private Optional<Long> unlistedSince = Optional.empty();
+    /** The same, by listings that are newer than this life. */
+    private Optional<Long> droppedSince = Optional.empty();
 
-    private Life(String address, Set<String> listing) {
+    private Life(String address, Set<String> listing, long listings) {
       this.address = address;
-      this.firstListing = listing;
+      this.lastEarlier = listings;
       this.wasListed = listing.contains(address);
+    }
+
+    private void looked(boolean unlisted, boolean mayBeStale, long now) {
+      unlistedSince = unlisted ? unlistedSince.or(() -> Optional.of(now)) : Optional.empty();
+      droppedSince = unlisted && !mayBeStale ? droppedSince.or(() -> Optional.of(now)) : Optional.empty();
+    }
+
+    private boolean wasUnlistedBy(long time) {
+      return droppedSince.filter(since -> time - since >= (wasListed ? 0 : DNS_LAG)).isPresent()
+        || unlistedSince.filter(since -> time - since >= STALE_DNS).isPresent();
     }
   }
 
@@ -52,6 +70,9 @@ public final class Fates {
   private final Map<String, Life> lives = new LinkedHashMap<>();
   private final Map<String, Call> calls = new HashMap<>();
   private Set<String> listing = Set.of();
+  /** The different answers of discovery, numbered in the order in which each first came. */
+  private final Map<Set<String>, Long> listings = new LinkedHashMap<>();
+  private long lastListing;
   /** When the last lookup began, if it has succeeded. */
   private Optional<Long> listedAt = Optional.empty();
   /** The addresses at which this node has answered itself, or is a member. */
@@ -74,7 +95,7 @@ public final class Fates {
     if (nodeId.equals(ownId)) {
       own.add(address);
     } else if (!address.isEmpty() && !lives.containsKey(nodeId)) {
-      lives.put(nodeId, new Life(address, listing));
+      lives.put(nodeId, new Life(address, listing, lastListing));
       if (lives.size() > MOST_NODES) {
         lives.remove(lives.keySet().iterator().next());
       }
@@ -91,18 +112,28 @@ public final class Fates {
   public void discovered(List<String> addresses, long asked) {
     listing = Set.copyOf(addresses);
     listedAt = Optional.of(asked);
+    listings.computeIfAbsent(listing, unseen -> ++lastListing);
+    if (listings.size() > MOST_LISTINGS) {
+      listings.remove(listings.keySet().iterator().next());
+    }
     long now = host.env().now();
     boolean works = discoveryWorks();
     for (Life life : lives.values()) {
       boolean listed = listing.contains(life.address);
+      life.lastEarlier = listed && !life.wasListed ? lastListing : life.lastEarlier;
       life.wasListed |= listed;
-      life.unlistedSince = listed || !works ? Optional.empty() : life.unlistedSince.or(() -> Optional.of(now));
+      life.looked(works && !listed, mayPredate(life), now);
     }
+  }
+
+  /** A cache, or a second name server, may repeat an answer from before a life began. */
+  private boolean mayPredate(Life life) {
+    return !listing.contains(life.address) && listings.getOrDefault(listing, 0L) <= life.lastEarlier;
   }
 
   public void discoveryFailed() {
     listedAt = Optional.empty();
-    lives.values().forEach(life -> life.unlistedSince = Optional.empty());
+    lives.values().forEach(life -> life.looked(false, false, host.env().now()));
   }
 
   /** The last addresses that discovery has listed. */
@@ -192,17 +223,16 @@ public final class Fates {
   }
 
   /**
-   * Stale DNS lacks the nodes that have come since. So it must have listed the node, or have changed and had the time
-   * to. On one machine, discovery is the search for open ports; a list of peers need not name all nodes.
+   * Stale DNS lacks the nodes that have come since. So it must give a new answer, and have listed the node or had the
+   * time to; or keep to an old one for long. On one machine, discovery is the search for open ports; a list of peers
+   * need not name all nodes.
    */
   private boolean isUnlisted(String nodeId, String address, RollCall roll) {
     if (options.getDns().isEmpty()) {
       return options.getPeers().isEmpty() && !roll.silent().contains(address) && !roll.refusals().containsKey(address);
     }
     Life life = lives.get(nodeId);
-    return life != null && discoveryWorks() && (life.wasListed || !life.firstListing.equals(listing))
-      && life.unlistedSince.filter(since -> listedAt.orElseThrow() - since >= proof() + (life.wasListed ? 0 : DNS_LAG))
-      .isPresent();
+    return life != null && discoveryWorks() && life.wasUnlistedBy(listedAt.orElseThrow() - proof());
   }
 
   /** The addresses of those members that neither have answered nor are gone. */
@@ -238,9 +268,17 @@ public final class Fates {
     }
     Set<String> awaited = new TreeSet<>(missing);
     awaited.addAll(unanswered(roll));
-    String exit = !options.getDns().isEmpty() ? "start nodes there, or take them out of DNS by deleting their pods"
-      : options.getPeers().isEmpty() ? "end their processes" : "start nodes at these addresses";
     return awaited.isEmpty() ? Optional.empty() : Optional.of("it waits for " + awaited + ", where a cluster may be:"
-      + " check the firewall or network policy. If these are dead, " + exit);
+      + " check the firewall or network policy. If these are dead, " + exit(awaited));
+  }
+
+  private String exit(Set<String> dead) {
+    if (options.getDns().isEmpty()) {
+      return options.getPeers().isEmpty() ? "end their processes" : "start nodes at these addresses";
+    }
+    return lives.values().stream().anyMatch(life -> dead.contains(life.address) && mayPredate(life))
+      ? "wait " + STALE_DNS / 60_000 + " minutes, or start one more node at a new address: DNS gives the same answer as"
+      + " before they started, and may be stale"
+      : "start nodes there, or take them out of DNS by deleting their pods";
   }
 }

@@ -130,9 +130,9 @@ public final class Group<M extends StateMachine> {
       .or(() -> sought.filter(next -> refounding).map(next -> Seat.reserved(name, next)));
   }
 
-  /** The cluster of a replica, also before it has read that in its log. */
+  /** The cluster of a replica, also while it reads a log that begins with the entries of an earlier one. */
   public ClusterId clusterOf(Replica<M> own) {
-    return sought.filter(next -> own.cluster().text().isEmpty() || refounding).orElse(own.cluster());
+    return sought.filter(next -> !own.established() || refounding).orElse(own.cluster());
   }
 
   /** Why the group does not go on without its majority, with advice; may be empty. */
@@ -220,15 +220,17 @@ public final class Group<M extends StateMachine> {
     RollCall roll = merger.amongAlike(whole);
     List<Seat> open = roll.seats(name).filter(this::isOpen).toList();
     Optional<Seat> best = open.stream().filter(seat -> open.stream().noneMatch(other -> other.supersedes(seat)))
-      .min(Seat.BY_RANK);
+      .min(lostMajority.keepsForks() ? Seat.BY_AGE : Seat.BY_RANK);
     if (vacant()) {
       best.ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
-      // Without a majority, this replica may not know how large its cluster has grown.
-      best.filter(seat -> own.hasMajority() && seat.outranks(own.seat(name)))
-        .ifPresent(seat -> yieldTo(seat.leader(), own));
-      merger.invite(own, roll);
+      if (!lostMajority.keepsForks()) {
+        // Without a majority, this replica may not know how large its cluster has grown.
+        best.filter(seat -> own.hasMajority() && seat.outranks(own.seat(name)))
+          .ifPresent(seat -> yieldTo(seat.leader(), own));
+        merger.invite(own, roll);
+      }
       if (lost) {
         lostMajority.reasonToAbandon(own, roll, best).ifPresentOrElse(this::abandon,
           () -> lostMajority.reasonToContinue(own, roll).ifPresent(why -> foundAnew(own, roll, why)));

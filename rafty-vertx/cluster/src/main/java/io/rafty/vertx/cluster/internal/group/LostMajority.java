@@ -8,6 +8,7 @@ import io.rafty.vertx.quorum.Quorum;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What a replica in memory does without a majority, given who answers: wait, give up, or found the group anew. */
 final class LostMajority {
@@ -40,6 +41,14 @@ final class LostMajority {
     obstacle = "";
   }
 
+  /**
+   * True if two clusters of one origin never merge. They come of a node that was wrongly taken for gone, and each may
+   * have acknowledged writes that the other lacks.
+   */
+  boolean keepsForks() {
+    return !continues && !expendable;
+  }
+
   /** Why the group is not founded anew, with advice; may be empty. */
   String obstacle() {
     return obstacle;
@@ -64,6 +73,11 @@ final class LostMajority {
         .filter(why -> fellows.isEmpty() && own.node().state().leaderId().isEmpty()
           && (best.isEmpty() && roll.silent().isEmpty() || lasts()));
     }
+    if (keepsForks()) {
+      // While the members of this replica may still have a majority, so may writes that the other cluster lacks.
+      return successors(own, roll).filter(seat -> seat.hasLeader() && !mayElect(own, seat.cluster(), roll))
+        .findFirst().map(seat -> "the cluster continues at " + seat.leader());
+    }
     // This node's own answer may still name a leader, if the process stood still during the roll call.
     // In doubt or under CONTINUE, a cluster of the same origin may be a splinter, and this one may soon have a leader.
     return best.filter(seat -> !seat.cluster().equals(own.cluster()))
@@ -73,14 +87,29 @@ final class LostMajority {
       .map(seat -> "the cluster continues at " + seat.leader());
   }
 
-  /** True if so many voters are gone, or have moved to the other cluster, that the rest can never elect a leader. */
+  /** The replicas of clusters that have gone on in place of this replica's. */
+  private Stream<Seat> successors(Replica<?> own, RollCall roll) {
+    long committed = own.node().state().commitIndex();
+    return roll.seats(group).filter(seat -> seat.cluster().mayContinue(own.cluster(), committed));
+  }
+
   private boolean hasLostMajorityTo(ClusterId other, Replica<?> own, RollCall roll) {
-    List<String> moved = roll.seats(group).filter(seat -> seat.cluster().equals(other))
-      .map(seat -> Replica.nodeId(seat.memberId())).toList();
+    List<String> moved = nodesOf(other, roll);
+    return own.configuration().everybody().stream().anyMatch(member -> moved.contains(Replica.nodeId(member.id())))
+      && !mayElect(own, other, roll);
+  }
+
+  /** False if so many voters are gone, or have moved to the other cluster, that the rest can never elect a leader. */
+  private boolean mayElect(Replica<?> own, ClusterId other, RollCall roll) {
+    List<String> moved = nodesOf(other, roll);
     List<String> gone = own.configuration().everybody().stream().filter(member -> fates.isGone(member, roll))
       .map(Member::id).toList();
-    return own.configuration().everybody().stream().anyMatch(member -> moved.contains(Replica.nodeId(member.id())))
-      && !Quorum.of(own.configuration(), id -> !moved.contains(Replica.nodeId(id)) && !gone.contains(id));
+    return Quorum.of(own.configuration(), id -> !moved.contains(Replica.nodeId(id)) && !gone.contains(id));
+  }
+
+  private List<String> nodesOf(ClusterId cluster, RollCall roll) {
+    return roll.seats(group).filter(seat -> seat.cluster().equals(cluster))
+      .map(seat -> Replica.nodeId(seat.memberId())).toList();
   }
 
   /** Why this replica, and no other, should found the group anew, if so. */
@@ -90,8 +119,7 @@ final class LostMajority {
     Predicate<String> answers = id -> id.equals(own.id())
       || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
     if (!own.counts() || Quorum.of(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)
-      || !continues && roll.seats(group).anyMatch(seat -> seat.isKinOf(own.cluster())
-      && ClusterId.OLDEST_FIRST.compare(own.cluster(), seat.cluster()) < 0)) {
+      || !continues && successors(own, roll).findAny().isPresent()) {
       return Optional.empty();
     }
     if (isSoleHeir(own, roll)) {
@@ -107,7 +135,7 @@ final class LostMajority {
     Seat seat = own.seat(group);
     return Optional.of("the voters at " + addresses + (doubt.isEmpty() ? " are gone" : " do not answer")
         + (expendable ? "" : ". THE LAST WRITES TO THE SHARED DATA MAY BE MISSING, and all locks are lost"))
-      .filter(why -> fellows.stream().allMatch(seat::hasNewerLogThan));
+      .filter(why -> seat.hasNewerLogThan(fellows));
   }
 
   /** True if the voters that answer, or were heard a moment ago, are a majority. */
@@ -136,7 +164,7 @@ final class LostMajority {
     if (expendable) {
       return whole && !own.inDoubt() ? next : next.inDoubt(own.weight());
     }
-    return whole ? next : next.afterGap();
+    return (whole ? next : next.afterGap()).from(own.node().state().lastIndex());
   }
 
   /**
@@ -148,7 +176,8 @@ final class LostMajority {
     return !members.joint() && members.voters().size() == 2 && members.isVoter(own.id())
       && members.members().stream().filter(other -> other.role().votes() && !other.id().equals(own.id()))
         .allMatch(other -> other.address().isEmpty() || members.members().size() == 2 && fates.isGone(other, roll)
-          && roll.seats(group).noneMatch(seat -> seat.isKinOf(own.cluster())) && fellows(own, roll).isEmpty());
+          && roll.seats(group).noneMatch(seat -> seat.cluster().precedes(own.cluster()))
+          && fellows(own, roll).isEmpty());
   }
 
   private List<Seat> fellows(Replica<?> own, RollCall roll) {

@@ -41,9 +41,10 @@ public record Presence(Application application, String nodeId, String callerHost
   public record Seat(String group, ClusterId cluster, long size, String memberId, String leader, long commitIndex,
                      long lastIndex, long lastTerm, boolean inDoubt, List<String> members) {
 
+    static final Comparator<Seat> BY_AGE = Comparator.comparing(Seat::cluster, ClusterId.OLDEST_FIRST);
+
     /** Of two clusters that meet, the larger one stays, so that a stray node cannot harm it; or else the older one. */
-    static final Comparator<Seat> BY_RANK = Comparator.comparingLong(Seat::size).reversed()
-      .thenComparing(Seat::cluster, ClusterId.OLDEST_FIRST);
+    static final Comparator<Seat> BY_RANK = Comparator.comparingLong(Seat::size).reversed().thenComparing(BY_AGE);
 
     private static final Comparator<Seat> BY_COMMIT = Comparator.comparingLong(Seat::commitIndex)
       .thenComparingLong(Seat::lastIndex).thenComparing(Seat::memberId);
@@ -70,12 +71,24 @@ public record Presence(Application application, String nodeId, String callerHost
       return !cluster.equals(other) && cluster.origin().equals(other.origin());
     }
 
-    /** As in an election (Raft paper, section 5.4.1), if both terms are known. */
-    boolean hasNewerLogThan(Seat other) {
-      return (lastTerm == 0 || other.lastTerm == 0 ? BY_COMMIT : BY_LOG).compare(this, other) > 0;
+    /** As in an election (Raft paper, section 5.4.1), if all terms are known. With two orders, none might win. */
+    boolean hasNewerLogThan(List<Seat> others) {
+      Comparator<Seat> order = lastTerm == 0 || others.stream().anyMatch(other -> other.lastTerm == 0) ? BY_COMMIT
+        : BY_LOG;
+      return others.stream().allMatch(other -> order.compare(this, other) > 0);
     }
 
-    boolean hasLeader() {
+    /**
+     * For a node of release 590f2758, which knows no doubt, and would run HA verticles in any cluster that it joins. It
+     * does not join one without a leader, nor leave a majority for one without a size. So it also keeps its data, if
+     * others have taken it for gone.
+     */
+    public Seat forOlderRelease(boolean mayJoin) {
+      return !inDoubt && cluster.gap().isEmpty() ? this : new Seat(group, cluster, 0, memberId,
+        mayJoin || !inDoubt ? leader : "", commitIndex, lastIndex, lastTerm, inDoubt, members);
+    }
+
+    public boolean hasLeader() {
       return !leader.isEmpty();
     }
 

@@ -66,6 +66,11 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<Str
     return answers.values().stream().flatMap(presence -> presence.seat(group).stream());
   }
 
+  /** The addresses that are silent or deny access. A cluster of this application may be there. */
+  public Set<String> unknown() {
+    return Stream.concat(silent.stream(), refusals.keySet().stream()).collect(Collectors.toCollection(TreeSet::new));
+  }
+
   /** The ids of the nodes that have answered. */
   public Set<String> present() {
     return answers.values().stream().map(Presence::nodeId).collect(Collectors.toCollection(TreeSet::new));

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  * up the event bus. The first node that needs it founds it; then every node keeps a replica.
  *
  * <p>The directory's {@link DataPlan} says which data is the cluster's. After a merger, a node may hold other data. It
- * never discards that by itself, except under {@link OnLostMajority#CONTINUE}.
+ * never discards that by itself, except under {@link OnLostMajority#CONTINUE}. The same holds if the data has gone on
+ * twice, because living nodes were taken for gone: the older of the two forks is the cluster's.
  */
 public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
@@ -91,6 +92,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private DataPlan plan = DataPlan.NONE;
   /** The origin of the last plan that was open while this node held no other data: writes to it may be acknowledged. */
   private String used = "";
+  /** A cluster of the same origin that was found running beside this node's, and is older. */
+  private Optional<ClusterId> elder = Optional.empty();
+  /** Until then, calls wait for as long as the start of a node may take. Over once the data has been served. */
+  private long startsUntil;
   private long plannedAt;
   private int nodesAtPlan;
   /** This node founds the group if the plan has this mark, and only once. */
@@ -116,6 +121,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     this.handover = new Handover(self, group, directory);
     this.mark = ClusterId.newOrigin(host);
     this.nextResume = host.env().now();
+    this.startsUntil = nextResume + self.options().getJoinTimeout();
   }
 
   public Group<SharedStateMachine> group() {
@@ -142,6 +148,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (other.isPresent()) {
       boolean offers = plan.equals(DataPlan.NONE) || other.get().equals(used) && plan.yieldsTo(used, host.wallClock());
       return isEmpty(offers) ? State.YIELDING : offers ? State.OFFERING : State.SET_ASIDE;
+    }
+    if (holdsFork()) {
+      return isEmpty(false) ? State.YIELDING : State.SET_ASIDE;
     }
     if (!plan.open()) {
       return plan.equals(DataPlan.NONE) ? State.UNUSED : State.FORMING;
@@ -171,8 +180,12 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return held().filter(origin -> !origin.equals(plan.origin()) && (durable || origin.equals(used)));
   }
 
+  private boolean holdsFork() {
+    return elder.filter(older -> group.holder().filter(own -> older.precedes(own.cluster())).isPresent()).isPresent();
+  }
+
   public boolean holdsOtherData() {
-    return otherData().isPresent() && state() != State.YIELDING;
+    return (otherData().isPresent() || holdsFork()) && state() != State.YIELDING;
   }
 
   /** True if this node has an up-to-date copy; or if there is no shared data, and none is wanted that cannot begin. */
@@ -206,10 +219,11 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       return Future.failedFuture(new RejectedException(RejectedException.Reason.OVERLOADED, MOST_WAITING
         + " calls wait for this node's copy of the shared data: retry later"));
     }
-    // A verticle that uses the data in its start must not fail shortly before the options allow that.
+    // A verticle that uses the data in its start must not fail shortly before the options allow that: its node would
+    // exit, and be one more silent address for which the others wait.
     long patience = 2 * self.options().getNodeTimeout()
       + (!plan.open() && certainty.endsInTime() ? self.options().getJoinTimeout() / 2 : 0);
-    Caller caller = new Caller(host.env().now() + patience, Promise.promise());
+    Caller caller = new Caller(Math.max(startsUntil, host.env().now() + patience), Promise.promise());
     waiting.add(caller);
     changed();
     return caller.promise.future();
@@ -289,6 +303,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     directory.get().ifPresent(this::follow);
     updateAccess();
+    startsUntil = startsUntil > host.env().now() && usable().isPresent() ? host.env().now() : startsUntil;
     while (!waiting.isEmpty() && usable().isPresent()) {
       waiting.remove().promise.complete(usable().get());
     }
@@ -377,7 +392,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       group.abandon("the cluster has other shared data, and that of this node was never in use");
     } else if (plan.wasBegunBy(mark()) && group.vacant()) {
       mark = ClusterId.newOrigin(host);
-      group.found(ClusterId.create(host, plan.origin()));
+      ClusterId cluster = ClusterId.create(host, plan.origin());
+      // A node may still hold a lock of the data that this replaces.
+      group.found(used.isEmpty() || durable || self.continues() ? cluster : cluster.afterGap());
     } else if (!plan.open() && certainty.doubt().isPresent()) {
       // Another cluster may begin or open data of its own.
       plannedAt = host.env().now();
@@ -427,10 +444,19 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   @Override
   public void surveyed(RollCall roll) {
     roll.answers().values().forEach(handover::heard);
+    lookForElder(roll);
     roll.answers().values().stream().filter(there -> there.aside() && !there.durable())
       .flatMap(there -> there.seat(NAME).stream()).filter(seat -> !seat.leader().isEmpty() && !accepts(seat.cluster()))
       .findFirst().filter(seat -> state() == State.SERVING && isEmpty(true))
       .ifPresent(seat -> propose(plan, new DataPlan(seat.cluster().origin(), false)));
+  }
+
+  /** An elder counts for as long as any node has it, or may have it: it may only be electing a leader. */
+  private void lookForElder(RollCall roll) {
+    boolean complete = directory.get().isPresent() && certainty.doubt().isEmpty() && roll.silent().isEmpty();
+    elder = roll.seats(NAME).filter(seat -> !durable && !self.continues() && seat.hasLeader()).map(Seat::cluster)
+      .filter(other -> group.holder().filter(own -> other.precedes(own.cluster())).isPresent()).findFirst()
+      .or(() -> elder.filter(known -> !complete || roll.seats(NAME).anyMatch(seat -> seat.cluster().equals(known))));
   }
 
   /** Begins with empty data only if every node has answered that it has none. */

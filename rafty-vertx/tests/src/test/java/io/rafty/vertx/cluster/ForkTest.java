@@ -1,0 +1,89 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** DNS drops nodes that are cut off but alive, so the data goes on twice. No side may lose what it has acknowledged. */
+class ForkTest {
+
+  private final Fleet fleet = new Fleet(1);
+
+  @Test
+  void theMajorityKeepsServingBesideALargerSideAndANewNodeCopiesItsData() {
+    Fork fork = oneOfThreeGetsTwoMore();
+    fork.heal();
+    fork.checkThatTheMajorityServes();
+
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.run(2 * NODE_TIMEOUT);
+
+    fork.checkData(newcomer);
+  }
+
+  @Test
+  void theDataThatIsSetAsideReturnsWhenTheReadyNodesAreStopped() {
+    Fork fork = oneOfThreeGetsTwoMore();
+    fork.heal();
+
+    fork.choose(true);
+  }
+
+  @Test
+  void aMajorityThatHasAnOutageAtTheMergerKeepsItsData() {
+    Fork fork = oneOfThreeGetsTwoMore();
+    fleet.heal();
+    fleet.drop(fork.others.get(0), fork.others.get(1));
+    fleet.drop(fork.others.get(1), fork.others.get(0));
+    fleet.run(6 * NODE_TIMEOUT);
+
+    fork.heal();
+
+    fork.checkThatTheMajorityServes();
+  }
+
+  @Test
+  void theLastNodeOfTheMajorityKeepsItsData() {
+    Fork fork = oneOfThreeGetsTwoMore();
+    fleet.kill(fork.others.get(1));
+    fleet.run(NODE_TIMEOUT);
+
+    fork.heal();
+    fleet.run(4 * NODE_TIMEOUT);
+
+    fork.checkData(fork.others.get(0));
+  }
+
+  @Test
+  void twoNodesThatEachTookTheOtherForGoneBothKeepTheirData() {
+    Fork fork = new Fork(fleet, 2, 1);
+    fork.grow(0, 0);
+
+    fork.heal();
+
+    List<SimNode> aside = fleet.nodes().stream().filter(SimNode::setAside).toList();
+    assertEquals(1, aside.size());
+    fork.choose(fork.mistaken.equals(aside));
+  }
+
+  @Test
+  void aNodeOfTheLastReleaseIsShownNoForkToYieldTo() {
+    Fork fork = oneOfThreeGetsTwoMore();
+
+    Seat shown = fork.mistaken.get(0).manager.presenceForOlderRelease("old").seat(DataGroup.NAME).orElseThrow();
+
+    assertEquals(0, shown.size());
+    assertTrue(shown.hasLeader(), "an old node without a majority must still find the data");
+  }
+
+  private Fork oneOfThreeGetsTwoMore() {
+    Fork fork = new Fork(fleet, 3, 1);
+    fork.grow(2, 0);
+    return fork;
+  }
+}
