@@ -50,6 +50,6 @@ public record Seat(String name, RaftOptions options, LocalNode node, Supplier<Fu
 
   /** A verticle that is still starting cannot be undeployed, but fails when its node stops. */
   Future<?> end() {
-    return node.stop().transform(stopped -> Guard.call(() -> undeploy.get().mapEmpty()).otherwiseEmpty());
+    return node.abandon().transform(stopped -> Guard.call(() -> undeploy.get().mapEmpty()).otherwiseEmpty());
   }
 }

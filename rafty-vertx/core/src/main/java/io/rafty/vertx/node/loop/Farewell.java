@@ -40,9 +40,9 @@ final class Farewell implements Feature {
    * election timeout at most. Never completes within the current turn, because the rest of the turn needs a running
    * node.
    */
-  Future<?> handOver() {
+  Future<?> handOver(boolean wanted) {
     Promise<Buffer> done = env.promise();
-    if (!core.isLeader()) {
+    if (!wanted || !core.isLeader()) {
       env.execute(done::tryComplete);
       return done.future();
     }

@@ -199,9 +199,18 @@ public final class LocalNode implements RaftNode {
 
   @Override
   public Future<Void> stop() {
+    return stop(true);
+  }
+
+  /** Stops a node whose cluster has ended: it would wait in vain for a successor. */
+  public Future<Void> abandon() {
+    return stop(false);
+  }
+
+  private Future<Void> stop(boolean handsOver) {
     return inbox.callForEnd(() -> {
       if (stopped.isEmpty()) {
-        Future<?> handedOver = lifecycle == Lifecycle.RUNNING ? loop.orElseThrow().farewell().handOver()
+        Future<?> handedOver = lifecycle == Lifecycle.RUNNING ? loop.orElseThrow().farewell().handOver(handsOver)
           : Future.succeededFuture();
         stopped = Optional.of(handedOver.transform(end -> halt()));
       }
