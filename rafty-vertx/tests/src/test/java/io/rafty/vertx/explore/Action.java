@@ -20,6 +20,9 @@ record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
   /** The kinds of starts: without a zone, as a read replica, and in three zones. */
   static final int PLACEMENTS = 5;
 
+  /** The start that follows {@link Kind#DELETE}. */
+  static final int VOUCHING = PLACEMENTS;
+
   /** What can happen. In a trace it is named in small letters. */
   enum Kind {
     /** A message or an answer arrives; or all messages for a machine, if one is named. */
@@ -71,7 +74,12 @@ record Action(Kind kind, int machine, int other, Optional<Flight> flight) {
     /** A server starts and greets the others, as in production. Without greetings, there are fewer states. */
     GREET,
     /** A server is asked to leave its cluster. */
-    LEAVE
+    LEAVE,
+    /**
+     * The first time, the cluster of this machine is deleted, as a group can be. A machine that has that cluster hears
+     * of it: it starts again with an empty disk, and vouches for a new one, which a majority may then found.
+     */
+    DELETE
   }
 
   static Action of(Kind kind) {

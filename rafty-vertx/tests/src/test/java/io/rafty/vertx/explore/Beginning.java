@@ -31,7 +31,12 @@ enum Beginning {
    * The last server has acknowledged a command, and lost its disk. Server 1 leads and has added it again, empty. The
    * acknowledgement is still in flight.
    */
-  OVERTAKEN;
+  OVERTAKEN,
+  /**
+   * The cluster is deleted while a command is in flight, and the last server has not heard of that. Server 1 has begun
+   * to found a new one without it.
+   */
+  DELETED;
 
   private static final int ROUNDS = 3;
 
@@ -59,6 +64,7 @@ enum Beginning {
         Action.of(Kind.PAUSE, 1), Action.of(Kind.TIMEOUT, servers), Action.of(Kind.SETTLE),
         Action.of(Kind.TIMEOUT, servers), Action.of(Kind.SETTLE), Action.of(Kind.TIMEOUT, servers),
         Action.of(Kind.SETTLE));
+      case DELETED -> deleted(servers);
       default -> List.of();
     });
     return actions;
@@ -84,6 +90,14 @@ enum Beginning {
     }
     actions.addAll(List.of(Action.of(Kind.PROPOSE, 2), Action.settle(IntStream.of(2, 3, last)),
       Action.of(Kind.WIPE, last), Action.of(Kind.START, last), Action.of(Kind.TIMEOUT, last)));
+    return actions;
+  }
+
+  private static List<Action> deleted(int last) {
+    List<Action> actions = new ArrayList<>(List.of(Action.of(Kind.PROPOSE, 1)));
+    each(Kind.DELETE, last - 1, actions);
+    Action settle = Action.settle(IntStream.range(1, last));
+    actions.addAll(List.of(settle, Action.of(Kind.TIMEOUT, 1), settle));
     return actions;
   }
 

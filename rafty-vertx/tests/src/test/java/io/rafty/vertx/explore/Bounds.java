@@ -38,9 +38,9 @@ record Bounds(int terms, int entries, int flights, Map<Kind, Integer> faults) {
     return new Bounds(terms, entries, flights, more);
   }
 
-  /** The faults on a path after one more action, three bits for each kind. */
+  /** The faults on a path after one more action, three bits for each kind. Deletions limit themselves. */
   long spend(long spent, Kind kind) {
-    return faults.containsKey(kind) ? spent + (1L << BITS * kind.ordinal()) : spent;
+    return faults.containsKey(kind) && kind != Kind.DELETE ? spent + (1L << BITS * kind.ordinal()) : spent;
   }
 
   private boolean allows(Kind kind, long spent) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.explore.Action.Kind;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,18 @@ class ExplorerTest {
   void noPathBreaksARule() {
     breakNothing(List.of(Scope.ELECTIONS, Scope.REPLICATION, Scope.HAND_OVER, Scope.ADDRESSES, Scope.LOST_DISK,
       Scope.CHANGE, Scope.GREETINGS, Scope.DEPARTURES, Scope.PLACEMENTS), FuzzerTest.JUDGES, STATES);
+  }
+
+  @Test
+  void aDeletedGroupIsFoundedAgainAsOneCluster() {
+    breakNothing(List.of(Scope.NEXT_GROUP), FuzzerTest.JUDGES, STATES / 5);
+
+    World world = new World(3, World.PLAIN);
+    Beginning.DELETED.actions(3).forEach(world::act);
+    for (int server : List.of(2, 1)) {
+      List.of(Action.of(Kind.CAMPAIGN, server), Action.of(Kind.SETTLE)).forEach(world::act);
+    }
+    assertTrue(world.machine(1).leads() && !world.isDeleted(world.machine(1)) && world.isDeleted(world.machine(3)));
   }
 
   /** If founding or joining ever takes more steps, so must the beginnings. */

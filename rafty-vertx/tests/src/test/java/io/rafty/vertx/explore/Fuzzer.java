@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Executes random actions on a cluster. Each seed is one run.
@@ -44,7 +45,14 @@ record Fuzzer(Set<Judge> judges, Map<Kind, Integer> faults, List<Beginning> from
 
   /** All kinds of actions, from any beginning. */
   Fuzzer(Set<Judge> judges) {
-    this(judges, everything(), List.of(Beginning.values()));
+    this(judges, everything(), Stream.of(Beginning.values()).filter(each -> each != Beginning.DELETED).toList());
+  }
+
+  /** For a group that is created again. A server that has lost its disk vouches for none, so no disk is lost. */
+  Fuzzer deleting() {
+    Map<Kind, Integer> more = new EnumMap<>(without(Kind.WIPE, Kind.REPLACE, Kind.SWAP).faults);
+    more.put(Kind.DELETE, 10);
+    return new Fuzzer(judges, more, List.of(Beginning.DELETED));
   }
 
   /** The same without some faults. */

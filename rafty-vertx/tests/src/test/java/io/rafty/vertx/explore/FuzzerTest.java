@@ -30,6 +30,11 @@ class FuzzerTest {
     breakNothing(new Fuzzer(JUDGES), FROM, RUNS, "test -Dtest=FuzzerTest");
   }
 
+  @Test
+  void noRunGivesADeletedGroupTwoSuccessors() {
+    breakNothing(new Fuzzer(JUDGES).deleting(), FROM, Math.max(1, RUNS / 5), "test -Dtest=FuzzerTest");
+  }
+
   /** Fails with the first run in which a judge finds a broken rule. */
   static void breakNothing(Fuzzer fuzzer, long from, long runs, String command) {
     for (long seed = from; seed < from + runs; seed++) {

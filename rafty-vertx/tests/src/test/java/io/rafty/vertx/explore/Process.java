@@ -1,5 +1,7 @@
 package io.rafty.vertx.explore;
 
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
@@ -69,11 +71,16 @@ final class Process {
     this.promises = new Promises(life, from.votes(), placement == Action.READ_REPLICA);
     this.disk = from.disk();
     RaftOptions options = Shapes.options(life.id(), address);
-    this.core = new RaftCore(placement == 0 ? options : new RaftOptions(options)
+    this.core = new RaftCore(placement == 0 || placement == Action.VOUCHING ? options : new RaftOptions(options)
       .setReadReplica(placement == Action.READ_REPLICA).setZone("z" + placement), Shapes.recovered(disk),
       Optional.empty(), 0, new Dice(life.number() * 1000L + boot), now);
     core.seeds(now, seeds);
     CoreBench.meetItself(core, now, disk.hard(), address);
+    if (placement == Action.VOUCHING) {
+      core.members().vouch(seeds.stream().filter(seed -> !seed.equals(address))
+        .map(seed -> new Member(seed.substring(1), seed, MemberRole.VOTER)).toList());
+      pause();
+    }
   }
 
   RaftCore core() {

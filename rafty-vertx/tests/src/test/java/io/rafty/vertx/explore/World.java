@@ -39,6 +39,9 @@ final class World {
   private History history = History.NONE;
   private List<Verdict> verdicts = new ArrayList<>();
 
+  /** The first entry of the cluster that is deleted. All others share the history, so only one of them may lead. */
+  private Optional<LogEntry> deleted = Optional.empty();
+
   /** These arrays are replaced, never modified, so that worlds can share them. */
   private Machine[] machines;
   private int[] places;
@@ -60,6 +63,7 @@ final class World {
     this.servers = from.servers;
     this.lives = from.lives;
     this.history = from.history;
+    this.deleted = from.deleted;
     this.machines = from.machines;
     this.places = from.places;
     this.flights = from.flights;
@@ -106,6 +110,7 @@ final class World {
       case START, GREET -> !runs && start(number, action.kind() == Kind.GREET, action.other());
       case LEAVE -> runs && input(action, process -> process.core().members().leave(process.now()));
       case WIPE -> isSpare(number) && wipe(number);
+      case DELETE -> delete(number);
       case REPLACE -> isSpare(number) && replace(number);
       case TIMEOUT -> runs && input(action, Process::timeout);
       case CAMPAIGN -> runs && !leads && campaign(action);
@@ -147,7 +152,10 @@ final class World {
     if (after != before) {
       machines = machines.clone();
       machines[number - 1] = after;
-      history = history.after(before, after, machines(), verdicts);
+      if (!isDeleted(after)) {
+        history = history.after(before, after, deleted.isEmpty() ? machines()
+          : machines().stream().filter(each -> !isDeleted(each)).toList(), verdicts);
+      }
     }
     verdicts.addAll(taken.verdicts());
     if (before.runs() && !after.runs()) {
@@ -241,6 +249,18 @@ final class World {
   private boolean wipe(int number) {
     int life = ++lives;
     return take(number, -life, from -> from.wipe(life));
+  }
+
+  private boolean delete(int number) {
+    if (deleted.isEmpty() && !machine(number).log().isEmpty()) {
+      deleted = Optional.of(machine(number).log().get(0));
+      history = History.NONE;
+    }
+    return isDeleted(machine(number)) && wipe(number) && start(number, false, Action.VOUCHING);
+  }
+
+  boolean isDeleted(Machine machine) {
+    return deleted.isPresent() && !machine.log().isEmpty() && machine.log().get(0).equals(deleted.get());
   }
 
   private boolean replace(int number) {
