@@ -73,6 +73,27 @@ class GroupLivesTest {
   }
 
   @Test
+  void twoFoundingsWithoutALeaderMeetAndTheThirdServerDecides() {
+    GroupLives group = new GroupLives(1, 3);
+    for (String founder : List.of("1", "2")) {
+      group.start(founder);
+      group.start("3");
+      group.runUntil(() -> !group.cluster().server(founder).durableEntries().isEmpty());
+      List.of(founder, "3").forEach(id -> group.cluster().server(id).crash());
+    }
+    group.start("1");
+    group.start("2");
+    group.run(20_000);
+    assertEquals(2, group.clusters().size());
+    assertFalse(group.cluster().leader().isPresent());
+
+    group.start("3");
+
+    group.awaitVoters(3, 3);
+    assertEquals(1, group.clusters().size());
+  }
+
+  @Test
   void twoClustersOfOneGroupNeverArise() {
     long byMajority = LongStream.range(0, Depth.of("rafty.sim.lives.seeds", 12, 200))
       .map(seed -> new GroupLives(seed, seed % 3 == 0 ? 5 : 3).storm()).sum();
