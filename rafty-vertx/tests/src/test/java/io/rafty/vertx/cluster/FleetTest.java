@@ -44,6 +44,22 @@ class FleetTest {
   }
 
   @Test
+  void aLeaderThatHasStoodStillDoesNotRemoveANodeThatIsBackMeanwhile() {
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    List<SimNode> five = clusterOf(5);
+    SimNode leader = fleet.leader(Directory.GROUP).orElseThrow();
+    SimNode slow = five.stream().filter(node -> node != leader).findFirst().orElseThrow();
+    slow.freeze(6000);
+    fleet.run(4600);
+
+    leader.freeze(1900);
+    fleet.run(NODE_TIMEOUT);
+
+    assertEquals(5, slow.told.size());
+    assertEquals(0, slow.manager.overview().isolations());
+  }
+
+  @Test
   void aVoterThatIsCutOffDoesNotDesertItsDataForAnother() {
     List<SimNode> own = clusterOf(3);
     SimNode cutOff = own.get(2);

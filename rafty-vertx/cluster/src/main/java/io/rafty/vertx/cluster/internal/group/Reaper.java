@@ -46,13 +46,20 @@ public final class Reaper {
       List<String> dead = dead(vitals, inState);
       List<String> stillListed = dead.stream().filter(inState::contains).toList();
       if (!stillListed.isEmpty() && expulsion.isComplete()) {
-        expulsion = expel.apply(stillListed);
+        expulsion = stillLeads(own, state).compose(sure -> expel.apply(stillListed));
       }
       List<String> members = dead.stream().filter(id -> !inState.contains(id)).limit(MOST_AT_ONCE).toList();
       if (!members.isEmpty() && removal.isComplete()) {
-        removal = own.node().changeMembers(new MembershipChange(Map.of(), members, false));
+        removal = stillLeads(own, state)
+          .compose(sure -> own.node().changeMembers(new MembershipChange(Map.of(), members, false)));
       }
     });
+  }
+
+  /** A leader that has stood still may have a successor, which would carry out its verdict on nodes that are back. */
+  private static Future<Void> stillLeads(Replica<?> own, NodeState then) {
+    return own.confirm()
+      .expecting(current -> own.node().state().isLeader() && own.node().state().term() == then.term());
   }
 
   private List<String> dead(NodeVitals vitals, List<String> listed) {
