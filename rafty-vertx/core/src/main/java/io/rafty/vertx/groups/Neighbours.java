@@ -37,7 +37,7 @@ final class Neighbours {
   }
 
   /** A server counts as away once a question has been open for so many election timeouts. */
-  private static final int AWAY = 3;
+  private static final long AWAY = 3;
 
   private static final class Neighbour {
     private final Peer peer;

@@ -172,7 +172,7 @@ class RepairedMachinesTest {
   }
 
   private void repair() {
-    await(node(0).repair("s2"));
+    Waiting.answer(() -> node(0).repair("s2"));
     until("it is repaired", () -> Files.exists(folder.resolve("s2/repair-done")) && isCurrent(2));
   }
 
@@ -311,7 +311,7 @@ class RepairedMachinesTest {
       copying.tryComplete();
       return chunk.future();
     })));
-    await(node(0).repair("s2"));
+    Waiting.answer(() -> node(0).repair("s2"));
     await(copying.future());
     Future<Void> stopped = node(2).stop();
     until("it has stopped", () -> !node(2).state().running());

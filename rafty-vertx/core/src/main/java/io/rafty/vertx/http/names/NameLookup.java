@@ -199,8 +199,9 @@ public final class NameLookup {
       // only a failure of one zone lets the search go on: a later domain may have another host of this name
       boolean on = reply.trouble().isEmpty() || reply.denies() || reply.trouble().contains("ServFail")
         || names.get(0).equals(name);
+      String last = Objects.requireNonNull(origin.get());
       return !reply.addresses().isEmpty() ? Future.succeededFuture(reply.addresses()) : search(dns,
-        names.stream().skip(1).filter(next -> on || next.equals(name) || origin.get().startsWith(next + " ")).toList(),
+        names.stream().skip(1).filter(next -> on || next.equals(name) || last.startsWith(next + " ")).toList(),
         trouble.isEmpty() ? reply.trouble() : trouble);
     });
   }
