@@ -294,10 +294,13 @@ enum Ordeal {
       begin(fleet, fleet.random.nextInt(2, 8));
       new Storm(fleet, victim -> fleet.staying().size() > 1 && mayDie(fleet, victim)).rage(10);
       fleet.heal();
-      runWhile(fleet, 6 * NODE_TIMEOUT, trouble -> !trouble.isEmpty());
+      // so that the survivors notice the last death
+      fleet.run(NODE_TIMEOUT);
+      runWhile(fleet, 5 * NODE_TIMEOUT, node -> node.manager.cluster().isEmpty() || !node.manager.overview().ready());
       // Only time tells DNS that repeats an earlier answer from stale DNS.
       if (fleet.dnsRepeatsItself()) {
-        runWhile(fleet, Fleet.STALE_DNS, trouble -> trouble.contains("may be stale"));
+        runWhile(fleet, Fleet.STALE_DNS, node -> node.manager.cluster().isEmpty()
+          || node.manager.overview().trouble().contains("may be stale"));
       }
     }
   },
@@ -420,10 +423,9 @@ enum Ordeal {
     return true;
   }
 
-  private static void runWhile(Fleet fleet, long millis, Predicate<String> trouble) {
+  private static void runWhile(Fleet fleet, long millis, Predicate<SimNode> waits) {
     long end = fleet.now() + millis;
-    while (fleet.now() < end
-      && fleet.nodes().stream().map(node -> node.manager.overview().trouble()).anyMatch(trouble)) {
+    while (fleet.now() < end && fleet.nodes().stream().anyMatch(waits)) {
       fleet.run(NODE_TIMEOUT / 5);
     }
   }
