@@ -67,6 +67,8 @@ final class FleetMutations {
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("a merger discards data", "shared/DataGroup", "(durable || origin.equals(used))", "durable", "MERGER",
         "LOCKS_AND_COUNTERS"),
+      bug("answers from before the data prove its loss", "shared/DataGroup", "roll.begin() > plannedAt", "true",
+        "STORM", "LOCKS_AND_COUNTERS"),
       bug("messages go to a process that has ended", "ClusterNode", "lookout.tick();", "", "CHURN", "IN_TIME"),
       bug("clusters do not merge", "group/Group", "seat.outranks(own.seat(name))", "false", "MERGER", "HEALS"),
       bug("unlisted nodes do not invite another cluster", "group/Group", "merger.invite(own, roll);", "", "UNLISTED",
@@ -79,7 +81,8 @@ final class FleetMutations {
       bug("a lookup overlooks a brief majority", "directory/Lookups", "!own.confirmedAfter(question.time)", "true",
         "STORM", "IN_TIME"),
       edit("a node takes its own answer for another cluster's", "group/LostMajority",
-        "!seat.cluster().equals(own.cluster()))", "true)", "HEALS")
+        "!seat.cluster().equals(own.cluster()))\n      .filter(seat -> !continues && seat.isKinOf(own.cluster())",
+        "true).filter(seat -> !continues && seat.cluster().origin().equals(own.cluster().origin())", "HEALS")
         .by((seed, plant) -> play(plant, InterruptedRollCall.class, seed)),
       bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "ROLLING",
         "HEALS"),

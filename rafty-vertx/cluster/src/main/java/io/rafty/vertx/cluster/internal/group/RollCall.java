@@ -17,13 +17,14 @@ import java.util.stream.Stream;
 /**
  * Who answers at some addresses. This works without a leader, and across clusters.
  *
+ * @param begin     when the questions were asked. An answer may be that old
  * @param answers   by address; only those of nodes of the same application
  * @param strangers the addresses at which a node of another application has answered
  * @param refusals  by address: why nodes have denied access
  * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
  *                  only on the loopback does a failure prove that no node is there
  */
-public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<String> strangers,
+public record RollCall(long begin, Set<String> asked, Map<String, Presence> answers, Set<String> strangers,
                        Map<String, String> refusals, Set<String> silent) {
 
   private static final Pattern LOOPBACK = Pattern.compile("(127(\\.\\d+){3}|localhost|\\[::1]):\\d+");
@@ -38,7 +39,7 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<Str
     RaftClusterOptions options = self.options();
     Timing timing = self.timing();
     long begin = host.env().now();
-    RollCall roll = new RollCall(addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
+    RollCall roll = new RollCall(begin, addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
       new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
@@ -58,7 +59,7 @@ public record RollCall(Set<String> asked, Map<String, Presence> answers, Set<Str
       }
     })).toList()).onComplete(end -> decided.tryComplete());
     return host.atMost(timing.answer(), decided.future().compose(soon -> host.atMost(timing.tick(), all)))
-      .map(over -> new RollCall(addresses, new TreeMap<>(roll.answers), Set.copyOf(roll.strangers),
+      .map(over -> new RollCall(begin, addresses, new TreeMap<>(roll.answers), Set.copyOf(roll.strangers),
         new TreeMap<>(roll.refusals), new TreeSet<>(roll.silent)));
   }
 

@@ -466,7 +466,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       group.reseed(roll.answers().keySet().stream().filter(address -> !address.equals(self.address())
         && roll.answers().get(address).seat(NAME).filter(seat -> accepts(seat.cluster())).isPresent()).toList());
     }
-    boolean nowhere = group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
+    // A slow node holds the roll call open, while others that have answered may begin the data.
+    boolean recent = !plan.open() || roll.begin() > plannedAt;
+    boolean nowhere = recent && group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
       && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
     obstacle = nowhere ? certainty.doubt().orElseGet(() -> reasonNotToBegin(roll)) : "";
     if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
