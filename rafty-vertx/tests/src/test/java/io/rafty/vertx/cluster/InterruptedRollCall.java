@@ -21,6 +21,7 @@ public final class InterruptedRollCall {
     Fleet fleet = new Fleet(seed);
     SimNode node = fleet.start(1).get(0);
     fleet.settle();
+    String cluster = node.replica().cluster();
     String silent = "silent:" + fleet.options.getPort();
     fleet.network.cut(node.address, silent);
     fleet.dns(1, asker -> Future.succeededFuture(List.of(node.address, silent)));
@@ -31,5 +32,7 @@ public final class InterruptedRollCall {
     fleet.run(2 * NODE_TIMEOUT);
 
     fleet.settle();
+    fleet.check(node.replica().cluster().equals(cluster), Guarantee.HEALS, () -> node + " has left its cluster");
+    fleet.run(NODE_TIMEOUT);
   }
 }

@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.cluster.BriefMajority;
 import io.rafty.vertx.cluster.InterruptedRollCall;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -28,7 +29,8 @@ class FleetMutationTest {
   }
 
   @Test
-  void theStoryCausesNoViolation() {
+  void theStoriesCauseNoViolation() {
+    BriefMajority.play(0);
     InterruptedRollCall.play(0);
   }
 }

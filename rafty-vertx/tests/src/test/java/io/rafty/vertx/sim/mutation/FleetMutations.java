@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.cluster.BriefMajority;
 import io.rafty.vertx.cluster.FleetSeeds;
 import io.rafty.vertx.cluster.InterruptedRollCall;
 import io.rafty.vertx.sim.Plant;
@@ -78,8 +79,8 @@ final class FleetMutations {
       bug("a lookup does not wait for an election", "directory/Lookups", "!own.confirmedAfter(question.time)",
         "!own.confirmedAfter(question.time) && own.node().state().leaderId().isPresent()", "STORM",
         "CONSUMER_FOUND|OWN_ORDER"),
-      bug("a lookup overlooks a brief majority", "directory/Lookups", "!own.confirmedAfter(question.time)", "true",
-        "STORM", "IN_TIME"),
+      edit("a lookup overlooks a brief majority", "directory/Lookups", "!own.confirmedAfter(question.time)", "true",
+        "IN_TIME").by((seed, plant) -> play(plant, BriefMajority.class, seed)),
       edit("a node takes its own answer for another cluster's", "group/LostMajority",
         "!seat.cluster().equals(own.cluster()))\n      .filter(seat -> !continues && seat.isKinOf(own.cluster())",
         "true).filter(seat -> !continues && seat.cluster().origin().equals(own.cluster().origin())", "HEALS")
