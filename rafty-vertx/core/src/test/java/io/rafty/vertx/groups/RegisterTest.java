@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.groups.Fact.Kind;
 import io.rafty.vertx.log.FolderDisk;
 import io.vertx.core.buffer.Buffer;
@@ -11,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,13 +47,15 @@ class RegisterTest {
   void itVouchesOnlyForFreeNamesAndAmongServersWithTheSamePeers() {
     Register register = new Register();
     List.of(HEARD, EXISTS, new Fact(Kind.EXISTS, "orders", "overtaken")).forEach(register::add);
-    assertEquals(Map.of("host2:8080", "b"), register.vouchesAmong("users", "digest"));
-    assertEquals(Map.of(), register.vouchesAmong("users", "other peers"));
-    assertEquals(Map.of(), register.vouchesAmong("orders", "digest"));
+    assertEquals(List.of(new Member("b", "host2:8080/groups/users", MemberRole.VOTER)),
+      register.vouchesAmong("users", "digest"));
+    assertEquals(List.of(), register.vouchesAmong("users", "other peers"));
+    assertEquals(List.of(), register.vouchesAmong("orders", "digest"));
 
     register.deleting("orders", "k1").forEach(register::add);
 
-    assertEquals(Map.of("host2:8080", "b"), register.vouchesAmong("orders", "digest"));
+    assertEquals(List.of(new Member("b", "host2:8080/groups/orders", MemberRole.VOTER)),
+      register.vouchesAmong("orders", "digest"));
     assertFalse(register.isDeleted("orders", "overtaken"));
   }
 
