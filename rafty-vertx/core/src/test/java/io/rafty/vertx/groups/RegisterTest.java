@@ -3,6 +3,7 @@ package io.rafty.vertx.groups;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
@@ -56,7 +57,8 @@ class RegisterTest {
 
     assertEquals(List.of(new Member("b", "host2:8080/groups/orders", MemberRole.VOTER)),
       register.vouchesAmong("orders", "digest"));
-    assertFalse(register.isDeleted("orders", "overtaken"));
+    assertTrue(register.isDeleted("orders", "overtaken"));
+    assertFalse(register.wasMeant("orders", "overtaken"));
   }
 
   @Test
