@@ -10,6 +10,7 @@ import io.rafty.vertx.Role;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -95,6 +96,20 @@ class StopTest {
     cluster.run(300);
     assertStopEndsRequests(cluster.servers().stream().filter(server -> server != leader && !server.state().isLeader())
       .findFirst().orElseThrow());
+  }
+
+  @Test
+  void theLeaderOfAClusterThatHasEndedWaitsForNoSuccessor() {
+    cluster.start("1", "2", "3");
+    cluster.runUntil("a leader", 20_000, () -> cluster.leader().isPresent());
+    cluster.run(300);
+    SimServer leader = cluster.leader().orElseThrow();
+    cluster.isolate(leader.id());
+
+    Future<Void> stopped = ((LocalNode) leader.node()).abandon();
+    cluster.run(leader.options().getMinElectionTimeout() / 2);
+
+    assertTrue(stopped.succeeded(), "a handover would have waited for an election timeout");
   }
 
   /** A caller may get its answer between two commands of a batch, and stop the node at once. */
