@@ -89,6 +89,35 @@ class ComebackTest {
   }
 
   @Test
+  void aNodeThatDiesRightAfterItsJoinIsNotWaitedForLongerThanOthers() {
+    List<SimNode> three = clusterOf(3);
+    SimNode brief = fleet.start(1).get(0);
+    fleet.awaitJoins();
+    fleet.run(NODE_TIMEOUT / 20);
+
+    kill(List.of(brief, three.get(1), three.get(2)));
+    fleet.start(1);
+    fleet.run(LEASE + 3 * NODE_TIMEOUT);
+
+    assertAllReady();
+  }
+
+  @Test
+  void nodesThatCloseAsACutHealsLeaveTheirDataToTheNodeThatComesBack() {
+    List<SimNode> three = clusterOf(3);
+    SimNode away = three.get(0);
+    fleet.isolate(List.of(away));
+    fleet.run(4 * NODE_TIMEOUT);
+    long counted = count(three.get(1));
+
+    fleet.heal();
+    three.subList(1, 3).forEach(SimNode::leave);
+    fleet.run(LEASE + 3 * NODE_TIMEOUT);
+
+    assertEquals(counted + 1, count(away));
+  }
+
+  @Test
   void silentVotersThatAreListedKeepTheDataAndHaWaitingButNotTheEventBus() {
     List<SimNode> five = clusterOf(5);
     five.subList(2, 5).forEach(node -> fleet.list(node.address));

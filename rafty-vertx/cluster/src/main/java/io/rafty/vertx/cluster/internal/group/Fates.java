@@ -102,6 +102,12 @@ public final class Fates {
     }
   }
 
+  /** True if DNS has yet to show one of these members. One that dies before that is waited for a minute longer. */
+  boolean hasNeverListed(Configuration members) {
+    return !options.getDns().isEmpty() && members.everybody().stream().map(member -> Replica.nodeId(member.id()))
+      .map(lives::get).anyMatch(life -> life != null && !life.wasListed);
+  }
+
   /** All is well with these members, so no other node matters any more. */
   public void keepOnly(Stream<Configuration> groups) {
     lives.keySet().retainAll(new TreeSet<>(groups.flatMap(members -> members.everybody().stream())

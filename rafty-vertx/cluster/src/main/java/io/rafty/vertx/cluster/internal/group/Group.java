@@ -83,6 +83,7 @@ public final class Group<M extends StateMachine> {
   private List<String> seeds = List.of();
   /** Not complete while one replica gives way to the next. */
   private Future<Void> transition = Future.succeededFuture();
+  private Future<?> lookup = Future.succeededFuture();
   private String failure = "";
   private int replicas;
   private long nextContact;
@@ -352,10 +353,17 @@ public final class Group<M extends StateMachine> {
       confirm();
     } else if (event instanceof RaftEvent.ConfigurationChanged) {
       self.fates().know(own.configuration());
+      lookUpNewMembers(own);
       if (own.inDoubt() && own.node().state().isLeader()) {
         surveySoon();
       }
       owner.changed();
+    }
+  }
+
+  private void lookUpNewMembers(Replica<M> own) {
+    if (lookup.isComplete() && self.fates().hasNeverListed(own.configuration())) {
+      lookup = owner.candidates();
     }
   }
 

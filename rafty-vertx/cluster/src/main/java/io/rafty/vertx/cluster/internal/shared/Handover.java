@@ -13,20 +13,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Knows which nodes have yet to take a copy of shared data in memory, and lets a closing node wait for them. */
 final class Handover {
 
+  private final Self self;
   private final Host host;
   private final Timing timing;
   private final Group<?> group;
   private final Supplier<Optional<Replica<Directory>>> directory;
   /** The nodes without a replica that have answered when this one began to close. */
   private final Set<String> alive = new HashSet<>();
+  /** Those of them that were not in this cluster then: they are starting, or come back from behind a cut. */
+  private final Set<String> coming = new HashSet<>();
   /** The nodes that hold other data, and so take no copy. */
   private final Set<String> aside = new HashSet<>();
 
   Handover(Self self, Group<?> group, Supplier<Optional<Replica<Directory>>> directory) {
+    this.self = self;
     this.host = self.host();
     this.timing = self.timing();
     this.group = group;
@@ -52,10 +57,21 @@ final class Handover {
   /** Runs {@code leave} when all nodes have entered the group, or at the deadline. */
   void await(long deadline, Runnable leave) {
     Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
-    host.atMost(timing.tick(), Future.join(directory.get().stream().flatMap(nodes -> nodes.machine().nodes().stream())
-      .map(node -> node.enrolled().address()).filter(address -> !holders.isEmpty() && !holders.contains(address))
-      .map(address -> host.ask(address).onSuccess(there -> alive.add(there.nodeId())).onSuccess(this::heard)).toList()))
+    Stream<String> all = directory.get().stream().flatMap(nodes -> Stream.concat(
+      self.fates().listing().stream().sorted(), nodes.machine().nodes().stream().map(node -> node.enrolled().address())));
+    host.atMost(timing.tick(), Future.join(all.distinct()
+      .filter(address -> !holders.isEmpty() && !holders.contains(address))
+      .map(address -> host.ask(address).onSuccess(this::answered)).toList()))
       .onComplete(asked -> awaitCopies(deadline, leave));
+  }
+
+  private void answered(Presence there) {
+    alive.add(there.nodeId());
+    heard(there);
+    if (there.founds() && !there.aside() && !there.durable() && there.reasonToIgnore(self.options()).isEmpty()
+      && directory.get().filter(nodes -> !nodes.nodesWithAddress().contains(there.nodeId())).isPresent()) {
+      coming.add(there.nodeId());
+    }
   }
 
   private void awaitCopies(long deadline, Runnable leave) {
@@ -70,7 +86,8 @@ final class Handover {
   /** A node that the group has removed is dead or leaving, unless it answers: then it may be on its way back. */
   boolean lacksCopies(Replica<Directory> nodes) {
     return group.replica().filter(own -> own.counts() && own.inContact())
-      .filter(own -> !nodes.nodesWithAddress().stream().filter(id -> !aside.contains(id))
+      .filter(own -> !Stream.concat(nodes.nodesWithAddress().stream(), coming.stream())
+        .filter(id -> !aside.contains(id))
         .allMatch(id -> (alive.contains(id) ? own.nodesWithAddress() : own.nodesEver()).contains(id))).isPresent();
   }
 }
