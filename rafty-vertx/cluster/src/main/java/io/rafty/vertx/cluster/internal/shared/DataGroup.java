@@ -549,7 +549,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** Releases this node's locks, then its vote. */
   public Future<Void> leave(long millis) {
     Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !holdsOtherData()
-      && !handover.lacksCopies(nodes));
+      && !handover.lacksCopies());
     boolean serving = state() == State.SERVING;
     Future<Void> released = access.map(open -> open.data().close()).filter(answer -> serving)
       .orElse(Future.succeededFuture());

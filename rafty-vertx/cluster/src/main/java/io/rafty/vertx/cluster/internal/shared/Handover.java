@@ -57,8 +57,8 @@ final class Handover {
   /** Runs {@code leave} when all nodes have entered the group, or at the deadline. */
   void await(long deadline, Runnable leave) {
     Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
-    Stream<String> all = directory.get().stream().flatMap(nodes -> Stream.concat(
-      self.fates().listing().stream().sorted(), nodes.machine().nodes().stream().map(node -> node.enrolled().address())));
+    Stream<String> all = Stream.concat(self.fates().listing().stream().sorted(), directory.get().stream()
+      .flatMap(nodes -> nodes.machine().nodes().stream()).map(node -> node.enrolled().address()));
     host.atMost(timing.tick(), Future.join(all.distinct()
       .filter(address -> !holders.isEmpty() && !holders.contains(address))
       .map(address -> host.ask(address).onSuccess(this::answered)).toList()))
@@ -69,14 +69,14 @@ final class Handover {
     alive.add(there.nodeId());
     heard(there);
     if (there.founds() && !there.aside() && !there.durable() && there.reasonToIgnore(self.options()).isEmpty()
-      && directory.get().filter(nodes -> !nodes.nodesWithAddress().contains(there.nodeId())).isPresent()) {
+      && directory.get().filter(nodes -> nodes.nodesWithAddress().contains(there.nodeId())).isEmpty()) {
       coming.add(there.nodeId());
     }
   }
 
   private void awaitCopies(long deadline, Runnable leave) {
     long rest = deadline - host.env().now();
-    if (rest > 0 && directory.get().filter(this::lacksCopies).isPresent()) {
+    if (rest > 0 && lacksCopies()) {
       host.env().schedule(Math.min(rest, timing.tick() / 10), () -> awaitCopies(deadline, leave));
     } else {
       leave.run();
@@ -84,10 +84,10 @@ final class Handover {
   }
 
   /** A node that the group has removed is dead or leaving, unless it answers: then it may be on its way back. */
-  boolean lacksCopies(Replica<Directory> nodes) {
+  boolean lacksCopies() {
+    List<String> listed = directory.get().map(Replica::nodesWithAddress).orElse(List.of());
     return group.replica().filter(own -> own.counts() && own.inContact())
-      .filter(own -> !Stream.concat(nodes.nodesWithAddress().stream(), coming.stream())
-        .filter(id -> !aside.contains(id))
+      .filter(own -> !Stream.concat(listed.stream(), coming.stream()).filter(id -> !aside.contains(id))
         .allMatch(id -> (alive.contains(id) ? own.nodesWithAddress() : own.nodesEver()).contains(id))).isPresent();
   }
 }
