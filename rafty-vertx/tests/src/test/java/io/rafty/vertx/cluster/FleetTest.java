@@ -43,6 +43,12 @@ class FleetTest {
     FleetSeeds.run(ordeal.name(), seed, 1);
   }
 
+  /** In this seed, the three oldest nodes are dead and still listed while a node joins and leaves. */
+  @Test
+  void aNewNodeFindsTheSharedDataThoughTheOldestNodesAreDead() {
+    FleetSeeds.run("CHURN", 454, 1);
+  }
+
   @Test
   void aLeaderThatHasStoodStillDoesNotRemoveANodeThatIsBackMeanwhile() {
     fleet.data.unusedUntil(Long.MAX_VALUE);

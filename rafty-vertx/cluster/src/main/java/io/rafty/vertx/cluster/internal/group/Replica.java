@@ -183,10 +183,15 @@ public final class Replica<M extends StateMachine> {
     return confirmedAfter(env.now() - timing.isolationWhenBusy());
   }
 
+  /** Empty without a majority: the leader that this replica remembers may then be long gone. */
+  public Optional<String> leaderAddress() {
+    return node.state().leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)
+      .map(Replica::nodeAddress);
+  }
+
   public Seat seat(String group) {
     NodeState state = node.state();
-    String leader = state.leaderId().filter(id -> hasMajority()).flatMap(configuration()::member)
-      .map(Replica::nodeAddress).orElse("");
+    String leader = leaderAddress().orElse("");
     return new Seat(group, cluster(), weight(), id(), leader, state.commitIndex(), state.lastIndex(),
       leader.isEmpty() ? storage.termInMemory(state.lastIndex()) : 0, inDoubt(),
       state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());

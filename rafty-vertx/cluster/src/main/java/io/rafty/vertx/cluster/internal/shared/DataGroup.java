@@ -513,7 +513,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return Future.succeededFuture(addresses());
   }
 
-  /** Any node with a replica names its leader. Data that has just begun is only at its founder. */
+  /**
+   * Any node with a replica names its leader. Data that has just begun is only at its founder. The oldest nodes may all
+   * be dead and still listed, but the directory's leader is alive.
+   */
   @Override
   public Optional<List<String>> shortlist() {
     List<String> all = addresses();
@@ -521,8 +524,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       || !plan.equals(DataPlan.NONE) && host.env().now() - plannedAt > self.options().getNodeTimeout()) {
       return Optional.empty();
     }
-    Stream<String> oldest = all.stream().filter(address -> plan.open()).limit(SAFE_VOTERS);
-    return Optional.of(Stream.concat(all.stream().filter(plan::hintsAt), oldest).toList())
+    Stream<String> likely = Stream.concat(all.stream().limit(SAFE_VOTERS),
+      directory.get().flatMap(Replica::leaderAddress).stream()).filter(address -> plan.open());
+    return Optional.of(Stream.concat(all.stream().filter(plan::hintsAt), likely).toList())
       .filter(few -> !few.isEmpty() || plan.equals(DataPlan.NONE));
   }
 
