@@ -5,12 +5,14 @@ import io.rafty.vertx.benchmarks.contenders.Cluster;
 import io.rafty.vertx.benchmarks.contenders.Groups;
 import io.rafty.vertx.benchmarks.contenders.Setup;
 import io.rafty.vertx.benchmarks.contenders.Subject;
+import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.load.Step;
 import io.rafty.vertx.benchmarks.load.Work;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.Usage;
 import io.rafty.vertx.benchmarks.report.Names;
 import io.rafty.vertx.benchmarks.report.Results;
 import io.rafty.vertx.benchmarks.servers.Example;
@@ -75,9 +77,13 @@ record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> se
   }
 
   private void run() throws Exception {
+    long begin = System.nanoTime();
     Function<Work, Request> requests = start();
+    double startMillis = (System.nanoTime() - begin) / 1e6;
     for (Step step : steps) {
-      Child.say(step.measure(requests.apply(step.work()), servers).toJson());
+      Sample sample = step.measure(requests.apply(step.work()), servers);
+      Child.say((servers.isEmpty() ? sample.with(Metric.START, startMillis)
+        .with(Metric.COMPILERS, Usage.compilerSeconds()) : sample).toJson());
     }
   }
 

@@ -12,6 +12,7 @@ public interface Contender extends AutoCloseable {
 
   String OURS = "rafty-vertx";
 
+  String BORROWING = "with borrowsCommands()";
   String AERON = "Aeron";
 
   /** Every name that {@link #named} knows, ours first. */
@@ -93,11 +94,11 @@ public interface Contender extends AutoCloseable {
   /**
    * A contender.
    *
-   * @throws IllegalArgumentException for another name than those of {@link #NAMES} and the baseline
+   * @throws IllegalArgumentException for another name than those of {@link #NAMES}, and our variants
    */
   static Contender named(String name) {
     return switch (name) {
-      case "rafty-vertx", Baseline.NAME -> new RaftyContender();
+      case "rafty-vertx", BORROWING, Baseline.NAME -> new RaftyContender();
       case "SOFAJRaft" -> new SofaContender();
       case "Ratis" -> new RatisContender();
       case "jgroups-raft" -> new JgroupsContender();

@@ -9,6 +9,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -19,7 +20,27 @@ public final class Groups implements Request {
 
   private static final int PATIENCE_SECONDS = 60;
 
-  private final List<Request> leaders = new ArrayList<>();
+  /** The nodes of a group. Servers balance their leaders, so the one that leads may change. */
+  private static final class Group {
+
+    private final List<RaftNode> nodes;
+    private final List<Request> writes;
+    private int leader;
+
+    private Group(List<RaftNode> nodes) {
+      this.nodes = nodes;
+      this.writes = nodes.stream().map(node -> RaftyContender.writes(node, new byte[Work.PAYLOAD])).toList();
+    }
+
+    private Request atLeader() {
+      for (int tried = 0; tried < nodes.size() && !nodes.get(leader).state().isLeader(); tried++) {
+        leader = (leader + 1) % nodes.size();
+      }
+      return writes.get(leader);
+    }
+  }
+
+  private final List<Group> all = new ArrayList<>();
   private int next;
 
   private Groups() {
@@ -40,9 +61,11 @@ public final class Groups implements Request {
         .deployVerticle(servers.get(number).verticle(name, new NodeVerticle.Nothing()))).toList()));
     }
     Groups groups = new Groups();
+    List<Map<String, RaftNode>> mounted = servers.stream().map(RaftGroups::nodes).toList();
     for (String name : names) {
-      RaftNode leader = leader(servers.stream().map(server -> server.nodes().get(name)).toList());
-      groups.leaders.add(RaftyContender.writes(leader, new byte[Work.PAYLOAD]));
+      List<RaftNode> nodes = mounted.stream().map(byName -> byName.get(name)).toList();
+      leader(nodes);
+      groups.all.add(new Group(nodes));
     }
     return groups;
   }
@@ -64,7 +87,7 @@ public final class Groups implements Request {
   /** A command at the leader of the next group, so that all are equally busy. */
   @Override
   public void make(Answer answer) {
-    next = (next + 1) % leaders.size();
-    leaders.get(next).make(answer);
+    next = (next + 1) % all.size();
+    all.get(next).atLeader().make(answer);
   }
 }

@@ -41,10 +41,9 @@ final class NodeVerticle extends VerticleBase {
       return EMPTY;
     }
 
-    /** As the other contenders' state machines, which get a part of an array. */
     @Override
     public boolean borrowsCommands() {
-      return true;
+      return Boolean.getBoolean(Subject.BORROWS);
     }
 
     @Override

@@ -11,6 +11,9 @@ public enum Metric {
   /** Of all servers and the load generator. */
   CPU("us of CPU each"),
   ALLOCATED("bytes allocated each"),
+  /** Processor time since the process began. */
+  COMPILERS("s of the JIT compilers so far"),
+  START("ms to start the servers"),
   SENT("sent"),
   FAILURES("failures"),
   LOST("lost"),

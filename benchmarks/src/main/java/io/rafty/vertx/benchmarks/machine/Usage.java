@@ -74,6 +74,25 @@ public record Usage(long nanos, long thread, long process, long servers, double 
     }
   }
 
+  /** The processor time of the JIT compilers; NaN unless the system is Linux. The JVM's own figure includes waits. */
+  public static double compilerSeconds() {
+    try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {
+      return threads.mapToLong(Usage::compilerTicks).sum() * NANOS_PER_TICK / 1e9;
+    } catch (IOException e) {
+      return Double.NaN;
+    }
+  }
+
+  private static long compilerTicks(Path thread) {
+    try {
+      String stat = Files.readString(thread.resolve("stat"));
+      String[] afterName = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+      return stat.contains(" CompilerThre") ? Long.parseLong(afterName[11]) + Long.parseLong(afterName[12]) : 0;
+    } catch (IOException ended) {
+      return 0;
+    }
+  }
+
   public Usage since(Usage before) {
     Map<Long, Long> more = new HashMap<>(allocated);
     more.replaceAll((id, bytes) -> Math.max(0, bytes - before.allocated.getOrDefault(id, 0L)));

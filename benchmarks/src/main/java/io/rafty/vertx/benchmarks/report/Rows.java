@@ -43,6 +43,7 @@ record Rows(Results results) {
       alone(Names.KILLED, Metric.MILLIS),
       alone(Names.FOLLOWER, Metric.P50),
       alone(Names.FOLLOWER, Metric.MAX),
+      new Row(results, Names.durable(1_024), Metric.PER_SECOND, Contender.BORROWING, List.of(Contender.OURS)),
       groups(Metric.PER_SECOND, Names.groups(1)),
       groups(Metric.CPU, Names.groups(1)))
       .filter(row -> !row.rival().isEmpty() || compared.stream().noneMatch(other -> other.name().equals(row.name())))
@@ -54,7 +55,13 @@ record Rows(Results results) {
     return Stream.of(
       Stream.of(
         before(Names.durable(1_024), Metric.PER_SECOND),
+        before(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
+        before(Names.durable(1_024), Metric.COMPILERS),
+        before(Names.durable(256), Metric.PER_SECOND),
+        before(Names.durable(1), Metric.P50),
         before(Names.KIB, Metric.PER_SECOND),
+        groups(Metric.START, Names.groupsOfBaseline(GROUPS)),
+        groups(Metric.COMPILERS, Names.groupsOfBaseline(GROUPS)),
         groups(Metric.PER_SECOND, Names.groupsOfBaseline(GROUPS)),
         new Row(results, Names.GROUPS + Names.COLD, Metric.PER_SECOND, Names.groups(GROUPS),
           List.of(Names.groupsOfBaseline(GROUPS)))),
@@ -85,6 +92,7 @@ record Rows(Results results) {
       peers(Names.durable(1_024), Metric.P99),
       peers(Names.durable(1_024), Metric.CPU),
       peers(Names.durable(1_024), Metric.ALLOCATED),
+      peers(Names.durable(1_024), Metric.COMPILERS),
       peers(Names.durable(1), Metric.P50),
       peers(Names.durable(1), Metric.P99),
       peers(Names.offered(50_000), Metric.P50),
