@@ -52,9 +52,9 @@ record LibraryParts(Timing timing, List<String> contenders, Optional<Baseline> b
         timing.next(Names.durable(256), SOME),
         timing.next(Names.durable(1), ONE),
         timing.next(Names.KIB, new Work(Kind.WRITE, 1_024, 1_024, 0))));
-    }
-    if (contenders.contains(Contender.OURS)) {
-      LoadProcess.measure(results, Subject.BORROWING, onDisk(3), List.of(timing.warmed(Names.durable(1_024), MANY)));
+      if (subject.equals(OURS)) {
+        LoadProcess.measure(results, Subject.BORROWING, onDisk(3), List.of(timing.warmed(Names.durable(1_024), MANY)));
+      }
     }
     for (Subject subject : close) {
       LoadProcess.measure(results, subject, onDisk(3), List.of(timing.cold(Names.durable(256), SOME)));

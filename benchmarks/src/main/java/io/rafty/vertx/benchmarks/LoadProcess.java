@@ -36,8 +36,12 @@ import java.util.regex.Pattern;
  */
 record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> servers) {
 
-  /** The memory is touched at the start. Otherwise the kernel does so later, at the cost of who allocates most. */
-  private static final List<String> FOR_A_CLUSTER = List.of("-Xms3g", "-Xmx3g", "-XX:+AlwaysPreTouch");
+  /**
+   * The memory is touched at the start. Otherwise the kernel does so later, at the cost of who allocates most. A
+   * compiler's thread that ended would take its processor time with it.
+   */
+  private static final List<String> FOR_A_CLUSTER =
+    List.of("-Xms3g", "-Xmx3g", "-XX:+AlwaysPreTouch", "-XX:-UseDynamicNumberOfCompilerThreads");
 
   private static final Pattern GROUPS = Pattern.compile("(\\d+) groups?.*");
   private static final long PATIENCE_SECONDS = 120;

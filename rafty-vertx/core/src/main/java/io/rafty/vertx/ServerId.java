@@ -1,6 +1,7 @@
 package io.rafty.vertx;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's name together with the incarnation of its data. A machine that has lost its disk may return with the same
@@ -31,6 +32,17 @@ public record ServerId(String name, long incarnation) {
       throw new IllegalArgumentException("incarnation " + incarnation + " of server '" + name + "' must be 0 to "
         + LARGEST_INCARNATION);
     }
+  }
+
+  /** Written out, since each message is checked with it, and the generated method takes long to link and compile. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ServerId id && incarnation == id.incarnation && name.equals(id.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * name.hashCode() + Long.hashCode(incarnation);
   }
 
   /** The name and incarnation, so that messages show which of two servers with one name they mean. */

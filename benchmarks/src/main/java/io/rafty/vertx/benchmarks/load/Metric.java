@@ -12,7 +12,7 @@ public enum Metric {
   CPU("us of CPU each"),
   ALLOCATED("bytes allocated each"),
   /** Processor time since the process began. */
-  COMPILERS("s of the JIT compilers so far"),
+  COMPILERS("s of the JIT compilers since the start"),
   START("ms to start the servers"),
   SENT("sent"),
   FAILURES("failures"),

@@ -3,18 +3,13 @@ package io.rafty.vertx.entries;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 
 /**
  * A buffer together with the array behind it. Each access to a {@link Buffer} passes several layers of checks, which
- * cost more than the rest of a command's work, and take long to compile. Numbers are big-endian.
+ * cost more than the rest of a command's work, and take long to compile. So does a {@code VarHandle}.
+ * Numbers are big-endian.
  */
 public final class Bytes {
-
-  private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
   private final Buffer buffer;
   private final byte[] array;
@@ -78,19 +73,28 @@ public final class Bytes {
     return from == to ? Buffer.buffer() : buffer.slice(from - start, to - start);
   }
 
+  /** The same as a copy, which does not keep the array in memory. */
+  public Buffer copy(int from, int to) {
+    return Buffer.buffer(to - from).appendBytes(array, from, to - from);
+  }
+
   public static long longAt(byte[] array, int at) {
-    return (long) LONG.get(array, at);
+    return ((long) intAt(array, at) << 32) | (intAt(array, at + Integer.BYTES) & 0xFFFFFFFFL);
   }
 
   public static int intAt(byte[] array, int at) {
-    return (int) INT.get(array, at);
+    return (array[at] << 24) | ((array[at + 1] & 0xFF) << 16) | ((array[at + 2] & 0xFF) << 8) | (array[at + 3] & 0xFF);
   }
 
   public static void putLong(byte[] array, int at, long value) {
-    LONG.set(array, at, value);
+    putInt(array, at, (int) (value >>> 32));
+    putInt(array, at + Integer.BYTES, (int) value);
   }
 
   public static void putInt(byte[] array, int at, int value) {
-    INT.set(array, at, value);
+    array[at] = (byte) (value >>> 24);
+    array[at + 1] = (byte) (value >>> 16);
+    array[at + 2] = (byte) (value >>> 8);
+    array[at + 3] = (byte) value;
   }
 }

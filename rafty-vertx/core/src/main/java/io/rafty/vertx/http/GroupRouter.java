@@ -13,6 +13,7 @@ import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.round.Round;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -267,7 +268,7 @@ public final class GroupRouter {
         miss(addressed.group());
         exchange.answer(id, size, call.answer(), null, missing(addressed.group()));
       } else {
-        group.context.runOnContext(hop -> exchange.answerLater(id, size, call.answer(),
+        Round.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
           Guard.call(() -> group.dispatcher.perform(call, addressed.message(), exchange))));
       }
     }

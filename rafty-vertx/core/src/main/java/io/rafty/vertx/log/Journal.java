@@ -12,6 +12,7 @@ import io.rafty.vertx.log.journal.JournalRecord;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.round.Round;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
@@ -71,6 +72,7 @@ public final class Journal {
   /** The last attempt to open. */
   private final AtomicReference<Future<Void>> opened = new AtomicReference<>(Future.failedFuture("not tried yet"));
   private final Queue<Request> waiting = new ConcurrentLinkedQueue<>();
+  private final Runnable writeWaiting = this::writeWaiting;
   private final AtomicBoolean writing = new AtomicBoolean();
   /** Positions are sums of weights. This one includes the records that wait. */
   private final AtomicLong accepted = new AtomicLong();
@@ -250,7 +252,7 @@ public final class Journal {
     Request request = new Request(record, checkpoint, Promise.promise());
     accepted.addAndGet(record.weight());
     waiting.add(request);
-    writeWaiting();
+    Round.atEnd(writeWaiting);
     return request.durable.future();
   }
 
@@ -261,7 +263,7 @@ public final class Journal {
     List<Request> batch = new ArrayList<>();
     files.change(storage -> write(storage, takeWaiting(batch))).onComplete((due, failure) -> {
       if (failure == null) {
-        batch.forEach(request -> request.durable.complete());
+        Round.run(() -> batch.forEach(request -> request.durable.complete()));
         due.forEach(Runnable::run);
       } else {
         takeWaiting(batch).forEach(request -> request.durable.fail(failure));

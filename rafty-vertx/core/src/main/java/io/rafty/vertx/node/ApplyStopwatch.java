@@ -128,6 +128,7 @@ public final class ApplyStopwatch {
   /** These entries have held the node's thread without a pause, from {@code began} until now. */
   public void threadHeld(long began, long first, long last) {
     long now = env.now();
+    env.held(now - began);
     if (now - began >= blockMillis && now >= nextWarning) {
       nextWarning = now + WARNING_PAUSE;
       warn.accept("apply of " + (first >= last ? "entry " + first : "entries " + first + " to " + last)

@@ -56,7 +56,16 @@ public interface Env {
   /** Runs a task on the node's thread, after the current task and all earlier ones. May be called from any thread. */
   void execute(Runnable task);
 
-  /** The same for a caller that waits for a result of the task. Returns it, or a rejection if Vert.x is closed. */
+  /** The same for work of the library itself, which may wait until the caller's thread has done its own. */
+  default void pass(Runnable task) {
+    execute(task);
+  }
+
+  /** The state machine has held the node's thread for so many milliseconds, during which passed tasks have waited. */
+  default void held(long millis) {
+  }
+
+  /** Executes a task for a caller that waits for its result. Returns that, or a rejection if Vert.x is closed. */
   default <T> Future<T> execute(Runnable task, Future<T> result) {
     try {
       execute(task);

@@ -3,8 +3,8 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.protocol.raft.Ready;
 
 /**
- * One feature of a running node. The loop calls all features alike, on the node's thread. A feature that gives the
- * protocol input at any other time calls {@link NodeContext#wake}.
+ * One feature of a running node. The loop calls it on the node's thread, at every tick, and in every turn that may
+ * concern it. A feature that gives the protocol input at any other time calls {@link NodeContext#wake}.
  */
 public interface Feature {
 

@@ -36,6 +36,7 @@ public final class NodeContext {
   private volatile int life;
   private Runnable turn = () -> { };
   private boolean turnPending;
+  private boolean eventful;
   private boolean closed;
 
   /**
@@ -95,15 +96,27 @@ public final class NodeContext {
 
   /** There is new input: schedules one turn, unless one is pending. */
   public void wake() {
+    eventful = true;
+    wakeForEntries();
+  }
+
+  /** The same for entries that were proposed, received, stored or acknowledged, which few features care about. */
+  public void wakeForEntries() {
     if (!turnPending) {
       turnPending = true;
-      env.execute(turn);
+      env.pass(turn);
     }
+  }
+
+  /** True if more than entries has woken the pending turn. */
+  public boolean isEventful() {
+    return eventful;
   }
 
   /** Input from now on needs another turn. */
   public void awake() {
     turnPending = false;
+    eventful = false;
   }
 
   /** The node has stopped: no task runs any more. */
@@ -234,7 +247,7 @@ public final class NodeContext {
       if (env.inContext()) {
         run();
       } else {
-        env.execute(this);
+        env.pass(this);
       }
     }
 

@@ -47,7 +47,15 @@ public final class PendingReplies implements Feature {
   }
 
   public Future<AppendEntriesResponse> append(AppendEntries request) {
-    return number(reply -> ((Ready.AppendReply) reply).response(), call -> core.receive(context.now(), call, request));
+    Promise<AppendEntriesResponse> promise = context.env().promise();
+    boolean heartbeat = request.entries().isEmpty() && request.leaderCommit() <= core.appliedState().commitIndex();
+    core.receive(context.now(), open(promise, reply -> ((Ready.AppendReply) reply).response()), request);
+    if (heartbeat) {
+      context.wake();
+    } else {
+      context.wakeForEntries();
+    }
+    return promise.future();
   }
 
   public Future<RequestVoteResponse> vote(RequestVote request) {
@@ -75,11 +83,14 @@ public final class PendingReplies implements Feature {
 
   private <T> Future<T> number(Function<Ready.Reply, T> answer, LongConsumer input) {
     Promise<T> promise = context.env().promise();
-    long number = ++lastNumber;
-    calls.put(number, new Call<>(promise, answer));
-    input.accept(number);
+    input.accept(open(promise, answer));
     context.wake();
     return promise.future();
+  }
+
+  private <T> long open(Promise<T> promise, Function<Ready.Reply, T> answer) {
+    calls.put(++lastNumber, new Call<>(promise, answer));
+    return lastNumber;
   }
 
   @Override

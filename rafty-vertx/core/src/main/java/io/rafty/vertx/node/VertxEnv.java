@@ -2,6 +2,8 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.outline.Outlined;
+import io.rafty.vertx.round.Round;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -81,7 +83,17 @@ final class VertxEnv implements Env {
 
   @Override
   public void execute(Runnable task) {
-    context.runOnContext(nothing -> task.run());
+    Outlined.run(() -> context.runOnContext(nothing -> task.run()));
+  }
+
+  @Override
+  public void pass(Runnable task) {
+    Round.pass(context, task);
+  }
+
+  @Override
+  public void held(long millis) {
+    Round.held(millis);
   }
 
   /** On a virtual thread, handlers may wait for the node: they must not run in the middle of its turn. */
@@ -103,8 +115,8 @@ final class VertxEnv implements Env {
 
   @Override
   public Timer schedule(long delayMillis, Runnable task) {
-    long timer = vertx.setTimer(Math.max(1, delayMillis), id -> task.run());
-    return () -> vertx.cancelTimer(timer);
+    long timer = Outlined.get(() -> vertx.setTimer(Math.max(1, delayMillis), id -> task.run()));
+    return () -> Outlined.run(() -> vertx.cancelTimer(timer));
   }
 
   /** Uses Vert.x's internal API, since the public one does not tell when a context is closed. */

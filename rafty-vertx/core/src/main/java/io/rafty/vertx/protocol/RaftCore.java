@@ -6,6 +6,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
@@ -17,6 +18,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Election;
@@ -143,10 +145,16 @@ public final class RaftCore {
     electionTimer.stretch(request.timeoutFactor());
     following.receive(call, request);
     replica.hearsay().heard(request);
+    if (request.timeoutNow()) {
+      Outlined.run(() -> takeOver(request));
+    }
+    replica.checkInvariants();
+  }
+
+  private void takeOver(AppendEntries request) {
     if (handover.takesOver(request)) {
       election = Optional.of(Election.begin(replica, true));
     }
-    replica.checkInvariants();
   }
 
   /** Follows the sender of a leader's message (figure 2). False if its term is over. */
@@ -164,6 +172,11 @@ public final class RaftCore {
   /** What the leader knows about the other members; empty if this server does not lead. */
   public List<NodeVitals.Follower> followers() {
     return leadership.map(Leadership::vitals).orElse(List.of());
+  }
+
+  /** The ids of those that may be alive. */
+  public List<String> liveFollowers() {
+    return leadership.isPresent() ? leadership.get().live() : List.of();
   }
 
   /** The members that have not stored what this leader committed an election timeout ago. */
@@ -334,8 +347,10 @@ public final class RaftCore {
     replica.now(now);
     replica.persisted();
     members.persisted();
-    election.ifPresent(Election::persisted);
-    checkElection();
+    if (election.isPresent()) {
+      election.get().persisted();
+      Outlined.run(this::checkElection);
+    }
     leadership.ifPresent(Leadership::advanceCommitIndex);
     replica.checkInvariants();
   }
@@ -361,6 +376,11 @@ public final class RaftCore {
   /** True while the log has a write in progress. Its end causes a turn. */
   public boolean isWriting() {
     return replica.writes().outstanding();
+  }
+
+  /** When that write began. */
+  public long writingSince() {
+    return replica.writes().startedAt();
   }
 
   /** The state machine has failed: this server opens its terms with that data from now on, and at once if it leads. */
@@ -514,7 +534,22 @@ public final class RaftCore {
     return replica.state(leadership.isPresent(), election.isPresent(), note);
   }
 
-  /** Sets the conditions of this server that the protocol knows. Called once a turn. */
+  /** True if this server still has the leader of that state, and no change of its members is in progress. */
+  @SuppressWarnings("ReferenceEquality")
+  public boolean isAsIn(NodeState earlier) {
+    return earlier.term() == replica.term() && earlier.configuration() == replica.configuration() && members.resting()
+      && earlier.leaderId().isPresent() && earlier.leaderId().get().equals(replica.leaderId())
+      && earlier.role() != Role.CANDIDATE && election.isEmpty();
+  }
+
+  /** That state with the present indexes. */
+  public NodeState withIndexes(NodeState state) {
+    return new NodeState(state.id(), state.role(), state.term(), state.votedFor(), state.leaderId(),
+      replica.commitIndex(), lastApplied(), lastIndex(), replica.log().durableIndex(), state.configuration(),
+      state.running(), state.note());
+  }
+
+  /** Sets the conditions of this server that the protocol knows. */
   public void describe(Conditions conditions) {
     replica.describe(conditions);
     members.describe(conditions);

@@ -81,6 +81,14 @@ final class EnvelopeHead {
     return command == end ? Buffer.buffer() : data.slice(command, end);
   }
 
+  int commandStart() {
+    return command;
+  }
+
+  int end() {
+    return end;
+  }
+
   /** A digest of the command and its state machine, which shows whether a key was used for another command. */
   long digest(Buffer data) {
     long digest = SessionId.digest(data.getBytes(address, end)).getLong(0);

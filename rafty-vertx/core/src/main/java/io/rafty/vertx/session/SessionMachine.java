@@ -6,6 +6,7 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.entries.EntryWriter;
@@ -214,7 +215,7 @@ public final class SessionMachine implements StateMachine {
         .orElseGet(() -> Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED)));
     }
     table.advance(head.time());
-    return head.kind() == Envelope.PLAIN ? through(index, head.machine(data), head.command(data)) : once(index, data);
+    return head.kind() == Envelope.PLAIN ? through(index, run.memory()) : once(index, run.memory());
   }
 
   /** Does with a migrated command what the release that accepted it has done. */
@@ -225,7 +226,7 @@ public final class SessionMachine implements StateMachine {
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
     Buffer command = migrated.command().get();
-    Future<Answer> answer = through(index, StateMachines.UNNAMED, command);
+    Future<Answer> answer = through(index, StateMachines.UNNAMED, Bytes.of(command), 0, command.length());
     return migrated.key().map(key -> table.begin(key, SessionId.digest(command.getBytes()).getLong(0)))
       .map(session -> remember(session, 1, index, answer)).orElse(answer);
   }
@@ -234,9 +235,9 @@ public final class SessionMachine implements StateMachine {
    * Applies a command unless its session has an answer for its number already, or the command is older than what the
    * session may have forgotten.
    */
-  private Future<Answer> once(long index, Buffer data) {
+  private Future<Answer> once(long index, Bytes run) {
     long number = head.number();
-    long digest = head.kind() == Envelope.KEYED ? head.digest(data) : 0;
+    long digest = head.kind() == Envelope.KEYED ? head.digest(run.buffer()) : 0;
     Optional<Session> known = table.use(head.sessionHigh(), head.sessionLow());
     if (known.isPresent()) {
       table.forgetBelow(known.get(), head.lowest());
@@ -250,7 +251,7 @@ public final class SessionMachine implements StateMachine {
     }
     Session session = known.isPresent() ? known.get()
       : table.begin(head.session(), head.timeout(), digest, head.lowest());
-    return remember(session, number, index, through(index, head.machine(data), head.command(data)));
+    return remember(session, number, index, through(index, run));
   }
 
   private Future<Answer> remember(Session session, long number, long index, Future<Answer> answer) {
@@ -294,8 +295,12 @@ public final class SessionMachine implements StateMachine {
     return isUrgent(command.machine(), command.command());
   }
 
+  private Future<Answer> through(long index, Bytes run) {
+    return through(index, head.machine(run.buffer()), run, head.commandStart(), head.end());
+  }
+
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
-  private Future<Answer> through(long index, String name, Buffer inRun) {
+  private Future<Answer> through(long index, String name, Bytes run, int from, int to) {
     if (!skipped.isEmpty() && skipped.contains(index)) {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
@@ -305,7 +310,7 @@ public final class SessionMachine implements StateMachine {
       outcomes.unknown(slot, index);
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
-    Buffer command = slot.handed(inRun);
+    Buffer command = slot.handed(run, from, to);
     if (collecting.isPresent()) {
       return Future.succeededFuture(collecting.get().add(index, table.time(), command));
     }

@@ -5,6 +5,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.internal.SnapshotFit;
 import io.vertx.core.Future;
@@ -110,8 +111,8 @@ final class Slot {
   }
 
   /** A command as the state machine gets it: one that it keeps must not keep the whole run in memory. */
-  Buffer handed(Buffer inRun) {
-    return borrows ? inRun : Buffer.buffer(inRun.length()).appendBuffer(inRun);
+  Buffer handed(Bytes run, int from, int to) {
+    return borrows ? run.slice(run.start() + from, run.start() + to) : run.copy(run.start() + from, run.start() + to);
   }
 
   long startedWith() {

@@ -3,6 +3,7 @@ package io.rafty.vertx.spi;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.ServerId;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a server must never forget besides its entries (Raft paper, figure 2, "persistent state"). The {@link Log}
@@ -40,6 +41,18 @@ public record HardState(ServerId server, String clusterId, long term, ServerId v
    */
   public static String successorSuffix(String clusterId) {
     return "-from-" + clusterId.substring(0, Math.min(SUFFIX_DIGITS, clusterId.length()));
+  }
+
+  /** Written out, since each write is checked with it, and the generated method takes long to link and compile. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other == this || (other instanceof HardState state && term == state.term && server.equals(state.server)
+      && votedFor.equals(state.votedFor) && clusterId.equals(state.clusterId));
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(server, clusterId, term, votedFor);
   }
 
   /** True if the server does not belong to a cluster yet. */

@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
-    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellText) ";
+    + ".outline.* .conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellText) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
-  private static final String BASE = API + JDK + VERTX;
+  private static final String BASE = API + JDK + VERTX + ".round.* ";
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
   private static final String PARTS = ".node.. .log.* .http.* .server.* " + WEB;
@@ -52,13 +52,14 @@ final class Layers {
     new Row(".status.*", API + VERTX + "java.util.. .divergence.*"),
     new Row(".input..", BASE + "com.fasterxml.jackson.core.."),
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
-    new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* java.lang.invoke.* java.nio.ByteOrder "
-      + "io.vertx.core.buffer.Buffer"),
+    new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
     new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable)"),
+    new Row(".round.*", ".outline.* java.util.. io.vertx.core.(Context|Handler)"),
+    new Row(".outline.*", "java.lang.invoke.* java.util.function.*"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
-    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.*"),
+    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .round.*"),
     new Row(".session.*", BASE + ".divergence.*"),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
@@ -104,6 +105,10 @@ final class Layers {
     new Row("..ManagerProvider", "io.vertx.core.internal.VertxBootstrap"),
     // one marks a buffer, the other reaches its array
     new Row("..ReproducibleChunk .entries.Bytes", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
+    // queues a task without waking its event loop
+    new Row(".round.Round", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
+    // leaves the context of a request for that of its port
+    new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
     // asks DNS
     new Row("..(NameLookup|DnsCall)",
       "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),

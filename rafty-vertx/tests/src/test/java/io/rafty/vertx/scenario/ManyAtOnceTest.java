@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.TypedStateMachine;
@@ -65,5 +66,18 @@ class ManyAtOnceTest {
     assertTrue(last >= COMMANDS / 2, "when the last was answered, the node had reported only " + last + " as applied");
     assertEquals(seen, seen.stream().sorted().toList(),
       "the applied index never decreases");
+  }
+
+  @Test
+  void theStateHasAllCommandsRightAfterTheirAnswers() {
+    NodeState state = await(Future.<NodeState>future(done -> vertx.runOnContext(hop -> {
+      RaftNode node = node();
+      node.start().compose(started -> node.request(Buffer.buffer("opens the session")))
+        .compose(opened -> Future.all(IntStream.range(0, COMMANDS)
+          .mapToObj(i -> node.request(Buffer.buffer("command " + i))).toList()))
+        .onComplete(answered -> vertx.runOnContext(next -> done.complete(node.state())), done::fail);
+    })));
+    assertTrue(state.lastIndex() > COMMANDS, state.toString());
+    assertEquals(state.lastIndex(), state.lastApplied());
   }
 }

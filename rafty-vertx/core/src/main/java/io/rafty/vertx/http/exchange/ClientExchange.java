@@ -9,6 +9,8 @@ import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.outline.Outlined;
+import io.rafty.vertx.round.Round;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -250,7 +252,7 @@ public final class ClientExchange {
       flush();
     } else if (state == State.STREAMING && out.length() > 0 && !flushScheduled) {
       flushScheduled = true;
-      context.runOnContext(turn -> {
+      Round.pass(context, () -> {
         flushScheduled = false;
         flush();
       });
@@ -325,7 +327,7 @@ public final class ClientExchange {
       Buffer turn = out;
       out = NOTHING;
       lastWritten = lastEncoded;
-      request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn));
+      Outlined.run(() -> request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn)));
     }
   }
 

@@ -9,12 +9,15 @@ import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.outline.Outlined;
+import io.rafty.vertx.round.Round;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.ext.web.RoutingContext;
 
 /**
@@ -22,7 +25,7 @@ import io.vertx.ext.web.RoutingContext;
  * writes all answers of one turn of the event loop at once.
  *
  * <p>The number and the bytes of unanswered requests are limited: above the limits, the server stops reading until TCP
- * flow control stops the client. All state belongs to the context of the request.
+ * flow control stops the client. All state belongs to one context, on which it takes all requests.
  */
 public final class ServerExchange {
 
@@ -50,7 +53,7 @@ public final class ServerExchange {
   /** No more requests of a client are read while so many bytes of answers wait to be written. */
   private static final int UNWRITTEN = 64 << 10;
 
-  private final Context context;
+  private final ContextInternal context;
   private final HttpServerRequest request;
   private final HttpServerResponse response;
   private final Service service;
@@ -83,7 +86,9 @@ public final class ServerExchange {
    * @throws MalformedMessageException if the sender and this server know no common version
    */
   public ServerExchange(RoutingContext asked, Kind kind, Service service, WireLimits limits) {
-    this.context = asked.vertx().getOrCreateContext();
+    ContextInternal ofRequest = (ContextInternal) asked.vertx().getOrCreateContext();
+    // on the context of its port, a node takes a message and answers it without a task in between
+    this.context = kind == Kind.CLIENT_STREAM ? ofRequest : ofRequest.unwrap();
     this.request = asked.request();
     this.response = request.response();
     this.service = service;
@@ -121,9 +126,9 @@ public final class ServerExchange {
   public void begin() {
     response.exceptionHandler(lost -> lost());
     response.closeHandler(closed -> lost());
-    response.drainHandler(drained -> flush());
+    response.drainHandler(drained -> scheduleFlush());
     request.exceptionHandler(lost -> lost());
-    request.handler(this::received);
+    request.handler(piece -> context.dispatch(piece, this::received));
     request.endHandler(end -> {
       requestEnded();
       endIfDone();
@@ -204,7 +209,7 @@ public final class ServerExchange {
       answeredBytesUnwritten += size;
       if (answeredUnwritten == unanswered && !client && !reading && !paused) {
         // no other answer can join it, and the node may go on to apply entries in this turn
-        flush();
+        Outlined.run(this::flush);
       } else {
         scheduleFlush();
       }
@@ -249,7 +254,7 @@ public final class ServerExchange {
   private void scheduleFlush() {
     if (!flushScheduled) {
       flushScheduled = true;
-      context.runOnContext(turn -> {
+      Round.pass(context, () -> {
         flushScheduled = false;
         flush();
       });

@@ -2,6 +2,7 @@ package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.http.PeerAddress;
+import io.rafty.vertx.round.Round;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -62,7 +63,7 @@ public final class Link implements Channel.Listener {
     if (isOnContext()) {
       route(pending);
     } else {
-      context.runOnContext(hop -> route(pending));
+      Round.pass(context, () -> route(pending));
     }
     return pending.promise().future();
   }

@@ -20,36 +20,41 @@ final class WireReader {
 
   /** What Java decodes invalid UTF-8 to. */
   private static final char REPLACEMENT = 0xFFFD;
+  private static final List<Boolean> FLAGS = List.of(false, true);
 
-  private final Buffer in;
+  private final Bytes in;
+  private final byte[] array;
+  /** A position in the array. */
   private int at;
 
-  WireReader(Buffer in) {
-    this.in = in;
+  WireReader(Buffer message) {
+    this.in = Bytes.of(message);
+    this.array = in.array();
+    this.at = in.start();
   }
 
   private void need(String field, long bytes) {
-    if (bytes > in.length() - at) {
-      throw malformed(field + " needs " + bytes + " bytes and " + (in.length() - at) + " are left");
+    if (bytes > in.end() - at) {
+      throw malformed(field + " needs " + bytes + " bytes and " + (in.end() - at) + " are left");
     }
   }
 
   MalformedMessageException malformed(String what) {
-    return new MalformedMessageException(what + ", at byte " + at + " of " + in.length());
+    return new MalformedMessageException(what + ", at byte " + (at - in.start()) + " of " + in.length());
   }
 
   int octet(String field) {
     need(field, 1);
-    return in.getUnsignedByte(at++);
+    return Byte.toUnsignedInt(array[at++]);
   }
 
   boolean flag(String field) {
-    return choice(field, List.of(false, true));
+    return choice(field, FLAGS);
   }
 
   <E> E choice(String field, List<E> values) {
     need(field, 1);
-    int ordinal = in.getUnsignedByte(at);
+    int ordinal = Byte.toUnsignedInt(array[at]);
     if (ordinal >= values.size()) {
       throw malformed(field + " is " + ordinal + " and must be below " + values.size());
     }
@@ -59,7 +64,7 @@ final class WireReader {
 
   int count(String field) {
     need(field, 4);
-    int value = in.getInt(at);
+    int value = Bytes.intAt(array, at);
     if (value < 0) {
       throw malformed(field + " is negative: " + value);
     }
@@ -76,7 +81,7 @@ final class WireReader {
 
   long number(String field) {
     need(field, 8);
-    long value = in.getLong(at);
+    long value = Bytes.longAt(array, at);
     if (value < 0) {
       throw malformed(field + " is negative: " + value);
     }
@@ -86,10 +91,10 @@ final class WireReader {
 
   String text(String field) {
     int length = count(field, 1);
-    byte[] bytes = in.getBytes(at, at + length);
-    String value = new String(bytes, StandardCharsets.UTF_8);
+    String value = new String(array, at, length, StandardCharsets.UTF_8);
     // otherwise an id would change when it is encoded again
-    if (value.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(bytes, value.getBytes(StandardCharsets.UTF_8))) {
+    if (value.indexOf(REPLACEMENT) >= 0
+      && !Arrays.equals(Arrays.copyOfRange(array, at, at + length), value.getBytes(StandardCharsets.UTF_8))) {
       throw malformed(field + " is not UTF-8");
     }
     at += length;
@@ -104,20 +109,20 @@ final class WireReader {
   Buffer bytes(String field) {
     int length = count(field, 1);
     at += length;
-    return length == 0 ? Buffer.buffer() : in.slice(at - length, at);
+    return in.slice(at - length, at);
   }
 
   /** As {@link #bytes}, for a value that may be kept for long. */
   Buffer copy(String field) {
     int length = count(field, 1);
     at += length;
-    return Buffer.buffer(length).appendBuffer(in, at - length, length);
+    return in.copy(at - length, at);
   }
 
   /** The remaining bytes, as a slice. */
   Buffer rest() {
-    Buffer rest = in.slice(at, in.length());
-    at = in.length();
+    Buffer rest = in.slice(at, in.end());
+    at = in.end();
     return rest;
   }
 
@@ -137,20 +142,19 @@ final class WireReader {
     if (count == 0) {
       return Entries.NONE;
     }
-    Bytes bytes = Bytes.of(in);
-    Entries entries = Entries.read(bytes, bytes.start() + at, count);
+    Entries entries = Entries.read(in, at, count);
     at += (int) entries.encodedBytes();
     return entries;
   }
 
   /** True if at least {@code minBytes} are left. Optional fields are at the end of a message. */
   boolean more(int minBytes) {
-    return in.length() - at >= minBytes;
+    return in.end() - at >= minBytes;
   }
 
   void end() {
-    if (at != in.length()) {
-      throw malformed((in.length() - at) + " bytes too many");
+    if (at != in.end()) {
+      throw malformed((in.end() - at) + " bytes too many");
     }
   }
 }

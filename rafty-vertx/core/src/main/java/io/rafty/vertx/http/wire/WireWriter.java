@@ -1,10 +1,10 @@
 package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -17,12 +17,13 @@ import java.util.zip.CRC32C;
 final class WireWriter {
 
   private static final int STAGE_BYTES = 8 << 10;
-  private static final ThreadLocal<ByteBuffer> STAGES = ThreadLocal.withInitial(() -> ByteBuffer.allocate(STAGE_BYTES));
+  private static final ThreadLocal<byte[]> STAGES = ThreadLocal.withInitial(() -> new byte[STAGE_BYTES]);
 
-  private final ByteBuffer stage = STAGES.get().clear();
+  private final byte[] stage = STAGES.get();
   private final CRC32C crc = new CRC32C();
   private final Buffer out;
   private final int version;
+  private int staged;
 
   WireWriter(Buffer out, int version) {
     this.out = out;
@@ -34,7 +35,7 @@ final class WireWriter {
   }
 
   void octet(int value) {
-    room(1).put((byte) value);
+    stage[take(1)] = (byte) value;
   }
 
   void flag(boolean value) {
@@ -47,21 +48,17 @@ final class WireWriter {
   }
 
   void count(int value) {
-    room(Integer.BYTES).putInt(value);
+    Bytes.putInt(stage, take(Integer.BYTES), value);
   }
 
   void number(long value) {
-    room(Long.BYTES).putLong(value);
+    Bytes.putLong(stage, take(Long.BYTES), value);
   }
 
   void text(String value) {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
     count(bytes.length);
-    if (bytes.length <= STAGE_BYTES) {
-      room(bytes.length).put(bytes);
-    } else {
-      rest(Buffer.buffer(bytes));
-    }
+    write(bytes, 0, bytes.length);
   }
 
   void server(ServerId value) {
@@ -77,9 +74,8 @@ final class WireWriter {
   /** The last field, which needs no length. */
   void rest(Buffer value) {
     for (int at = 0, length = value.length(); at < length;) {
-      int piece = Math.min(length - at, room(1).remaining());
-      value.getBytes(at, at + piece, stage.array(), stage.position());
-      stage.position(stage.position() + piece);
+      int piece = Math.min(length - at, STAGE_BYTES);
+      value.getBytes(at, at + piece, stage, take(piece));
       at += piece;
     }
   }
@@ -97,13 +93,7 @@ final class WireWriter {
     for (int i = 0; i < entries.runCount(); i++) {
       EntryRun run = entries.run(i);
       int start = run.start(run.firstIndex());
-      int length = run.start(run.lastIndex() + 1) - start;
-      if (length <= stage.remaining()) {
-        stage.put(run.memory().array(), start, length);
-      } else {
-        flush();
-        append(run.memory().array(), start, length);
-      }
+      write(run.memory().array(), start, run.start(run.lastIndex() + 1) - start);
     }
   }
 
@@ -113,16 +103,27 @@ final class WireWriter {
     return (int) crc.getValue();
   }
 
-  private ByteBuffer room(int bytes) {
-    if (stage.remaining() < bytes) {
+  private void write(byte[] array, int start, int length) {
+    if (length <= STAGE_BYTES - staged) {
+      System.arraycopy(array, start, stage, take(length), length);
+    } else {
+      flush();
+      append(array, start, length);
+    }
+  }
+
+  /** Returns the position of so many bytes on the stage, which the caller must fill. */
+  private int take(int bytes) {
+    if (STAGE_BYTES - staged < bytes) {
       flush();
     }
-    return stage;
+    staged += bytes;
+    return staged - bytes;
   }
 
   private void flush() {
-    append(stage.array(), 0, stage.position());
-    stage.clear();
+    append(stage, 0, staged);
+    staged = 0;
   }
 
   private void append(byte[] array, int start, int length) {

@@ -14,6 +14,7 @@ import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.RequestLimits.Priority;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -164,7 +165,7 @@ public final class Commands implements Feature, RequestTable.Performer {
    */
   private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
     if (!core.isLeader() && gathering.size() == 0) {
-      forward(command, hops, handler);
+      Outlined.run(() -> forward(command, hops, handler));
       return;
     }
     gathering.hold(now, new Gathering.Command(command, hops, handler));
@@ -174,7 +175,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   /** Sees to a turn for the gathered commands. The end of a write causes one, but a slow disk must not hold them up. */
   private void wakeWhenDue(long now) {
     if (!core.isLeader() || gathering.isDue(now, core.isWriting())) {
-      context.wake();
+      context.wakeForEntries();
     } else if (!armed && !gathering.isCrowded()) {
       armed = true;
       context.after(gathering.untilOverdue(now), () -> {
@@ -198,7 +199,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   private void release(long now) {
     List<Gathering.Command> commands = gathering.release();
     if (!core.isLeader()) {
-      commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+      Outlined.run(() -> commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler())));
       return;
     }
     List<Envelope> admitted = new ArrayList<>(commands.size());
@@ -345,7 +346,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();
-      allTables().forEach(RequestTable::leaderFound);
+      Outlined.run(() -> allTables().forEach(RequestTable::leaderFound));
     }
   }
 

@@ -9,6 +9,7 @@ import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionId;
@@ -285,14 +286,19 @@ public final class RequestTable {
 
   /** Sends requests again that are due by {@code silence}, unless a repetition could apply them twice. */
   private void retry(long now, long silence) {
-    for (PendingRequest each : open()) {
+    // callers may make or end requests meanwhile
+    for (long place = lowest, end = next; place < end; place = Math.max(place + 1, lowest)) {
+      PendingRequest each = open[at(place)];
+      if (each == null) {
+        continue;
+      }
       boolean mayRepeat = each.repeatable() || each.allRejected();
       // the leader has the same timeout, and knows more about the outcome
       long deadline = each.deadline + (mayRepeat ? 0 : options.getHeartbeatInterval());
-      if (!each.over() && deadline <= now) {
+      if (deadline <= now) {
         each.giveUp();
-      } else if (!each.over() && mayRepeat && each.retryAt <= silence) {
-        attempt(now, each);
+      } else if (mayRepeat && each.retryAt <= silence) {
+        Outlined.run(() -> attempt(now, each));
       }
     }
   }
@@ -377,7 +383,7 @@ public final class RequestTable {
       if (failure == null) {
         answered(this, answer);
       } else {
-        attemptFailed(this, failure);
+        Outlined.run(() -> attemptFailed(this, failure));
       }
     }
 

@@ -88,6 +88,13 @@ public final class Announcer {
     publishConditions();
   }
 
+  /** Publishes a state that differs from the latest in nothing that is announced. */
+  void publishIndexes(NodeState state) {
+    if (!over) {
+      latest = state;
+    }
+  }
+
   /** Calls the handlers of conditions, once for all changes of a turn. */
   public void publishConditions() {
     List<NodeCondition> now = latestConditions();

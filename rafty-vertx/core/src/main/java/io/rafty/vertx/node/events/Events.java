@@ -50,6 +50,18 @@ public final class Events implements Feature {
     announcer.publish(core.state(conditions.note(!core.leaderId().isEmpty())));
   }
 
+  /** True if the node has no condition, and nothing but its indexes has changed since it was last published. */
+  public boolean isSteady() {
+    return conditions.all().isEmpty() && announcer.latest().note().isEmpty() && core.isAsIn(announcer.latest());
+  }
+
+  /** The share of a turn while the node is steady. A condition that begins is noticed at the next heartbeat or tick. */
+  public void publishIndexes(Ready ready) {
+    NodeState state = core.withIndexes(announcer.latest());
+    assert context.isEventful() || !state.running() || state.equals(core.state()) : "a steady node has changed";
+    announcer.publishIndexes(state);
+  }
+
   /** Tells whether the node is removed, or has known no leader for too long. */
   private void contact(NodeState state) {
     if (conditions.has(ConditionKind.REMOVED) || !state.running()) {

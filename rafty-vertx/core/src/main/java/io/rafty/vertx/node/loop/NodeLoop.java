@@ -62,6 +62,8 @@ final class NodeLoop {
   private final Farewell farewell;
   /** In the order of a turn: messages leave before the disk is asked, and events tell of all that has happened. */
   private final Feature[] features;
+  /** Those that take entries from their callers to their answers. Under load, most turns need no other. */
+  private final Feature[] forEntries;
   private final Supplier<NodeVitals> vitals = this::vitals;
   private long alarm = Long.MAX_VALUE;
   private Env.Timer timer = () -> { };
@@ -93,8 +95,10 @@ final class NodeLoop {
     this.repair = new Repair(context, core, snapshots, reads, announcer, beginning.repair());
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection);
     this.farewell = new Farewell(context, core, commands);
-    this.features = new Feature[] {peers, this::store, snapshots, repair, replies, applier, commands, reads, events,
+    Feature store = this::store;
+    this.features = new Feature[] {peers, store, snapshots, repair, replies, applier, commands, reads, events,
       farewell};
+    this.forEntries = new Feature[] {peers, store, replies, applier, commands, events::publishIndexes};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
       .put("setBack", new JsonArray(core.setBack())).put("newLeader", core.isNewLeader())
       .put("failedUpTo", core.appliedState().failedUpTo()).put("otherClusters", peers.otherClusters()));
@@ -109,22 +113,24 @@ final class NodeLoop {
   }
 
   private void turn() {
-    for (Feature feature : features) {
+    for (Feature feature : context.isEventful() ? features : forEntries) {
       feature.beforeTurn();
     }
+    boolean eventful = context.isEventful();
     context.awake();
     Ready ready = core.drain();
-    for (Feature feature : features) {
+    Feature[] visited = eventful || !ready.installs().isEmpty() || !events.isSteady() ? features : forEntries;
+    for (Feature feature : visited) {
       feature.turn(ready);
     }
     instrumentation.turned(vitals);
-    rearm();
+    rearm(visited);
   }
 
   /** Sets the one timer for all deadlines. It may fire early, but never late. */
-  private void rearm() {
+  private void rearm(Feature[] visited) {
     long deadline = core.deadline();
-    for (Feature feature : features) {
+    for (Feature feature : visited) {
       deadline = Math.min(deadline, feature.deadline());
     }
     if (deadline < alarm) {
@@ -174,17 +180,20 @@ final class NodeLoop {
       ? log.append(write.hardState(), write.entries())
       : log.compact(write.reset().get().lastIncludedIndex(), write.reset().get().lastIncludedTerm())
         .compose(replaced -> Guard.call(() -> log.append(write.hardState(), write.entries()))));
-    applier.writesTakeTime(!written.isComplete());
+    boolean atOnce = written.isComplete();
     context.back(written, (durable, failure) -> {
       if (failure != null) {
         throw new NodeFailedException("the log failed: " + failure.getMessage(), failure);
       }
       instrumentation.written(write.entries(), began);
-      core.persisted(env.now());
+      long now = env.now();
+      applier.written(atOnce ? 0 : now - core.writingSince());
+      core.persisted(now);
       if (write.reset().isPresent()) {
         applier.restore(write.reset().get());
+        context.wake();
       }
-      context.wake();
+      context.wakeForEntries();
     });
   }
 

@@ -36,10 +36,12 @@ public final class Applier implements Feature {
 
   /**
    * The most entries in one batch. A client sends its next command when it has its answer, so answers should not wait
-   * for all the others. Not used where a write to the log takes time: there, a write costs the same for one entry as
-   * for a thousand, and all next commands should share it.
+   * for all the others: the followers then work on the next commands meanwhile. Not used where a write to the log is
+   * slow: there, a write costs the same for one entry as for a thousand, and all next commands should share it.
+   * The same goes for a state machine that takes batches.
    */
-  private static final int AT_ONCE = 512;
+  private static final int AT_ONCE = 256;
+  private static final int QUICK_WRITE_MILLIS = 2;
 
   /** After so many bytes of results, the event loop gets a turn to send them: until then they are in memory. */
   private static final int RESULT_BYTES = 1 << 20;
@@ -74,7 +76,7 @@ public final class Applier implements Feature {
   /** The last entry in the restored state, if the log does not reach that far yet; otherwise 0. */
   private long ahead;
   private boolean busy;
-  private boolean writesTakeTime = true;
+  private boolean slowWrites = true;
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, Commands commands, Reads reads,
                  Snapshots snapshots, Events events, Inspection inspection) {
@@ -170,9 +172,9 @@ public final class Applier implements Feature {
     return appliedEntries;
   }
 
-  /** Sets whether the last write to the log was still in progress right after it had been requested. */
-  public void writesTakeTime(boolean waiting) {
-    writesTakeTime = waiting;
+  /** A write to the log has taken so long. */
+  public void written(long millis) {
+    slowWrites = millis > QUICK_WRITE_MILLIS;
   }
 
   /** Applies the next entries, if there are any to apply. */
@@ -267,7 +269,8 @@ public final class Applier implements Feature {
     if (entries.isEmpty()) {
       throw new IllegalStateException("the log has no entry " + (appliedTo + 1) + ", which is committed");
     }
-    long most = Math.min(writesTakeTime ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
+    boolean whole = slowWrites || context.machines().batches();
+    long most = Math.min(whole ? Integer.MAX_VALUE : AT_ONCE, core.applicable() - appliedTo);
     batch = Entries.of(entries).subList(0, (int) Math.min(entries.size(), most));
     Invariant.check(batch.firstIndex() == appliedTo + 1 && batch.lastIndex() == appliedTo + batch.size(),
       "the log returns contiguous entries", batch.firstIndex(), batch.lastIndex());
@@ -398,7 +401,7 @@ public final class Applier implements Feature {
     feed.serve();
     endBatch();
     if (appliedTo < core.applicable()) {
-      context.later(this::advance);
+      context.wakeForEntries();
     } else {
       inARow = 0;
     }

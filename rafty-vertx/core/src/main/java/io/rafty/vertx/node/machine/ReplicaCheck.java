@@ -1,7 +1,6 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.NodeVitals.Follower;
 import io.rafty.vertx.divergence.Comparison;
 import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.divergence.RunningChecksum;
@@ -10,6 +9,7 @@ import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 
 /**
  * Compares this server's state with that of the others. While commands are applied, the leader asks each live member
- * for its fingerprint once in an election timeout; an idle cluster sends nothing. If any differ, the next question
- * contains all fingerprints, so that each server draws its own conclusions about its own, current state.
+ * for its fingerprint once in an election timeout, or in five for a group; an idle cluster sends nothing. If any
+ * differ, the next question contains all fingerprints, so that each server draws its own conclusions about its own,
+ * current state.
  *
  * <p>The question is an INSPECT request with a body. An earlier release ignores the body, and answers without a
  * fingerprint: it is left out.
@@ -33,6 +34,8 @@ final class ReplicaCheck {
 
   private static final String OTHERS = "compare";
   private static final String SETTLED = "settled";
+  /** Groups that agree are compared less often, since a server may have thousands. */
+  private static final int TIMEOUTS_OF_GROUPS = 5;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -135,7 +138,7 @@ final class ReplicaCheck {
   }
 
   void tick(long now) {
-    List<String> alive = core.followers().stream().filter(Follower::alive).map(Follower::id).toList();
+    List<String> alive = core.liveFollowers();
     if (!alive.equals(live)) {
       live = alive;
       agreedAt = 0;
@@ -186,6 +189,9 @@ final class ReplicaCheck {
     if (conclude(own())) {
       others.clear();
       agreedAt = complete ? index : 0;
+      if (!told && Beat.of(context.options()).shared()) {
+        next += (TIMEOUTS_OF_GROUPS - 1) * context.options().getMaxElectionTimeout();
+      }
     }
     context.wake();
   }

@@ -180,7 +180,7 @@ public final class Peers implements Feature {
         }
         instrumentation.answered(append.to(), entries, began);
         core.answered(env.now(), append, response);
-        context.wake();
+        context.wakeForEntries();
       });
   }
 

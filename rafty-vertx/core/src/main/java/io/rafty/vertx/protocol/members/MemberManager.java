@@ -11,6 +11,7 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
 import io.rafty.vertx.protocol.raft.Leadership;
@@ -274,7 +275,7 @@ public final class MemberManager {
 
   /** When {@link #tick} must be called next. */
   public long deadline() {
-    return resting() ? Long.MAX_VALUE : joinClient.deadline();
+    return resting() ? Long.MAX_VALUE : Outlined.get(joinClient::deadline);
   }
 
   /** Time has passed; {@code lonely} is true if this server has had no leader for long. */
@@ -295,9 +296,12 @@ public final class MemberManager {
 
   /** Continues the changes in progress, and begins those that do not wait for a tick. Called once a turn. */
   public void advance(Optional<Leadership> leadership) {
-    if (resting() && !(leadership.isPresent() && leadership.get().hasNews())) {
-      return;
+    if (!resting() || (leadership.isPresent() && leadership.get().hasNews())) {
+      Outlined.run(() -> work(leadership));
     }
+  }
+
+  private void work(Optional<Leadership> leadership) {
     joinClient.askToLeave();
     reconfiguration.advance(leadership);
     skipping.advance(leadership);
@@ -340,8 +344,9 @@ public final class MemberManager {
     return better;
   }
 
+  /** True while no part has work. */
   @SuppressWarnings("ReferenceEquality")
-  private boolean resting() {
+  public boolean resting() {
     return restingIn == replica.configuration() && restingPriority == replica.priority();
   }
 

@@ -39,6 +39,10 @@ final class Promotion {
    * later, so that servers that are restarted do not lose their votes to temporary ones.
    */
   Optional<List<Member>> next() {
+    if (!any(member -> !member.role().votes() || member.readReplica() || !member.zone().isEmpty()
+      || health.isGone(member.id()))) {
+      return Optional.empty();
+    }
     if (any(member -> member.readReplica() && member.role().votes())) {
       return Optional.of(withVotesFor(member -> member.role().votes() && !member.readReplica()).members());
     }

@@ -30,6 +30,8 @@ public final class FollowerHealth {
   private final NavigableMap<Long, Long> committedAt = new TreeMap<>();
   /** The last entry of earlier leaders. Nobody knows when those were committed. */
   private final long inherited;
+  /** The last key of {@link #committedAt}, for which each answer asks. */
+  private long lastNoted;
 
   FollowerHealth(Replica replica, Followers followers, Quiescence quiescence) {
     this.replica = replica;
@@ -37,14 +39,16 @@ public final class FollowerHealth {
     this.followers = followers;
     this.quiescence = quiescence;
     this.inherited = Math.max(1, replica.log().lastIndex());
+    this.lastNoted = inherited;
     committedAt.put(inherited, Progress.NEVER);
   }
 
   /** Notes the commit index, at most once in a heartbeat interval. Called at every tick of the leader. */
   void tick() {
-    if (replica.commitIndex() > committedAt.lastKey()
+    if (replica.commitIndex() > lastNoted
       && replica.now() - committedAt.lastEntry().getValue() >= options.getHeartbeatInterval()) {
-      committedAt.put(replica.commitIndex(), replica.now());
+      lastNoted = replica.commitIndex();
+      committedAt.put(lastNoted, replica.now());
       Map.Entry<Long, Long> second = committedAt.higherEntry(committedAt.firstKey());
       if (replica.now() - second.getValue() > Threshold.GONE.millis(options)) {
         committedAt.pollFirstEntry();
@@ -63,7 +67,7 @@ public final class FollowerHealth {
     if (follower.matchIndex() < inherited || follower.hasLostEntries()) {
       return ENDLESS;
     }
-    if (follower.matchIndex() >= committedAt.lastKey()) {
+    if (follower.matchIndex() >= lastNoted) {
       return 0;
     }
     Map.Entry<Long, Long> lacked = committedAt.higherEntry(follower.matchIndex());

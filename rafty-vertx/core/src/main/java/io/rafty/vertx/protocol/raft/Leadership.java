@@ -235,6 +235,17 @@ public final class Leadership {
     return Collections.unmodifiableList(all);
   }
 
+  /** The followers that are alive, or too new to tell. */
+  public List<String> live() {
+    List<String> ids = new ArrayList<>();
+    for (Progress follower : followers.all()) {
+      if (health.mayBeAlive(follower.id())) {
+        ids.add(follower.id());
+      }
+    }
+    return ids;
+  }
+
   /** Sets the conditions of the followers. One that is new to this leader has none yet. */
   public void describe(Conditions conditions) {
     for (Progress follower : followers.all()) {

@@ -98,6 +98,11 @@ public final class Writes {
     return outstanding() && now - startedAt > limit;
   }
 
+  /** When the last write began. */
+  public long startedAt() {
+    return startedAt;
+  }
+
   public boolean outstanding() {
     return started > finished;
   }

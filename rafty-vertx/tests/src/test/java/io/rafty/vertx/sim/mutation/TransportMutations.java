@@ -33,8 +33,8 @@ final class TransportMutations {
       edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
         "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
       edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
-        "response.drainHandler(drained -> flush());", "response.drainHandler(drained -> over = true);", SAME_OUTCOME)
-        .by(ExtremeRun::run),
+        "response.drainHandler(drained -> scheduleFlush());", "response.drainHandler(drained -> over = true);",
+        SAME_OUTCOME).by(ExtremeRun::run),
       edit("A request that was written counts as not sent", SOURCE, "http/exchange/ClientExchange",
         "if (id <= lastWritten) {", "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
       edit("An exchange is not opened again", SOURCE, "http/link/Channel", "use(next);", "", "liveness").by(OVER_HTTP));

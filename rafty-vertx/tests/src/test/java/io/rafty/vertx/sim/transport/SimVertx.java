@@ -105,6 +105,24 @@ final class SimVertx {
       return facade;
     }
 
+    /** There is no thread to wake. */
+    public Object nettyEventLoop() {
+      return null;
+    }
+
+    public Object unwrap() {
+      return facade.getOrCreateContext();
+    }
+
+    public void dispatch(Object event, Handler<Object> handler) {
+      boolean before = meter.production(true);
+      try {
+        handler.handle(event);
+      } finally {
+        meter.production(before);
+      }
+    }
+
     public void runOnContext(Handler<Void> task) {
       process.execute(() -> task.handle(null));
     }
