@@ -79,6 +79,13 @@ class ReportTest {
   }
 
   @Test
+  void borrowedCommandsHaveARatioToTheDefaultsWhoseFigureIsNotRepeated() {
+    String page = new Report(throughputs(Map.of(Contender.OURS, 444, Contender.BORROWING, 888))).page();
+    assertHas(page, "| 888, with borrowsCommands() | the defaults | 2.00 x |");
+    assertEquals(2, page.split("444").length, page);
+  }
+
+  @Test
   void eachPeerWithSeveralRoundsHasItsOwnRatio() {
     Results results = throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Aeron", 100));
     results.add("jgroups-raft", Names.durable(1_024), Sample.of(Metric.PER_SECOND, 300));
