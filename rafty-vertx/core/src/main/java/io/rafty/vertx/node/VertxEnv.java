@@ -2,7 +2,6 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.round.Round;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
@@ -83,7 +82,7 @@ final class VertxEnv implements Env {
 
   @Override
   public void execute(Runnable task) {
-    Outlined.run(() -> context.runOnContext(nothing -> task.run()));
+    context.runOnContext(nothing -> task.run());
   }
 
   @Override
@@ -115,8 +114,8 @@ final class VertxEnv implements Env {
 
   @Override
   public Timer schedule(long delayMillis, Runnable task) {
-    long timer = Outlined.get(() -> vertx.setTimer(Math.max(1, delayMillis), id -> task.run()));
-    return () -> Outlined.run(() -> vertx.cancelTimer(timer));
+    long timer = vertx.setTimer(Math.max(1, delayMillis), id -> task.run());
+    return () -> vertx.cancelTimer(timer);
   }
 
   /** Uses Vert.x's internal API, since the public one does not tell when a context is closed. */

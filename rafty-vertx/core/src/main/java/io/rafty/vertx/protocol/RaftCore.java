@@ -18,7 +18,6 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Election;
@@ -145,16 +144,10 @@ public final class RaftCore {
     electionTimer.stretch(request.timeoutFactor());
     following.receive(call, request);
     replica.hearsay().heard(request);
-    if (request.timeoutNow()) {
-      Outlined.run(() -> takeOver(request));
-    }
-    replica.checkInvariants();
-  }
-
-  private void takeOver(AppendEntries request) {
     if (handover.takesOver(request)) {
       election = Optional.of(Election.begin(replica, true));
     }
+    replica.checkInvariants();
   }
 
   /** Follows the sender of a leader's message (figure 2). False if its term is over. */
@@ -349,7 +342,7 @@ public final class RaftCore {
     members.persisted();
     if (election.isPresent()) {
       election.get().persisted();
-      Outlined.run(this::checkElection);
+      checkElection();
     }
     leadership.ifPresent(Leadership::advanceCommitIndex);
     replica.checkInvariants();

@@ -1,7 +1,6 @@
 package io.rafty.vertx.round;
 
 import io.netty.channel.SingleThreadEventLoop;
-import io.rafty.vertx.outline.Outlined;
 import io.vertx.core.Context;
 import io.vertx.core.internal.ContextInternal;
 import java.util.ArrayDeque;
@@ -34,10 +33,6 @@ public final class Round {
    * caller's round.
    */
   public static void pass(Context target, Runnable task) {
-    Outlined.run(() -> queue(target, task));
-  }
-
-  private static void queue(Context target, Runnable task) {
     if (target instanceof ContextInternal to && to.nettyEventLoop() instanceof SingleThreadEventLoop loop
       && to.isEventLoopContext() && (loop.inEventLoop() || OF_THREAD.get().takes(loop))) {
       loop.lazyExecute(() -> to.dispatch(task));
@@ -75,7 +70,7 @@ public final class Round {
     Round round = OF_THREAD.get();
     round.heldMillis += round.open ? millis : 0;
     if (round.heldMillis >= MOST_MILLIS) {
-      Outlined.run(round::handOver);
+      round.handOver();
     }
   }
 

@@ -1,6 +1,5 @@
 package io.rafty.vertx.session;
 
-import io.rafty.vertx.outline.Outlined;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -111,7 +110,7 @@ final class SessionTable {
   /** Returns a session for use; empty if it is unknown or has expired. */
   Optional<Session> use(long high, long low) {
     if (latest.isEmpty() || !latest.get().is(high, low)) {
-      Outlined.run(() -> latest = find(new SessionId(high, low)));
+      latest = Optional.ofNullable(sessions.computeIfPresent(new SessionId(high, low), (id, known) -> own(known)));
     }
     if (latest.isPresent()) {
       Session used = latest.get();
@@ -123,10 +122,6 @@ final class SessionTable {
       }
     }
     return latest;
-  }
-
-  private Optional<Session> find(SessionId id) {
-    return Optional.ofNullable(sessions.computeIfPresent(id, (same, known) -> own(known)));
   }
 
   /** Finds a session without counting it as used, which a lookup in the map would. Slow, and rarely needed. */

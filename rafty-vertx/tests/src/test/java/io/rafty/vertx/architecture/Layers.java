@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
-    + ".outline.* .conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellText) ";
+    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellText) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX + ".round.* ";
@@ -55,8 +55,7 @@ final class Layers {
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
     new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable)"),
-    new Row(".round.*", ".outline.* java.util.. io.vertx.core.(Context|Handler)"),
-    new Row(".outline.*", "java.lang.invoke.* java.util.function.*"),
+    new Row(".round.*", "java.util.. io.vertx.core.(Context|Handler)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
     new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .round.*"),

@@ -9,7 +9,6 @@ import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.round.Round;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -327,7 +326,7 @@ public final class ClientExchange {
       Buffer turn = out;
       out = NOTHING;
       lastWritten = lastEncoded;
-      Outlined.run(() -> request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn)));
+      request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn));
     }
   }
 

@@ -9,7 +9,6 @@ import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.round.Round;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -209,7 +208,7 @@ public final class ServerExchange {
       answeredBytesUnwritten += size;
       if (answeredUnwritten == unanswered && !client && !reading && !paused) {
         // no other answer can join it, and the node may go on to apply entries in this turn
-        Outlined.run(this::flush);
+        flush();
       } else {
         scheduleFlush();
       }

@@ -8,7 +8,6 @@ import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVoteResponse;
-import io.rafty.vertx.outline.Outlined;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -293,8 +292,7 @@ final class Channel implements ClientExchange.Owner {
     }
     // any server answers an introduction, so only its name can show that it is the wrong one
     if (astray || answer.result() instanceof JoinResponse) {
-      Outlined.run(() -> dialer.hasMoved(exchange)
-        .onSuccess(moved -> learn(moved && exchange == current ? Server.MOVED : Server.UNKNOWN)));
+      dialer.hasMoved(exchange).onSuccess(moved -> learn(moved && exchange == current ? Server.MOVED : Server.UNKNOWN));
     }
   }
 

@@ -14,7 +14,6 @@ import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.RequestLimits.Priority;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -165,7 +164,7 @@ public final class Commands implements Feature, RequestTable.Performer {
    */
   private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
     if (!core.isLeader() && gathering.size() == 0) {
-      Outlined.run(() -> forward(command, hops, handler));
+      forward(command, hops, handler);
       return;
     }
     gathering.hold(now, new Gathering.Command(command, hops, handler));
@@ -199,7 +198,7 @@ public final class Commands implements Feature, RequestTable.Performer {
   private void release(long now) {
     List<Gathering.Command> commands = gathering.release();
     if (!core.isLeader()) {
-      Outlined.run(() -> commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler())));
+      commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
       return;
     }
     List<Envelope> admitted = new ArrayList<>(commands.size());
@@ -346,7 +345,7 @@ public final class Commands implements Feature, RequestTable.Performer {
     }
     if (core.knowsLeaderAfter(termOfLeader)) {
       termOfLeader = core.term();
-      Outlined.run(() -> allTables().forEach(RequestTable::leaderFound));
+      allTables().forEach(RequestTable::leaderFound);
     }
   }
 

@@ -9,7 +9,6 @@ import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionId;
@@ -298,7 +297,7 @@ public final class RequestTable {
       if (deadline <= now) {
         each.giveUp();
       } else if (mayRepeat && each.retryAt <= silence) {
-        Outlined.run(() -> attempt(now, each));
+        attempt(now, each);
       }
     }
   }
@@ -383,7 +382,7 @@ public final class RequestTable {
       if (failure == null) {
         answered(this, answer);
       } else {
-        Outlined.run(() -> attemptFailed(this, failure));
+        attemptFailed(this, failure);
       }
     }
 

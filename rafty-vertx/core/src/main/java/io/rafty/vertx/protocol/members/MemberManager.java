@@ -11,7 +11,6 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
 import io.rafty.vertx.protocol.raft.Leadership;
@@ -275,7 +274,7 @@ public final class MemberManager {
 
   /** When {@link #tick} must be called next. */
   public long deadline() {
-    return resting() ? Long.MAX_VALUE : Outlined.get(joinClient::deadline);
+    return resting() ? Long.MAX_VALUE : joinClient.deadline();
   }
 
   /** Time has passed; {@code lonely} is true if this server has had no leader for long. */
@@ -297,7 +296,7 @@ public final class MemberManager {
   /** Continues the changes in progress, and begins those that do not wait for a tick. Called once a turn. */
   public void advance(Optional<Leadership> leadership) {
     if (!resting() || (leadership.isPresent() && leadership.get().hasNews())) {
-      Outlined.run(() -> work(leadership));
+      work(leadership);
     }
   }
 

@@ -2,7 +2,6 @@ package io.rafty.vertx.protocol.raft;
 
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
-import io.rafty.vertx.outline.Outlined;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.Comparator;
 import java.util.List;
@@ -83,7 +82,7 @@ public final class ElectionTimer {
     misses = 0;
     renew();
     if (replica.now() >= readyUntil) {
-      Outlined.run(this::getReady);
+      getReady();
     }
   }
 

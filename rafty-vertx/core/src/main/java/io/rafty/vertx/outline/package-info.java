@@ -1,2 +1,0 @@
-/** Keeps the machine code of the common path small. Internal. */
-package io.rafty.vertx.outline;
