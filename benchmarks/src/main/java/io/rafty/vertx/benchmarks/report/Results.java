@@ -54,8 +54,12 @@ public final class Results {
   Results withoutBaseline() {
     Results rest = new Results();
     all.stream().filter(each -> !each.subject.endsWith(Baseline.NAME)).forEach(rest.all::add);
-    rest.notes.putAll(notes);
-    rest.notes.keySet().removeIf(note -> note.startsWith("The " + Baseline.NAME));
+    notes.forEach((note, parts) -> {
+      if (!note.startsWith("The " + Baseline.NAME)) {
+        // readers paste the command, and have no such folder
+        rest.notes.computeIfAbsent(note.replace(" baseline=FOLDER", ""), same -> new ArrayList<>()).addAll(parts);
+      }
+    });
     return rest;
   }
 

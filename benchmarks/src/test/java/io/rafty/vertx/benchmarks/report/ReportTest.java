@@ -133,6 +133,12 @@ class ReportTest {
   }
 
   @Test
+  void aPublishedCommandNeedsNoBaseline() throws IOException {
+    keep("start", Names.START, 900, "`compare parts=start baseline=FOLDER` on Monday.");
+    assertHas(new Report(Results.read(folder).withoutBaseline()).page(), "`start`: `compare parts=start` on Monday.");
+  }
+
+  @Test
   void readmeHasTheRowsThatPublishWrites() throws IOException {
     String readme = Files.readString(Path.of("..", "README.md"));
     String manual = Files.readString(Path.of("..", "src-docs", "_benchmarks.adoc"));
