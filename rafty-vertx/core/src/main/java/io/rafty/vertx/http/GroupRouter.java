@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -60,7 +61,8 @@ public final class GroupRouter {
   private final String nodeId;
   private final Vertx vertx;
   private final WireLimits limits;
-  private final SecretGate gate;
+  private final ServerGate gate;
+  private final SecretGate clients;
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   /** Groups that were unmounted, or called while they were not mounted. Hashes, since a caller chooses the length. */
   private final Set<Integer> missed = ConcurrentHashMap.newKeySet();
@@ -73,7 +75,8 @@ public final class GroupRouter {
     this.vertx = vertx;
     this.nodeId = checked.getNodeId();
     this.limits = WireLimits.ofGroups(checked);
-    this.gate = SecretGate.servers(security);
+    this.gate = new ServerGate(security);
+    this.clients = SecretGate.clients(security);
   }
 
   /**
@@ -106,17 +109,20 @@ public final class GroupRouter {
   /** Mounts only the routes for other servers, including those of each group. */
   public void mountPeers(Router router) {
     RaftRouter.mountExchanges(router, gate, new GroupService(), limits);
-    router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers));
+    router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::peers,
+      missing -> clients.accepts(missing.request()) || gate.allows(missing)));
   }
 
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
-    Routes.reading(router, GroupName.ROOT).handler(context -> {
+    gate.claim(router, ServerGate.Audience.CLIENTS);
+    Routes.reading(router, GroupName.ROOT).handler(clients).handler(context -> {
       Context own = vertx.getOrCreateContext();
       listing.get().onComplete(list -> own.runOnContext(hop -> context.json(list)), context::fail);
     });
-    router.route(GroupName.ROOT + "/:group").handler(context -> find(context).ifPresent(group -> context.next()));
-    router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::clients));
+    router.route(GroupName.ROOT + "/:group")
+      .handler(context -> find(context, clients::allows).ifPresent(group -> context.next()));
+    router.route(GroupName.ROOT + "/:group/*").handler(context -> route(context, Group::clients, clients::allows));
   }
 
   /**
@@ -218,15 +224,19 @@ public final class GroupRouter {
     return new JsonObject().put("groups", all);
   }
 
-  private void route(RoutingContext context, Function<Group, Router> routes) {
-    find(context).ifPresent(group -> routes.apply(group).handleContext(context));
+  private void route(RoutingContext context, Function<Group, Router> routes, Predicate<RoutingContext> access) {
+    find(context, access).ifPresent(group -> routes.apply(group).handleContext(context));
   }
 
-  /** The group in the path. If it does not exist, the request has been answered. */
-  private Optional<Group> find(RoutingContext context) {
+  /**
+   * The group in the path. If it does not exist, the request has been answered.
+   *
+   * @param access guards the response for a missing group; the routes of a group guard themselves
+   */
+  private Optional<Group> find(RoutingContext context, Predicate<RoutingContext> access) {
     String name = context.pathParam("group");
     Optional<Group> found = Optional.ofNullable(groups.get(name));
-    if (found.isEmpty()) {
+    if (found.isEmpty() && access.test(context)) {
       Statuses.fail(context, missing(name));
     }
     return found;

@@ -10,6 +10,7 @@ import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The routes for operators: members, leadership, skipping a failing command, snapshots and backups. */
 final class OperatorRoutes {
@@ -45,21 +47,27 @@ final class OperatorRoutes {
   }
 
   void mount(Router router, Security security) {
-    SecretGate operators = SecretGate.operators(security);
-    Routes.reading(router, "/members").handler(context -> context.json(node.state().configuration().toJson()));
+    SecretGate clientSecret = SecretGate.clients(security);
+    SecretGate operatorSecret = SecretGate.operators(security);
+    ClusterGate cluster = new ClusterGate(node);
+    UnaryOperator<Route> operators = route -> route.handler(clientSecret).handler(cluster).handler(operatorSecret);
+    Routes.reading(router, "/members").handler(clientSecret).handler(cluster)
+      .handler(context -> context.json(node.state().configuration().toJson()));
     post(router, "/members", operators, body -> change(MembershipChange.fromBuffer(body)));
     post(router, "/leader", operators, this::transfer);
     post(router, "/skip", operators, body ->
       node.skip(WrittenJson.ofBody(body, "{\"index\":17}", "index").getLong("index")).map(Configuration::toBuffer));
     post(router, "/repair", operators, body -> repair(WrittenJson.ofBody(body, "{\"id\":\"2\"}", "id")));
     post(router, "/snapshot", operators, body -> snapshot());
-    router.delete("/members/:id").handler(operators).handler(context -> answer(context,
+    operators.apply(router.delete("/members/:id")).handler(context -> answer(context,
       () -> remove(context.pathParam("id"), context.request().getParam("force", ""))));
-    router.get("/backup").handler(operators).handler(context -> BackupRoute.serve(context, node, backups));
+    router.get("/backup").handler(clientSecret).handler(operatorSecret)
+      .handler(context -> BackupRoute.serve(context, node, backups));
   }
 
-  private void post(Router router, String path, SecretGate operators, Function<Buffer, Future<Buffer>> operation) {
-    router.post(path).handler(operators).handler(context -> Bodies.readMessage(context,
+  private void post(Router router, String path, UnaryOperator<Route> operators,
+                    Function<Buffer, Future<Buffer>> operation) {
+    operators.apply(router.post(path)).handler(context -> Bodies.readMessage(context,
       Math.max(limits.command(), FixedLimits.OPERATION_BYTES),
       body -> answer(context, () -> operation.apply(json(context, path, body)))));
   }

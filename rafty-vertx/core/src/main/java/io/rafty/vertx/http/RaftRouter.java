@@ -17,6 +17,7 @@ import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -71,10 +72,9 @@ import java.util.function.Supplier;
  * no method of the node.
  *
  * <p>Mount the routes under any path, but before any {@code BodyHandler}, which would wait for the end of an exchange.
- * Anyone who can reach these routes can change the log, and read all of the state through a backup. If the router can
- * be reached from outside the cluster, the routes for servers therefore need certificates or a {@link Security} with a
- * secret, and {@link #mountClients the routes for clients and operators} need a handler in front of them. {@link
- * io.rafty.vertx.RaftVerticle} does all this.
+ * Each route demands the secret that the {@link Security} has for its callers: servers, clients or operators. Other
+ * routes of the same router are not affected. Without secrets, certificates or a handler in front of the routes, anyone
+ * who can reach them can change the log, and read all of the state through a backup.
  */
 public final class RaftRouter {
 
@@ -88,7 +88,7 @@ public final class RaftRouter {
   private final WireLimits limits;
   private final Dispatcher dispatcher;
   private final Security security;
-  private final SecretGate gate;
+  private final ServerGate gate;
   private final Vertx vertx;
   private final SharedCall<Buffer> survey;
 
@@ -99,7 +99,7 @@ public final class RaftRouter {
     this.limits = WireLimits.of(new RaftOptions(options).validate());
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
-    this.gate = SecretGate.servers(security);
+    this.gate = new ServerGate(security);
     this.survey = new SharedCall<>(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer()));
   }
 
@@ -118,7 +118,7 @@ public final class RaftRouter {
    * Creates the routes of a node in a cluster with secrets.
    *
    * @param options  the node's options, for the limits
-   * @param security checks the secrets of servers and operators. For those of clients, mount a {@link SecretGate}
+   * @param security has the secrets that the routes demand of servers, clients and operators
    */
   public static RaftRouter create(Vertx vertx, RaftNode node, RaftOptions options, Security security) {
     return new RaftRouter(vertx, node, options, security);
@@ -140,7 +140,8 @@ public final class RaftRouter {
   }
 
   /** Mounts the routes for the streams and batches of other servers. */
-  static void mountExchanges(Router router, SecretGate gate, ServerExchange.Service service, WireLimits limits) {
+  static void mountExchanges(Router router, ServerGate gate, ServerExchange.Service service, WireLimits limits) {
+    gate.claim(router, ServerGate.Audience.SERVERS);
     BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> router.post(path).handler(context -> {
       try {
         if (!isOfServer(context.request())) {
@@ -158,13 +159,18 @@ public final class RaftRouter {
 
   /** Mounts only the routes for clients and operators. On a shared router, call {@link #mountPeers} first. */
   public void mountClients(Router router) {
+    gate.claim(router, ServerGate.Audience.CLIENTS);
     // before any route with a path parameter, because Vert.x parses the query there
     CHANGING.forEach(path -> router.route(path.replace(":id", "*")).handler(this::readable));
-    CHANGING.forEach(path -> router.route(path).handler(BrowserGate.origins()).handler(new ClusterGate(node)));
-    router.post("/command").handler(this::command);
-    router.post("/query").handler(this::query);
+    CHANGING.forEach(path -> router.route(path).handler(BrowserGate.origins()));
+    // the secret comes first, because the rejection of a foreign request names this cluster
+    SecretGate clients = SecretGate.clients(security);
+    ClusterGate cluster = new ClusterGate(node);
+    router.post("/command").handler(unlessServer(clients)).handler(unlessServer(cluster))
+      .handler(unlessServer(this::command));
+    router.post("/query").handler(clients).handler(cluster).handler(this::query);
     new OperatorRoutes(node, limits, (context, answer) -> answer(context, JSON, answer)).mount(router, security);
-    Routes.reading(router, "/status").handler(context -> {
+    Routes.reading(router, "/status").handler(clients).handler(context -> {
       context.response().putHeader(RouteExchange.OFFER_HEADER, RouteExchange.CONTENT_TYPE);
       NodeState state = node.state();
       JsonObject status = state.toJson();
@@ -175,7 +181,18 @@ public final class RaftRouter {
       ConditionKind.retirement(node.conditions()).ifPresent(why -> status.put(FixedLimits.RETIRED, true));
       context.json(status);
     });
-    Routes.reading(router, "/status/cluster").handler(context -> answer(context, JSON, survey.get()));
+    Routes.reading(router, "/status/cluster").handler(clients).handler(context -> answer(context, JSON, survey.get()));
+  }
+
+  /** Leaves the command of another server to the routes for servers, if they are mounted. */
+  private static Handler<RoutingContext> unlessServer(Handler<RoutingContext> handler) {
+    return context -> {
+      if (isOfServer(context.request())) {
+        context.next();
+      } else {
+        handler.handle(context);
+      }
+    };
   }
 
   /** Parses the query here, because Vert.x does so only on first use, and may throw then. */
@@ -200,11 +217,9 @@ public final class RaftRouter {
     });
   }
 
-  /** Handles a client's command. One of another server is left to the routes for servers, if they are mounted. */
+  /** Handles a client's command. */
   private void command(RoutingContext context) {
-    if (isOfServer(context.request())) {
-      context.next();
-    } else if (isExchange(context.request())) {
+    if (isExchange(context.request())) {
       exchange(context, () -> RouteService.commands(context, node, security));
     } else {
       String contentType = Bodies.isJson(context) ? JSON : BYTES;

@@ -2,6 +2,7 @@ package io.rafty.vertx.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.vertx.core.Handler;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.List;
@@ -32,7 +33,10 @@ public final class SecretGate implements Handler<RoutingContext> {
     return new SecretGate(security, () -> List.of(security.secrets()), "send the secret of this cluster's servers");
   }
 
-  /** Protects the routes for clients; mount it in front of them. Operators may do all that clients may. */
+  /**
+   * Demands the secret of a client or an operator. {@link RaftRouter} and {@link GroupRouter} do this for their routes;
+   * mount this gate in front of your own routes that need the same protection.
+   */
   public static SecretGate clients(Security security) {
     return new SecretGate(security, () -> List.of(security.clientSecrets(), security.operatorSecrets()),
       "send a client secret");
@@ -51,7 +55,10 @@ public final class SecretGate implements Handler<RoutingContext> {
   @Override
   public void handle(RoutingContext context) {
     if (RaftRouter.isExchange(context.request())) {
-      context.put(UNCHANGED, security.unchanged());
+      // an earlier gate may have checked other secrets
+      BooleanSupplier earlier = unchanged(context, security);
+      BooleanSupplier own = security.unchanged();
+      context.put(UNCHANGED, (BooleanSupplier) () -> earlier.getAsBoolean() && own.getAsBoolean());
     }
     if (allows(context)) {
       context.next();
@@ -60,12 +67,17 @@ public final class SecretGate implements Handler<RoutingContext> {
 
   /** True if the request may continue; otherwise it has been answered. */
   boolean allows(RoutingContext context) {
-    List<Secrets> secrets = good.get();
-    if (secrets.get(0).first().isEmpty() || secrets.stream().anyMatch(some -> some.has(context.request()))) {
+    if (accepts(context.request())) {
       return true;
     }
     context.response().putHeader(HttpHeaderNames.WWW_AUTHENTICATE, Secrets.SCHEME);
     Statuses.fail(context, new HttpException(401, wanted + ", as Authorization: Bearer SECRET"));
     return false;
+  }
+
+  /** True if the request has one of the secrets, or none is needed. */
+  boolean accepts(HttpServerRequest request) {
+    List<Secrets> secrets = good.get();
+    return secrets.get(0).first().isEmpty() || secrets.stream().anyMatch(some -> some.has(request));
   }
 }

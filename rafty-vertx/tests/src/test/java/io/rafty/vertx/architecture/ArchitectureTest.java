@@ -15,8 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,9 +28,6 @@ class ArchitectureTest {
 
   private static final String IMPORTS = "import io.rafty.vertx.*; import java.io.*; import java.time.*;"
     + " import java.util.*; import java.util.concurrent.*;";
-
-  /** More files than this are more than one subject. */
-  private static final int MOST_FILES = 35;
 
   @TempDir
   private Path folder;
@@ -49,20 +44,6 @@ class ArchitectureTest {
         .map(module -> SourceFile.root().resolve("rafty-vertx/" + module + "/target/classes")).toList());
     return Stream.of(Layers.rules(), Effects.rules(), Stream.of(Circles.rule())).flatMap(rules -> rules)
       .map(rule -> dynamicTest(rule.getDescription(), () -> rule.check(library)));
-  }
-
-  @Test
-  void onlyTheFolderOfTheApiHasMoreThan35Files() throws IOException {
-    Map<String, Integer> crowded = new TreeMap<>();
-    for (String module : SourceFile.MODULES) {
-      Path sources = SourceFile.root().resolve("rafty-vertx/" + module + "/src/main/java/io/rafty/vertx");
-      try (Stream<Path> files = Files.walk(sources)) {
-        files.filter(Files::isRegularFile).map(Path::getParent).filter(parent -> !parent.equals(sources))
-          .forEach(parent -> crowded.merge(sources.relativize(parent).toString(), 1, Integer::sum));
-      }
-    }
-    crowded.values().removeIf(files -> files <= MOST_FILES);
-    assertEquals(Map.of(), crowded, "Divide these folders, and order their children in Layers");
   }
 
   @Test

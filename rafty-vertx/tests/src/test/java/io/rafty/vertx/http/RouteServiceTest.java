@@ -192,7 +192,7 @@ class RouteServiceTest {
       context.request().pause();
       world.replaceSecrets("n".repeat(32)).onComplete(replaced -> context.next());
     };
-    assertEquals(RouteAnswer.NOT_TAKEN.status(), new Hostile("/command").status(first("x")));
+    assertEquals(401, new Hostile("/command").response.statusCode());
   }
 
   @Test
