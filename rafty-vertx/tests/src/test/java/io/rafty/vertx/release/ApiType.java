@@ -29,6 +29,9 @@ final class ApiType {
   /** The promise that the type stays sealed, which an exhaustive {@code switch} relies on. */
   static final String SEALED = "is sealed";
 
+  /** Begins the promise that a record keeps its components and their order, which a record pattern relies on. */
+  static final String COMPONENTS = "has exactly the components ";
+
   private static final String ROOT = "io.rafty.vertx.";
 
   /** Names a type of an internal package. Of these, {@code Env} is a parameter of {@code RaftSharedData.create}. */
@@ -74,6 +77,9 @@ final class ApiType {
     if (!has(type, Modifier.ABSTRACT) && type.getKind() == ElementKind.CLASS) {
       promises.add("is concrete");
     }
+    if (type.getKind() == ElementKind.RECORD) {
+      promises.add(COMPONENTS + components(type));
+    }
     Set<String> sorted = new TreeSet<>();
     supertypes(types, type.asType()).forEach(supertype -> sorted.add("extends " + plain(supertype.toString())));
     for (Element member : elements.getAllMembers(type)) {
@@ -105,6 +111,11 @@ final class ApiType {
 
   boolean keeps(String promise) {
     return promises.contains(promise) || implied.contains(promise);
+  }
+
+  private static String components(TypeElement type) {
+    return plain(type.getRecordComponents().stream().map(each -> each.asType() + " " + each.getSimpleName())
+      .collect(Collectors.joining(", ", "(", ")")));
   }
 
   /** With their ordinals, which go to the wire and the disk. */

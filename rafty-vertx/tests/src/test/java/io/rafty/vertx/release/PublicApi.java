@@ -23,7 +23,7 @@ import javax.tools.ToolProvider;
 /**
  * What programs may rely on in compiled classes. Its listing names each type, followed by indented promises, one a
  * line. Classes are compatible with a listing if they keep each of its promises; what else they offer does not matter,
- * unless it is a new case of an enum or a sealed type.
+ * unless it is a new case of an enum or a sealed type, or a new component of a record.
  */
 record PublicApi(SortedMap<String, ApiType> types) {
 

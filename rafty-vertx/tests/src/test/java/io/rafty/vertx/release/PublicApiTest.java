@@ -131,6 +131,29 @@ class PublicApiTest {
   }
 
   @Test
+  void aRecordGetsNoComponentEvenIfItKeepsItsConstructor() throws IOException {
+    assertEquals(List.of(LOST + ApiType.COMPONENTS + "(String id)"), breaks("public record A(String id) { }",
+      "public record A(String id, int size) { public A(String id) { this(id, 0); } }"));
+    assertEquals(List.of(LOST + ApiType.COMPONENTS + "()"),
+      breaks("public record A() { }", "public record A(int size) { public A() { this(0); } }"));
+  }
+
+  @Test
+  void aRecordKeepsTheOrderOfItsComponents() throws IOException {
+    assertEquals(List.of(LOST + ApiType.COMPONENTS + "(long term, long index)"),
+      breaks("public record A(long term, long index) { }", "public record A(long index, long term) { }"));
+  }
+
+  @Test
+  void aRecordMayGainMethodsConstructorsAndAnnotations() throws IOException {
+    assertEquals(List.of(), breaks("public record A(String id) { }", """
+      public record A(@org.jspecify.annotations.Nullable String id) {
+        public A() { this(""); }
+        public int size() { return 0; }
+      }"""));
+  }
+
+  @Test
   void aTypeStaysInItsArtifact() throws IOException {
     String listing = compiled("core", "public class A { }").listing();
 
