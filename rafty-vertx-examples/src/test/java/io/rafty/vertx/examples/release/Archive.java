@@ -1,14 +1,20 @@
 package io.rafty.vertx.examples.release;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** Data that a release has written. */
 public record Archive(String release, String name) {
@@ -21,6 +27,30 @@ public record Archive(String release, String name) {
       return releases.sorted().map(release -> new Archive(release.getFileName().toString(), name))
         .filter(archive -> Files.exists(archive.file(PACKED))).toList();
     }
+  }
+
+  /** The archive of that name, if {@code -Drafty.release=NAME} asks to record a release that does not have it yet. */
+  public static Optional<Archive> toRecord(String name) {
+    return Listing.recordedRelease().map(release -> new Archive(release, name))
+      .filter(archive -> Files.notExists(archive.file(PACKED)));
+  }
+
+  /** Records files as they are now, with their paths below {@code root}. Fails if the archive exists. */
+  public void record(Path root, List<Path> files, JsonObject contents) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (var out = new TarArchiveOutputStream(new GZIPOutputStream(packed))) {
+      for (Path file : files) {
+        byte[] bytes = Files.readAllBytes(file);
+        TarArchiveEntry entry = new TarArchiveEntry(root.relativize(file).toString());
+        entry.setSize(bytes.length);
+        entry.setModTime(0);
+        out.putArchiveEntry(entry);
+        out.write(bytes);
+        out.closeArchiveEntry();
+      }
+    }
+    Checksums.OF_PROJECT.record(file(".json"), (contents.encodePrettily().replace("\r", "") + "\n").getBytes(UTF_8));
+    Checksums.OF_PROJECT.record(file(PACKED), packed.toByteArray());
   }
 
   /** Writes its files and folders into that folder. */

@@ -32,6 +32,13 @@ record Checksums(Path resources) {
     return resources.resolve("releases");
   }
 
+  /** Adds a new file of a release. It appears whole, since the other JVM of the tests may be taking checksums. */
+  void record(Path file, byte[] content) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.move(Files.write(resources.resolve("." + file.getFileName()), content), file);
+    addNewFiles();
+  }
+
   /** Adds the files that have no checksum yet. The lock is for the other JVM of the tests, which records too. */
   void addNewFiles() throws IOException {
     Path lock = Files.createDirectories(Path.of("target")).resolve(LIST + ".lock");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,12 +99,9 @@ final class Listing {
       || Optional.ofNullable(facts.ceiling(released + " ")).filter(now -> now.startsWith(released + " ")).isPresent();
   }
 
-  /** The file appears whole, since the other JVM of the tests may be taking checksums. */
   private void record(Path file) throws IOException {
     if (Files.notExists(file)) {
-      Path draft = Files.createDirectories(file.getParent()).getParent().getParent().resolve("." + file.getFileName());
-      Files.move(Files.writeString(draft, String.join("\n", facts) + "\n"), file);
-      Checksums.OF_PROJECT.addNewFiles();
+      Checksums.OF_PROJECT.record(file, (String.join("\n", facts) + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }
 }

@@ -23,10 +23,10 @@ class ReleasedCommandsTest {
   @TempDir
   private Path folder;
 
-  /** SERVER stands for the address of the server, and {@code ./} for the folder of the test. */
+  /** SERVER and SERVER_OF_GROUPS stand for the address of the server, and {@code ./} for the folder of the test. */
   private Programs.End run(String line) {
     Programs.End end = Programs.run(Stream.of(line.split(" ")).map(word -> word.startsWith("./")
-      ? folder.resolve(word.substring(2)).toString() : word.replace("SERVER", server)).toList(), PATIENT);
+      ? folder.resolve(word.substring(2)).toString() : word.replaceFirst("SERVER\\w*", server)).toList(), PATIENT);
     listing.add(line, "exit code " + end.code());
     if (line.contains("--json") && end.out().startsWith("{")) {
       listing.addFields(line, new JsonObject(end.out()));
@@ -40,12 +40,14 @@ class ReleasedCommandsTest {
       server = example.address();
       useTheClient();
       backUp();
-      for (String command : List.of("status --wait", "members", "snapshot", "lead 1", "remove 1", "skip 2", "add 9")) {
+      for (String command : List.of("status --wait", "members", "snapshot", "lead 1", "remove 1", "skip 2", "add 9",
+        "repair 1")) {
         run("rafty " + command + " --json --servers SERVER");
       }
       run("rafty recover --dry-run --offline ./data");
     }
     workWithFiles();
+    workOnAllGroups();
     migrate();
     run("rafty members --json --servers SERVER --timeout 1ms");
     run("kv get greeting --servers SERVER --timeout 100");
@@ -71,6 +73,18 @@ class ReleasedCommandsTest {
     run("rafty backup --overwrite --timeout 60 --header X-Who:me http://SERVER ./one.backup");
     run("rafty backup --json --servers SERVER ./two.backup");
     run("rafty backup --json --servers SERVER ./one.backup");
+  }
+
+  private void workOnAllGroups() throws IOException {
+    try (Served groups = Served.groups(folder.resolve("groups"), "orders")) {
+      server = groups.address();
+      for (String command : List.of("status --wait", "lead", "lead 1", "snapshot", "remove 1", "repair 1",
+        "backup ./all-groups")) {
+        run("rafty " + command + " --json --servers SERVER_OF_GROUPS");
+      }
+      run("rafty members --group orders --json --servers SERVER_OF_GROUPS");
+    }
+    run("rafty restore --json ./all-groups ./restored-groups --id 1 --address SERVER_OF_GROUPS");
   }
 
   private void migrate() throws IOException {

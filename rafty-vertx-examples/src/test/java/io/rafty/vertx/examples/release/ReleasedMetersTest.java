@@ -11,6 +11,7 @@ import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.metrics.ClusterManagerMeters;
 import io.rafty.vertx.metrics.RaftMeters;
 import io.rafty.vertx.metrics.RaftMetersOptions;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -41,6 +42,8 @@ class ReleasedMetersTest {
       InProcessPeers peers = InProcessPeers.create();
       List<RaftNode> nodes = Stream.of("1", "2").map(id -> join(vertx, peers, id, folder)).toList();
       Served.until(vertx, () -> registry.getMeters().stream().anyMatch(meter -> meter.getId().getTag("peer") != null));
+      Served.until(vertx, () -> registry.getMeters().stream()
+        .anyMatch(meter -> meter.getId().getName().contains("certificate")));
       // the turn in which a leader adds the meters of its follower is then over
       nodes.forEach(node -> node.vitals().await());
       registry.getMeters().forEach(meter -> list(meter.getId()));
@@ -57,6 +60,8 @@ class ReleasedMetersTest {
       .setDataFolder(folder.resolve(id).toString()), KeyValueStateMachine.create()).peers(peers);
     vertx.deployVerticle(server).await();
     RaftNode node = server.node();
+    // only a server with a certificate has a meter for its expiry
+    ((LocalNode) node).certificate(Integer.MAX_VALUE, false, "");
     peers.register("node:" + id, node);
     RaftMeters.create(withEveryKindOfRequest(node), registry, new RaftMetersOptions().setHistograms(true));
     Served.until(vertx, () -> node.state().leaderId().isPresent());

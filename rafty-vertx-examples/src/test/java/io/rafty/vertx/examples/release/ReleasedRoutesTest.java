@@ -23,6 +23,7 @@ class ReleasedRoutesTest {
   /** Reads the key "k". */
   private static final String COMMAND = "\1\1" + "\377".repeat(8) + "\0\0\0\1k";
   private static final String TO_ITSELF = "{\"to\": \"1\"}";
+  private static final String ITSELF = "{\"id\": \"1\"}";
   private static final String REMOVE_ITSELF = "{\"remove\": [\"1\"]}";
   private static final int UNSUPPORTED_TYPE = 415;
 
@@ -63,6 +64,7 @@ class ReleasedRoutesTest {
       ask("POST /batch", "", OF_SERVER, "X-Raft-Version: 1");
       ask("POST /cluster/leader", TO_ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/members", REMOVE_ITSELF, JSON, OF_PAGE);
+      ask("POST /cluster/repair", ITSELF, JSON, OF_PAGE);
       ask("POST /cluster/snapshot", "{}", JSON, OF_PAGE);
       get("/", "/cluster", "/cluster/", "/cluster/state", "/cluster/events", "/metrics");
       get("/health/live", "/health/ready", "/health/cluster");
@@ -118,6 +120,7 @@ class ReleasedRoutesTest {
     ask("DELETE /members/1?force=true", "");
     ask("POST /snapshot", "");
     ask("POST /skip", "{\"index\": 2}", JSON);
+    ask("POST /repair", ITSELF, JSON);
     get("/status/cluster");
   }
 
@@ -134,6 +137,21 @@ class ReleasedRoutesTest {
       ask("POST /batch", "", OF_SERVER, "X-Raft-Version: 1");
     }
     listing.assertKeeps("group-routes.txt");
+  }
+
+  @Test
+  void theHandlersOfAServiceAnswerAsBefore(@TempDir Path folder) throws IOException {
+    try (Served service = Served.service(folder)) {
+      server = service;
+      get("/guests");
+      ask("POST /guests", "{\"name\": \"Ann\"}", JSON, "Idempotency-Key: ann");
+      ask("POST /guests with another name", "{\"name\": \"Bob\"}", JSON, "Idempotency-Key: ann");
+      ask("POST /guests that the service refuses", "{\"name\": \"Ann\"}", JSON);
+      ask("POST /guests with nonsense", "?", JSON);
+      get("/changes", "/changes?after=0", "/changes?after=nonsense");
+      ask("GET /changes", "", "Last-Event-ID: 1");
+    }
+    listing.assertKeeps("service-routes.txt");
   }
 
   @Test

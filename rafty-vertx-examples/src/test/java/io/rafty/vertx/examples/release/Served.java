@@ -52,6 +52,14 @@ record Served(Vertx vertx, int port) implements AutoCloseable {
     return server;
   }
 
+  /** Starts a server with the routes of {@link GuestService}. */
+  static Served service(Path dataFolder) throws IOException {
+    Served server = new Served(Vertx.vertx(), FreePorts.take(1).get(0));
+    server.vertx.deployVerticle(GuestService.server(new RaftOptions().setNodeId("1").setHost("127.0.0.1")
+      .setPort(server.port).setRequestTimeout(HANGS).setDataFolder(dataFolder.toString()))).await();
+    return server;
+  }
+
   static void until(Vertx vertx, BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       vertx.timer(20).await();

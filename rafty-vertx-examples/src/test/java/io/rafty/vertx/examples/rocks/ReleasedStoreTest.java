@@ -1,5 +1,7 @@
 package io.rafty.vertx.examples.rocks;
 
+import static io.rafty.vertx.examples.rocks.StoreRecorder.ADDED;
+import static io.rafty.vertx.examples.rocks.StoreRecorder.COUNTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,23 +16,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Opens what releases have written with a state on disk: snapshots without a state, and a folder in a snapshot. It is
- * compared whole with what they had acknowledged. A second start shows that the first has left usable data.
+ * compared whole with what they had acknowledged. A second start shows that the first has left usable data. With
+ * {@code -Drafty.release=NAME}, these sources first write the data of that release, unless it has some.
  */
 class ReleasedStoreTest {
 
   private static final int STARTS = 2;
-  private static final String COUNTER = "visits";
-  /** What each remembered command of the data adds to the counter. */
-  private static final int ADDED = 7;
 
   @TempDir
   private Path folder;
+
+  @BeforeAll
+  static void recordIfAsked(@TempDir Path scratch) throws IOException {
+    StoreRecorder.recordIfAsked(scratch);
+  }
 
   static List<Archive> clusters() throws IOException {
     return Archive.named("rocks");

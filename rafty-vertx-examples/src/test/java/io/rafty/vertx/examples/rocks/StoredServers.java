@@ -6,6 +6,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.client.HttpRequest;
 import io.vertx.ext.web.client.HttpResponse;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 
 /**
  * Servers of the example on folders that exist. They keep the addresses that the data has, but these are only names:
@@ -30,26 +32,32 @@ final class StoredServers implements AutoCloseable {
   private final WebClient web = WebClient.create(vertx);
   private final InProcessPeers network = InProcessPeers.create();
   private final List<RaftVerticle> servers = new ArrayList<>();
-  private final List<RaftEvent> divergences = new CopyOnWriteArrayList<>();
+  private final List<RaftEvent> events = new CopyOnWriteArrayList<>();
 
   /** Starts a server for each port, on the folders {@code store-1}, {@code store-2} and so on. */
   void start(Path data, List<Integer> ports) {
-    for (int port : ports) {
-      String id = String.valueOf(servers.size() + 1);
-      // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
-      RaftOptions options = new RaftOptions().setNodeId(id).setHost(HOST).setPort(0).setAddress("localhost:" + port)
-        .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400).setRequestTimeout(HANGS);
-      RaftVerticle server = StoreServer.create(vertx, options, data.resolve("store-" + id)).peers(network)
-        .routes((router, node) -> node.onEvent(this::keepDivergence));
-      vertx.deployVerticle(server).await();
-      network.register(options.getAddress(), server.node());
-      servers.add(server);
-    }
+    ports.forEach(port -> startNext(data, port, new RaftOptions()));
   }
 
-  private void keepDivergence(RaftEvent event) {
-    if (event instanceof RaftEvent.Diverged) {
-      divergences.add(event);
+  void startNext(Path data, int port, RaftOptions base) {
+    String id = String.valueOf(servers.size() + 1);
+    // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
+    RaftOptions options = new RaftOptions(base).setNodeId(id).setHost(HOST).setPort(0).setAddress("localhost:" + port)
+      .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400).setRequestTimeout(HANGS);
+    RaftVerticle server = StoreServer.create(vertx, options, data.resolve("store-" + id)).peers(network)
+      .routes((router, node) -> node.onEvent(events::add));
+    vertx.deployVerticle(server).await();
+    network.register(options.getAddress(), server.node());
+    servers.add(server);
+  }
+
+  void stopLast() {
+    vertx.undeploy(servers.remove(servers.size() - 1).deploymentID()).await();
+  }
+
+  void until(BooleanSupplier condition) {
+    while (!condition.getAsBoolean()) {
+      vertx.timer(20).await();
     }
   }
 
@@ -58,17 +66,31 @@ final class StoredServers implements AutoCloseable {
   }
 
   List<RaftEvent> divergences() {
-    return List.copyOf(divergences);
+    return events.stream().filter(RaftEvent.Diverged.class::isInstance).toList();
+  }
+
+  boolean hasReceivedASnapshot(String id) {
+    return events.stream().anyMatch(event ->
+      event instanceof RaftEvent.SnapshotStored stored && stored.fromLeader() && stored.nodeId().equals(id));
   }
 
   /** The status and the body of the answer, as for all requests here. */
   Future<String> get(RaftVerticle server, String key) {
-    return answer(request(server, HttpMethod.GET, key));
+    return answer(request(server, HttpMethod.GET, key), "");
+  }
+
+  /** With a {@code ttl} of 0, the value never expires. */
+  Future<String> put(RaftVerticle server, String key, String value, long ttl) {
+    return answer(request(server, HttpMethod.PUT, key).addQueryParam("ttl", String.valueOf(ttl)), value);
+  }
+
+  Future<String> delete(RaftVerticle server, String key) {
+    return answer(request(server, HttpMethod.DELETE, key), "");
   }
 
   Future<String> add(RaftVerticle server, String key, int amount, String idempotencyKey) {
     return answer(request(server, HttpMethod.POST, key).addQueryParam("add", String.valueOf(amount))
-      .putHeader("Idempotency-Key", idempotencyKey));
+      .putHeader("Idempotency-Key", idempotencyKey), "");
   }
 
   private HttpRequest<?> request(RaftVerticle server, HttpMethod method, String key) {
@@ -77,14 +99,14 @@ final class StoredServers implements AutoCloseable {
   }
 
   /** Sends a request until it is not rejected for the moment. */
-  private Future<String> answer(HttpRequest<?> request) {
+  private Future<String> answer(HttpRequest<?> request, String body) {
     for (RaftVerticle server : servers) {
       if (server.node().ended().failed()) {
         return Future.failedFuture(server.node().ended().cause());
       }
     }
-    return request.send().compose((HttpResponse<?> answer) -> answer.statusCode() == 503
-      ? vertx.timer(20).compose(later -> answer(request))
+    return request.sendBuffer(Buffer.buffer(body)).compose((HttpResponse<?> answer) -> answer.statusCode() == 503
+      ? vertx.timer(20).compose(later -> answer(request, body))
       : Future.succeededFuture(answer.statusCode() + " " + answer.bodyAsString()));
   }
 

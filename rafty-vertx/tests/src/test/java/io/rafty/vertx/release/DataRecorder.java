@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.cluster.InProcessManagers;
 import io.rafty.vertx.tool.Program;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -46,9 +49,15 @@ record DataRecorder(String release, Path scratch) {
     if (!present.contains("migrated")) {
       migrated();
     }
+    if (!present.contains("service")) {
+      serviceAndBackup();
+    }
+    if (!present.contains("deleted-group")) {
+      deletedGroups();
+    }
   }
 
-  private StoredCluster cluster(String name) {
+  private StoredCluster cluster(String name) throws IOException {
     return new StoredCluster(name, scratch.resolve(name), new JsonArray(PORTS));
   }
 
@@ -113,6 +122,59 @@ record DataRecorder(String release, Path scratch) {
       items.fill(100, 106);
       items.lock("kept");
       add("shared", cluster, "shared", contents);
+    }
+  }
+
+  /**
+   * Three voters and a read replica, each in its own zone. Timers, events and idempotency keys are both in the
+   * snapshots and after them. Server 3 has only its log.
+   */
+  private void serviceAndBackup() throws IOException {
+    List<Integer> ports = List.of(1, 2, 3, 4);
+    Path folder = scratch.resolve("service");
+    try (StoredCluster cluster = new StoredCluster("service", folder, new JsonArray(ports))) {
+      cluster.start();
+      StoredLoans loans = StoredLoans.empty(cluster);
+      loans.fill("first");
+      cluster.awaitAgreement();
+      List.of(0, 1, 3).forEach(server -> cluster.snapshot(server, ""));
+      Path backup = scratch.resolve("service.backup");
+      Files.write(backup, cluster.ask(0, HttpMethod.GET, "/backup", Buffer.buffer(), Map.of()).body().getBytes());
+      Fixtures.add(release, "service-backup", backup, loans.contents());
+      loans.fill("last");
+      cluster.awaitAgreement();
+      Fixtures.add(release, "service", folder,
+        JsonObject.of("ports", ports, "clusters", cluster.clusters(0), "service", loans.contents()));
+      loans.assertNoTimerHasFired();
+    }
+  }
+
+  /**
+   * The group "again" is deleted and created anew. The group "gone" is deleted while server 3 is down, so that server
+   * still has its folder, and only the registers of the other two say that it is deleted.
+   */
+  private void deletedGroups() throws IOException {
+    try (StoredCluster cluster = cluster("deleted-group")) {
+      cluster.start();
+      StoredKeys.empty(cluster, "/groups/again").putBytes("old", 1);
+      cluster.deleteGroup("/groups/again");
+      cluster.createGroup("/groups/again");
+      JsonObject stores = new JsonObject();
+      for (String path : StoredCluster.REMAINING_GROUPS) {
+        StoredKeys store = StoredKeys.empty(cluster, path);
+        store.fill("first");
+        store.contents().getJsonArray("deleted").add("old");
+        stores.put(path, store.contents());
+      }
+      cluster.createGroup("/groups/gone");
+      StoredKeys.empty(cluster, "/groups/gone").putBytes("old", 1);
+      cluster.awaitAgreement();
+      String gone = cluster.node(2, "/groups/gone").state().configuration().clusterId();
+      cluster.stopLastServer();
+      cluster.deleteGroup("/groups/gone");
+      cluster.awaitAgreement();
+      Fixtures.add(release, "deleted-group", scratch.resolve("deleted-group"), JsonObject.of("ports", PORTS,
+        "clusters", cluster.clusters(0), "stores", stores, "deleted", JsonObject.of("name", "gone", "id", gone)));
     }
   }
 

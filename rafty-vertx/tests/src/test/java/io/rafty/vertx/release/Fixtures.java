@@ -27,7 +27,7 @@ public final class Fixtures {
 
   /**
    * Unpacks {@code <release>/<name>.tar.gz}. The servers' folders are then {@code <into>/<name>/1} and so on; the
-   * archive "backup" has the one file {@code kv.backup}.
+   * archive "backup" has the one file {@code kv.backup}, and "service-backup" has {@code service.backup}.
    */
   public static void unpack(String release, String name, Path into) {
     Path archive = RELEASES.resolve(release).resolve(name + ARCHIVE);

@@ -1,18 +1,24 @@
 package io.rafty.vertx.release;
 
 import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.DeletedGroup;
 import io.rafty.vertx.cluster.InProcessManagers;
 import io.rafty.vertx.tool.Program;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,17 +71,26 @@ class ReleasedDataTest {
     JsonObject contents = Fixtures.contents(release, name);
     switch (name) {
       case "backup" -> backupIsRestored(backup, data, contents);
+      case "service-backup" -> serviceIsRestored(folder.resolve("service.backup"), data, contents);
       case "cluster-manager" -> managersHaveTheirData(data, contents);
       default -> serversHaveTheirData(name, data, contents);
     }
   }
 
-  private static void serversHaveTheirData(String name, Path data, JsonObject contents) {
+  private static void serversHaveTheirData(String name, Path data, JsonObject contents) throws IOException {
     for (int start = 0; start < STARTS; start++) {
       try (StoredCluster cluster = new StoredCluster(name, data, contents.getJsonArray("ports"))) {
+        if (StoredCluster.WITH_ZONES.contains(name)) {
+          cluster.assertFirstServerKnows(contents.getJsonObject("clusters"));
+        }
         cluster.start();
         cluster.assertClusters(contents.getJsonObject("clusters"));
-        if (name.equals("shared")) {
+        if (contents.containsKey("deleted")) {
+          assertStaysDeleted(cluster, data, contents.getJsonObject("deleted"), start == 0);
+        }
+        if (name.equals("service")) {
+          assertWholeAndContinue(new StoredLoans(cluster, contents.getJsonObject("service")));
+        } else if (name.equals("shared")) {
           assertWholeAndContinue(new StoredItems(cluster, contents.getJsonObject("shared")));
         } else {
           contents.getJsonObject("stores").forEach(store ->
@@ -83,16 +98,46 @@ class ReleasedDataTest {
         }
       }
     }
-    for (String server : SERVERS) {
-      for (String group : name.equals("groups") ? StoredCluster.GROUPS : List.of("")) {
+    for (int server = 1; server <= contents.getJsonArray("ports").size(); server++) {
+      for (String group : contents.getJsonObject("clusters").fieldNames()) {
         rafty("verify", data.resolve(server + group));
       }
     }
   }
 
-  private static void backupIsRestored(Path backup, Path data, JsonObject contents) {
+  /** Server 3 has missed the deletion. At its first start, it learns of it from the others and sets its copy aside. */
+  private static void assertStaysDeleted(StoredCluster cluster, Path data, JsonObject group, boolean firstStart) {
+    String name = group.getString("name");
+    if (firstStart) {
+      until("server 3 removes the deleted group", () -> !cluster.deletions().isEmpty());
+    }
+    assertEquals(firstStart ? List.of(new DeletedGroup(name, group.getString("id"), true, false)) : List.of(),
+      cluster.deletions());
+    assertTrue(Files.isDirectory(data.resolve("3/deleted/" + name + ".1")), "server 3 keeps its copy aside");
+    for (int server = 0; server < cluster.size(); server++) {
+      assertFalse(Files.exists(data.resolve((server + 1) + "/groups/" + name)), "the folder at " + (server + 1));
+      JsonObject groups = cluster.ask(server, HttpMethod.GET, "/groups", Buffer.buffer(), Map.of()).bodyAsJsonObject();
+      assertEquals(new JsonArray(), groups.getJsonArray("absent", new JsonArray()), "groups that count as existing");
+    }
+  }
+
+  private static void restore(Path backup, Path data) {
     rafty("verify", backup);
     rafty("restore", backup, data.resolve("1"), "--id", "1", "--address", "localhost:1");
+  }
+
+  private static void serviceIsRestored(Path backup, Path data, JsonObject contents) throws IOException {
+    restore(backup, data);
+    for (int start = 0; start < STARTS; start++) {
+      try (StoredCluster cluster = new StoredCluster("service-backup", data, JsonArray.of(1))) {
+        cluster.start();
+        assertWholeAndContinue(new StoredLoans(cluster, contents));
+      }
+    }
+  }
+
+  private static void backupIsRestored(Path backup, Path data, JsonObject contents) throws IOException {
+    restore(backup, data);
     for (int start = 0; start < STARTS; start++) {
       try (StoredCluster cluster = new StoredCluster("backup", data, JsonArray.of(1))) {
         cluster.start();
@@ -118,6 +163,11 @@ class ReleasedDataTest {
   private static void assertWholeAndContinue(StoredKeys store) {
     store.assertWhole();
     store.addAKey();
+  }
+
+  private static void assertWholeAndContinue(StoredLoans loans) {
+    loans.assertWhole();
+    loans.addALoan();
   }
 
   private static void assertWholeAndContinue(StoredItems items) {

@@ -4,8 +4,12 @@ import static io.rafty.vertx.Waiting.answer;
 import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.rafty.vertx.DeletedGroup;
+import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.InProcessPeers;
+import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.Postmortem;
 import io.rafty.vertx.RaftGroups;
@@ -13,6 +17,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvRoutes;
@@ -31,13 +36,17 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.client.HttpRequest;
 import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The servers of one fixture, on its folders. They keep the addresses that the data has, but these are only names:
@@ -49,38 +58,60 @@ final class StoredCluster implements AutoCloseable {
 
   static final List<String> GROUPS = List.of("/groups/orders", "/groups/users", "/groups/idle");
 
+  /** The groups that still exist in the fixture "deleted-group". The second has replaced a deleted one of its name. */
+  static final List<String> REMAINING_GROUPS = List.of("/groups/kept", "/groups/again");
+
+  /** In these fixtures, each server has a zone. */
+  static final List<String> WITH_ZONES = List.of("service", "deleted-group");
+
+  /** Any further server is a read replica. */
+  private static final int VOTERS = 3;
   private static final String HOST = "127.0.0.1";
   private static final int MAX_VALUE_BYTES = 100_000;
 
-  private record Server(int port, Map<String, RaftNode> nodes) {
+  private record Server(int port, Map<String, RaftNode> nodes, RaftOptions options, Optional<RaftGroups> groups) {
   }
 
   private final Vertx vertx = Vertx.vertx();
   private final WebClient web = WebClient.create(vertx);
   private final InProcessPeers network = InProcessPeers.create();
   private final List<Server> servers = new ArrayList<>();
+  private final List<DeletedGroup> deletions = new CopyOnWriteArrayList<>();
   private final String fixture;
   private final Path folder;
   private final List<String> addresses;
+  /** Servers of groups tell each other of deletions only over HTTP, so that fixture needs real ports as well. */
+  private final List<Integer> realPorts;
 
   /** No server runs yet. Theirs are the folders 1, 2 and so on in that folder. */
-  StoredCluster(String fixture, Path folder, JsonArray ports) {
+  StoredCluster(String fixture, Path folder, JsonArray ports) throws IOException {
     this.fixture = fixture;
     this.folder = folder;
     this.addresses = ports.stream().map(port -> "localhost:" + port).toList();
+    this.realPorts = fixture.equals("deleted-group") ? FreePorts.take(ports.size()) : List.of();
   }
 
-  /** Starts all servers, and waits until they agree. */
+  /** Starts all servers that do not run yet, and waits until they agree. */
   void start() {
-    for (int server = 0; server < addresses.size(); server++) {
-      // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
-      RaftOptions options = new RaftOptions().setNodeId(String.valueOf(server + 1)).setHost(HOST).setPort(0)
-        .setAddress(addresses.get(server)).setDataFolder(folder.resolve(String.valueOf(server + 1)).toString())
-        .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400)
-        .setRequestTimeout(Waiting.HANGS);
-      servers.add(fixture.equals("groups") ? withGroups(options) : withOneNode(options));
+    while (size() < addresses.size()) {
+      startNextServer();
     }
     awaitAgreement();
+  }
+
+  void startNextServer() {
+    String id = String.valueOf(size() + 1);
+    // Short times, because every start waits for an election; what a slow machine then rejects is asked again.
+    RaftOptions options = new RaftOptions().setNodeId(id).setHost(HOST).setPort(0)
+      .setAddress(addresses.get(size())).setDataFolder(folder.resolve(id).toString())
+      .setZone(WITH_ZONES.contains(fixture) ? "zone-" + id : "").setReadReplica(size() >= VOTERS)
+      .setHeartbeatInterval(30).setMinElectionTimeout(200).setMaxElectionTimeout(400)
+      .setRequestTimeout(Waiting.HANGS);
+    switch (fixture) {
+      case "groups" -> startWithGroups(options, GROUPS);
+      case "deleted-group" -> startWithGroups(options, REMAINING_GROUPS);
+      default -> servers.add(withOneNode(options));
+    }
   }
 
   private Server withOneNode(RaftOptions options) {
@@ -93,10 +124,11 @@ final class StoredCluster implements AutoCloseable {
           router.route("/archive/*").subRouter(archive);
         });
       case "shared" -> RaftVerticle.create(withReusedFiles(options), SharedStateMachine.create());
+      case "service", "service-backup" -> RaftVerticle.create(options, Lending.SERVICE.newMachine());
       default -> throw new IllegalArgumentException("there are no servers for the fixture '" + fixture + "'");
     };
     RaftNode node = deploy(verticle, options, "");
-    return new Server(verticle.actualPort(), Map.of("", node));
+    return new Server(verticle.actualPort(), Map.of("", node), options, Optional.empty());
   }
 
   private static RaftOptions withReusedFiles(RaftOptions options) {
@@ -104,15 +136,48 @@ final class StoredCluster implements AutoCloseable {
     return options;
   }
 
-  private Server withGroups(RaftOptions options) {
-    RaftGroups groups = RaftGroups.create(options);
-    await(vertx.deployVerticle(groups));
-    Map<String, RaftNode> nodes = new TreeMap<>();
-    for (String path : GROUPS) {
-      RaftVerticle group = groups.verticle(path.replace("/groups/", ""), KeyValueStateMachine.create());
-      nodes.put(path, deploy(keyValues(group), options, path));
+  private void startWithGroups(RaftOptions options, List<String> paths) {
+    RaftOptions ofServer = new RaftOptions(options);
+    if (!realPorts.isEmpty()) {
+      ofServer.setPort(realPorts.get(size()))
+        .setPeers(Stream.concat(addresses.stream(), realPorts.stream().map(port -> HOST + ":" + port)).toList());
     }
-    return new Server(groups.actualPort(), nodes);
+    RaftGroups groups = RaftGroups.create(ofServer).onDeleted(deletions::add);
+    await(vertx.deployVerticle(groups));
+    Server server = new Server(groups.actualPort(), new TreeMap<>(), options, Optional.of(groups));
+    servers.add(server);
+    paths.forEach(path -> deployGroup(server, path));
+  }
+
+  private void deployGroup(Server server, String path) {
+    RaftVerticle group = server.groups().orElseThrow()
+      .verticle(nameOf(path), server.options(), KeyValueStateMachine.create());
+    server.nodes().put(path, deploy(keyValues(group), server.options(), path));
+  }
+
+  private static String nameOf(String path) {
+    return path.replace("/groups/", "");
+  }
+
+  /** Deploys a group on all running servers. */
+  void createGroup(String path) {
+    servers.forEach(server -> deployGroup(server, path));
+    awaitAgreement();
+  }
+
+  /** Waits until all running servers have removed the group. */
+  void deleteGroup(String path) {
+    int before = deletions.size();
+    // The outcome is unknown to the caller, because the voters confirm under their real ports, not under their names.
+    assertThrows(UnknownOutcomeException.class,
+      () -> await(servers.get(0).groups().orElseThrow().delete(nameOf(path))));
+    until("the deletion of " + path, () -> deletions.size() == before + size());
+    servers.forEach(server -> server.nodes().remove(path));
+  }
+
+  /** The copies of deleted groups that these servers have removed since they started. */
+  List<DeletedGroup> deletions() {
+    return List.copyOf(deletions);
   }
 
   private static RaftVerticle keyValues(RaftVerticle verticle) {
@@ -127,7 +192,7 @@ final class StoredCluster implements AutoCloseable {
     await(vertx.deployVerticle(verticle.peers(new PeersProvider() {
       @Override
       public Future<List<String>> addresses() {
-        return Future.succeededFuture(addresses.stream().map(address -> address + path).toList());
+        return Future.succeededFuture(addresses.stream().limit(VOTERS).map(address -> address + path).toList());
       }
 
       @Override
@@ -146,7 +211,8 @@ final class StoredCluster implements AutoCloseable {
       until("agreement of the nodes at '" + path + "/'", () -> {
         List<NodeState> states = servers.stream().map(server -> running(server.nodes().get(path))).toList();
         return states.stream().allMatch(state -> state.leaderId().isPresent()
-          && state.configuration().voters().size() >= servers.size()
+          && state.configuration().members().size() >= size()
+          && state.configuration().voters().size() >= Math.min(size(), VOTERS)
           && state.lastApplied() == state.lastIndex() && state.lastIndex() == states.get(0).lastIndex());
       });
     }
@@ -168,8 +234,14 @@ final class StoredCluster implements AutoCloseable {
     return servers.get(server).port();
   }
 
+  RaftNode node(int server, String path) {
+    return servers.get(server).nodes().get(path);
+  }
+
   void stopLastServer() {
-    servers.remove(size() - 1).nodes().values().forEach(node -> await(node.stop()));
+    Server last = servers.remove(size() - 1);
+    last.nodes().values().forEach(node -> await(node.stop()));
+    last.groups().ifPresent(groups -> await(vertx.undeploy(groups.deploymentID())));
   }
 
   void snapshot(int server, String path) {
@@ -186,10 +258,22 @@ final class StoredCluster implements AutoCloseable {
     JsonObject clusters = new JsonObject();
     servers.get(server).nodes().forEach((path, node) -> clusters.put(path, JsonObject.of(
       "clusterId", node.state().configuration().clusterId(),
-      "members", new JsonArray(node.state().configuration().members().stream()
-        .map(member -> JsonObject.of("id", member.id(), "address", member.address(), "role", member.role().name()))
+      "members", new JsonArray(node.state().configuration().members().stream().map(StoredCluster::json)
         .sorted(Comparator.comparing(member -> member.getString("id"))).toList()))));
     return clusters;
+  }
+
+  private static JsonObject json(Member member) {
+    JsonObject json = JsonObject.of("id", member.id(), "address", member.address(), "role", member.role().name());
+    return member.zone().isEmpty() ? json : json.put("zone", member.zone()).put("readReplica", member.readReplica());
+  }
+
+  /** Starts one server. It has no majority, so what it knows of the others and their zones comes from its folder. */
+  void assertFirstServerKnows(JsonObject clusters) {
+    startNextServer();
+    until("the members at server 1", () -> servers.get(0).nodes().values().stream()
+      .noneMatch(node -> running(node).configuration().members().isEmpty()));
+    assertClusters(clusters);
   }
 
   void assertClusters(JsonObject expected) {
