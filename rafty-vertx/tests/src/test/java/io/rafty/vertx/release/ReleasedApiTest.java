@@ -47,7 +47,7 @@ class ReleasedApiTest {
 
   /** The first ones are named, so that a missing listing fails. */
   static Stream<String> releases() throws IOException {
-    return Stream.concat(Stream.of("af37554", "2da5714d", "590f2758"),
+    return Stream.concat(Stream.of("af37554", "2da5714d", "590f2758", "fdcaaf62"),
       foldersWith(RELEASES, LISTING).stream().map(folder -> folder.getFileName().toString())).distinct();
   }
 
@@ -61,7 +61,8 @@ class ReleasedApiTest {
     List<String> broken = now.breaksOf(listingOf(release));
     assertTrue(broken.isEmpty(), () -> "Programs of release " + release + " would break:\n  "
       + String.join("\n  ", broken) + "\nKeep what was released, if need be as a @Deprecated forward, and give "
-      + "a new method of an interface a default.");
+      + "a new method of an interface a default. A released record gets no new component, even if it keeps its old "
+      + "constructor, because record patterns would no longer compile: put the new value into a new type.");
   }
 
   @ParameterizedTest
