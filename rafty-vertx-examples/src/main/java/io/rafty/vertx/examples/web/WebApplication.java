@@ -71,7 +71,7 @@ public final class WebApplication extends VerticleBase {
     String path = Settings.of(System.getenv()).text("VERTX_CONFIG_PATH")
       .or(() -> Settings.of(System.getProperties()).text("vertx-config-path")).orElse(CONFIG);
     if (!path.endsWith(".json")) {
-      return ConfigRetriever.create(vertx).getConfig();
+      return ConfigRetriever.create(vertx).getConfig().map(all -> WrittenJson.ofParsed(path, all));
     }
     // by default, vertx-config would ignore a file with a mistake, and a second field of one name
     return vertx.fileSystem().readFile(path).map(file -> WrittenJson.ofFile(path, file.getBytes()))

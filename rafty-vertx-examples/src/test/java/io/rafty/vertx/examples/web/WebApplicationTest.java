@@ -1,6 +1,8 @@
 package io.rafty.vertx.examples.web;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.examples.FreePorts;
@@ -58,6 +60,19 @@ class WebApplicationTest {
     System.setProperty("vertx-config-path", file.toString());
     try {
       assertEquals(80, new RaftOptions(WebApplication.configuration(vertx).await().getJsonObject("raft")).getPort());
+    } finally {
+      System.clearProperty("vertx-config-path");
+    }
+  }
+
+  @Test
+  void aSeparatorOfThousandsInItsYamlFileIsNotTakenForADecimalPoint() throws IOException {
+    Path file = Files.writeString(folder.resolve("config.yaml"), "raft:\n  sessionTimeout: 600.000\n");
+    System.setProperty("vertx-config-path", file.toString());
+    try {
+      JsonObject raft = WebApplication.configuration(vertx).await().getJsonObject("raft");
+      String message = assertThrows(IllegalArgumentException.class, () -> new RaftOptions(raft)).getMessage();
+      assertTrue(message.startsWith("option 'sessionTimeout' is 600.000"), message);
     } finally {
       System.clearProperty("vertx-config-path");
     }

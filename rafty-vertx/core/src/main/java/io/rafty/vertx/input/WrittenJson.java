@@ -12,6 +12,7 @@ import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,6 @@ public final class WrittenJson {
   /** The object in a file. A refusal names the file, the line and the mistake. */
   public static JsonObject ofFile(String name, byte[] content) {
     String text = WrittenText.ofFile(name, content);
-    StringBuilder exact = new StringBuilder(text);
     try (JsonParser parser = STRICT.createParser(text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw new IllegalArgumentException("file '" + name + "' " + (text.isBlank() ? "is empty" : "has no object")
@@ -44,10 +44,6 @@ public final class WrittenJson {
         if (parser.nextToken() == JsonToken.VALUE_NUMBER_FLOAT && parser.getText().matches("\\d{1,3}\\.000")) {
           throw new IllegalArgumentException("file '" + name + "' has the number " + parser.getText() + " in line "
             + parser.currentLocation().getLineNr() + ", which may mean a thousand times as much: leave the point out");
-        } else if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT) && parser.getText().matches("\\d+\\.0")) {
-          // only here is it still known that this was not written with three zeros
-          int point = text.indexOf('.', (int) parser.currentTokenLocation().getCharOffset());
-          exact.replace(point, point + 2, "  ");
         }
       }
       if (parser.nextToken() != null) {
@@ -59,17 +55,41 @@ public final class WrittenJson {
         && at.getLocation() != null ? " in line " + at.getLocation().getLineNr() + ": " + at.getOriginalMessage()
         : ": " + e.getMessage()), e);
     }
-    return new JsonObject(exact.toString());
+    return new JsonObject(text);
   }
 
-  /** The object in what a parser of another format, such as YAML, has made of a file. Null is an empty file. */
+  /**
+   * The object in what a parser of another format, such as YAML, has made of a file: a {@code Map} or a {@link
+   * JsonObject}. Null is an empty file.
+   *
+   * <p>Such a parser reads both {@code 600.0} and {@code 600.000}, which may mean 600000, as the same {@code Double}.
+   * A number that could have been written in this way becomes the {@code BigDecimal} 600.000. Options that need a whole
+   * number reject that, and all other readers get the same value as before.
+   */
   public static JsonObject ofParsed(String name, @Nullable Object parsed) {
-    if (!(Objects.requireNonNullElse(parsed, Map.of()) instanceof Map<?, ?> fields)) {
+    if (!(withAmbiguousPoints(Objects.requireNonNullElse(parsed, Map.of())) instanceof JsonObject json)) {
       throw new IllegalArgumentException("file '" + name + "' has no options: write each as a name with its value");
     }
-    JsonObject json = new JsonObject();
-    fields.forEach((key, value) -> json.put(String.valueOf(key), value instanceof Map ? ofParsed(name, value) : value));
     return json;
+  }
+
+  private static @Nullable Object withAmbiguousPoints(@Nullable Object parsed) {
+    if (parsed instanceof Map<?, ?> fields) {
+      JsonObject json = new JsonObject();
+      fields.forEach((key, value) -> json.put(String.valueOf(key), withAmbiguousPoints(value)));
+      return json;
+    } else if (parsed instanceof JsonObject json) {
+      return withAmbiguousPoints(json.getMap());
+    } else if (parsed instanceof List<?> items) {
+      JsonArray json = new JsonArray();
+      items.forEach(item -> json.add(withAmbiguousPoints(item)));
+      return json;
+    } else if (parsed instanceof JsonArray json) {
+      return withAmbiguousPoints(json.getList());
+    }
+    boolean ambiguous = (parsed instanceof Double || parsed instanceof Float)
+      && parsed.toString().matches("-?[1-9]\\d{0,2}\\.0");
+    return ambiguous ? new BigDecimal(parsed + "00") : parsed;
   }
 
   /**

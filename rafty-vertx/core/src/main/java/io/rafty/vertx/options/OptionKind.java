@@ -70,9 +70,11 @@ public enum OptionKind {
   }
 
   private static Optional<Object> whole(Object written, Map<String, Long> units, long most) {
-    // a parser of YAML has made 600.0 of 600.000
-    Matcher amount = AMOUNT.matcher(written instanceof Double || written instanceof Float
-      ? written.toString().replaceFirst("(?<!^0)\\.0$", ".000") : String.valueOf(written));
+    // Java would print a large Double with an exponent
+    boolean wholeWithPoint = (written instanceof Double || written instanceof Float)
+      && ((Number) written).doubleValue() % 1 == 0;
+    Matcher amount = AMOUNT.matcher(wholeWithPoint ? new BigDecimal(((Number) written).doubleValue()).toPlainString()
+      : String.valueOf(written));
     if (!amount.matches() || !units.containsKey(amount.group(2).toLowerCase(Locale.ROOT))
       || amount.group(1).matches(THOUSANDS) && units.get(amount.group(2).toLowerCase(Locale.ROOT)) == 1) {
       return Optional.empty();

@@ -2,6 +2,7 @@ package io.rafty.vertx.options;
 
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -190,6 +191,6 @@ public final class OptionTable {
 
   private String shown(@Nullable Object value) {
     return secret ? "has a wrong value (hidden)" : value instanceof String ? "is '" + value + "'"
-      : "is " + value + (value instanceof Double number && number % 1 == 0 ? ", with a point" : "");
+      : "is " + value + (value instanceof BigDecimal number && number.scale() > 0 ? ", with a point" : "");
   }
 }

@@ -8,6 +8,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.client.RaftClientOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.options.OptionKind;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -60,6 +61,62 @@ class WrittenOptionsTest {
         options.put(name, "é \"\\/" + random.nextInt(100));
       }
     }
+  }
+
+  /** Gson, Protobuf's Struct and arithmetic give whole numbers as {@code Double}. */
+  @Test
+  void everyWholeNumberMayBeADouble() {
+    for (UnaryOperator<JsonObject> readAndWrite : List.<UnaryOperator<JsonObject>>of(
+      json -> new RaftOptions(json).toJson(), json -> new RaftClientOptions(json).toJson(),
+      json -> new RaftClusterOptions(json).toJson())) {
+      JsonObject defaults = readAndWrite.apply(new JsonObject());
+      assertEquals(defaults.encode(), readAndWrite.apply(withDoubles(defaults)).encode());
+    }
+    assertEquals(3, new RaftOptions(JsonObject.of("maxVoters", 3f)).getMaxVoters());
+  }
+
+  private static JsonObject withDoubles(JsonObject options) {
+    JsonObject changed = new JsonObject();
+    for (String name : options.fieldNames()) {
+      Object value = options.getValue(name);
+      changed.put(name, value instanceof JsonObject inner ? withDoubles(inner)
+        : value instanceof Number number ? (Object) number.doubleValue() : value);
+    }
+    return changed;
+  }
+
+  @Test
+  void aDoubleThatIsNotWholeOrTooLargeIsRefused() {
+    for (double value : List.of(2.5, 1e-10, 1e19, Double.NaN, Double.POSITIVE_INFINITY)) {
+      assertEquals(Optional.empty(), OptionKind.MILLIS.read(value), String.valueOf(value));
+    }
+  }
+
+  @Test
+  void aParsedNumberThatMayHaveHadThreeZerosIsNoWholeNumberAtAnyDepth() {
+    Map<String, Object> options = Map.of("sessionTimeout", 600.0);
+    JsonObject parsed = WrittenJson.ofParsed("a.yaml", Map.of("map", options, "object", new JsonObject(options),
+      "list", List.of(options), "array", JsonArray.of(new JsonObject(options))));
+
+    for (JsonObject each : List.of(WrittenJson.ofParsed("a.yaml", options),
+      WrittenJson.ofParsed("a.yaml", new JsonObject(options)), parsed.getJsonObject("map").copy(),
+      parsed.getJsonObject("object"), parsed.getJsonArray("list").getJsonObject(0),
+      parsed.getJsonArray("array").getJsonObject(0))) {
+      String message = assertThrows(IllegalArgumentException.class, () -> new RaftOptions(each)).getMessage();
+      assertTrue(message.startsWith("option 'sessionTimeout' is 600.000, with a point"), message);
+    }
+  }
+
+  @Test
+  void otherParsedNumbersWithAPointKeepTheirValues() {
+    JsonObject parsed = WrittenJson.ofParsed("a.yaml",
+      Map.of("joinTimeout", 5000.0, "expectedNodes", 0.0, "sharedData", Map.of("maxHeapShare", 1.0)));
+
+    RaftClusterOptions options = new RaftClusterOptions(parsed).validate();
+
+    assertEquals(List.of(5000L, 0, 1.0),
+      List.of(options.getJoinTimeout(), options.getExpectedNodes(), options.getSharedData().getMaxHeapShare()));
+    assertEquals(2.0, WrittenJson.ofParsed("a.yaml", Map.of("weight", 2.0)).getDouble("weight"));
   }
 
   @Test
