@@ -30,6 +30,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every route reads a body in the same way, and answers with its users' text in the same way. */
 class RequestsTableTest {
@@ -96,10 +97,12 @@ class RequestsTableTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> aFieldThatWouldBeIgnoredIsRefused() {
+  Stream<DynamicTest> aFieldThatWouldBeMisreadIsRefused() {
     return json.stream().flatMap(route -> Map.of(
       route.body.replaceFirst("\":", "s\":"), "unknown field",
-      route.body.replace("}", ",\"Force\":true}"), "unknown field 'Force'",
+      route.body.replace("}", "," + route.body.substring(1).toUpperCase(Locale.ROOT).replace("TRUE", "true")),
+      "did you mean",
+      "{\"reason\":\"patching\"}", "unknown field 'reason'",
       route.body.replace("}", "," + route.body.substring(1)), "Duplicate field",
       route.body.replaceFirst(":.*", ":null}"), "is missing",
       route.body.replaceFirst(":.*", ":1.5}"), "has another type",
@@ -113,11 +116,49 @@ class RequestsTableTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> aServerToAddHasExactlyAnIdAndAnAddress() {
+  Stream<DynamicTest> aFieldOfTheCallerBesideTheKnownOnesChangesNothing() {
+    return json.stream().map(route -> dynamicTest(route.path, () -> {
+      send(route, "", route.body);
+      assertEquals(status(send(route, "", route.body)),
+        status(send(route, "", route.body.replace("}", ",\"reason\":{\"why\":null},\"ts\":1}"))));
+    }));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+    /leader  | {"id":"2"}                                 | unknown field 'id'
+    /members | {"remove":["x"],"Force":true}              | did you mean 'force'
+    /members | {"remove":["x"],"forced":true}             | did you mean 'force'
+    /members | {"force":true,"remvoe":["x"]}              | did you mean 'remove'
+    /members | {"add":[{"id":"b","adress":"b:1"}]}        | did you mean 'address'
+    /members | {"clusterId":"c","members":[{"id":"a"}]}   | unknown field 'clusterId'
+    """)
+  void aMisspeltFieldOrABodyWithoutAKnownOneIsRefused(String path, String body, String why) throws IOException {
+    for (String above : List.of("", "/page")) {
+      String answer = send(new Route(json.get(0).port, "POST", above + path, ""), "", body);
+      assertTrue(status(answer).equals("400") && answer.contains(why), answer);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/members", "/page/members"})
+  void aMemberCanBePostedAsItIsListed(String path) throws IOException {
+    int port = json.get(0).port;
+    // waits for the election, before which there are no members
+    send(json.get(1), "", json.get(1).body);
+    String listed = send(new Route(port, "GET", "/members", ""), "", "");
+    JsonObject member = new JsonObject(listed.substring(listed.indexOf('{'))).getJsonArray("members").getJsonObject(0);
+
+    String answer = send(new Route(port, "POST", path, ""), "", "{\"add\":[" + member.encode() + "]}");
+
+    assertEquals("200", status(answer), answer);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> aServerToAddNeedsAnIdAndOneAddress() {
     return Stream.of("{\"id\":\"b\",\"address\":\"b:1\"}", "{\"add\":[{\"id\":\"b\"}]}", "",
-      "{\"add\":[{\"id\":\"a\",\"address\":\"b:1\"},{\"id\":\"a\",\"address\":\"b:2\"}]}",
-      "{\"add\":[{\"id\":\"b\",\"address\":\"b:1\",\"role\":\"LEARNER\"}]}").map(body -> dynamicTest("body " + body,
-        () -> assertEquals("400", status(send(json.get(0), "", body)))));
+      "{\"add\":[{\"id\":\"a\",\"address\":\"b:1\"},{\"id\":\"a\",\"address\":\"b:2\"}]}")
+      .map(body -> dynamicTest("body " + body, () -> assertEquals("400", status(send(json.get(0), "", body)))));
   }
 
   @TestFactory

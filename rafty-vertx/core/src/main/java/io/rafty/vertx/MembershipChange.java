@@ -74,7 +74,8 @@ public record MembershipChange(Map<String, String> add, List<String> remove, boo
   }
 
   /**
-   * Reads the JSON of {@link #toJson()}; every field may be missing, and no other is allowed.
+   * Reads the JSON of {@link #toJson()}; every field may be missing. Unknown fields are treated as in {@link
+   * WrittenJson#ofBody}, so a server to add may be the JSON of a {@link Member}.
    *
    * @throws IllegalArgumentException if {@code data} is not a change of members; the message says what is wrong
    */

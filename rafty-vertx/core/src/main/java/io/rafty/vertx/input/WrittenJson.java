@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ public final class WrittenJson {
 
   private static final JsonFactory STRICT = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
     .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+  private static final int SHORT_NAME = 2;
 
   private WrittenJson() {
   }
@@ -93,9 +96,10 @@ public final class WrittenJson {
   }
 
   /**
-   * The object in the body of a request. An empty body has no fields.
+   * The object in the body of a request. An empty body has no fields. An unknown field is left out of the result. It is
+   * refused if it looks like a misspelling of a known one, or if its object has no known field.
    *
-   * @param example  JSON with all fields that are allowed, with values of their types. Its numbers stand for whole
+   * @param example  JSON with all fields that are known, with values of their types. Its numbers stand for whole
    *                 ones, and an object in a list must have all its fields
    * @param required the fields that must be there
    */
@@ -113,13 +117,10 @@ public final class WrittenJson {
 
   private static Object fitted(String what, @Nullable Object value, Object model, Collection<String> required) {
     if (model instanceof JsonObject known && value instanceof JsonObject given) {
+      refuseMistakenFields(given.fieldNames(), known.fieldNames());
       JsonObject json = new JsonObject();
-      Stream.concat(given.fieldNames().stream(), required.stream()).distinct().forEach(name -> {
-        if (!known.containsKey(name)) {
-          throw new IllegalArgumentException("unknown field '" + name + "'");
-        }
-        json.put(name, fitted("'" + name + "'", given.getValue(name), known.getValue(name), List.of()));
-      });
+      Stream.concat(given.fieldNames().stream().filter(known::containsKey), required.stream()).distinct().forEach(
+        name -> json.put(name, fitted("'" + name + "'", given.getValue(name), known.getValue(name), List.of())));
       return json;
     } else if (model instanceof JsonArray known && value instanceof JsonArray given) {
       return new JsonArray(given.stream().map(item -> fitted("an item of " + what, item, known.getValue(0),
@@ -132,5 +133,29 @@ public final class WrittenJson {
       return value;
     }
     throw new IllegalArgumentException(what + (value == null ? " is missing" : " has another type"));
+  }
+
+  private static void refuseMistakenFields(Set<String> given, Set<String> known) {
+    List<String> unknown = given.stream().filter(name -> !known.contains(name)).toList();
+    for (String name : unknown) {
+      for (String meant : known) {
+        if (isMisspelling(name, meant, given.contains(meant))) {
+          throw new IllegalArgumentException("unknown field '" + name + "': did you mean '" + meant + "'?");
+        }
+      }
+    }
+    if (!unknown.isEmpty() && unknown.size() == given.size()) {
+      throw new IllegalArgumentException("unknown field '" + unknown.get(0) + "', and no known one");
+    }
+  }
+
+  /** Many words are one letter away from a name as short as 'id', so these count only if that field is missing. */
+  private static boolean isMisspelling(String written, String meant, boolean meantIsGiven) {
+    return (meantIsGiven && meant.length() <= SHORT_NAME) ? plain(written).equals(plain(meant))
+      : Settings.nearly(plain(written), plain(meant));
+  }
+
+  private static String plain(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[-_\\s]", "");
   }
 }

@@ -10,9 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WrittenInputTest {
 
   private static final String OPTIONS = "{\n  \"dataFolder\": \"données\" // a comment\n}\n";
+  private static final String BODY = "{\"to\":\"2\",\"force\":false}";
   private static final char BYTE_ORDER_MARK = 0xfeff;
 
   @TempDir
@@ -69,6 +74,29 @@ class WrittenInputTest {
   void aMistakeInJsonIsNamed(String text, String cause) {
     String message = refusal(text.getBytes(UTF_8));
     assertTrue(message.contains(cause), message);
+  }
+
+  @Test
+  void aMemberWithAllItsFieldsIsReadAsAServerToAdd() {
+    Member member = new Member("b", "b:1", MemberRole.LEARNER, 2, 3, 4, "west", true);
+    assertEquals(MembershipChange.NONE.adding("b", "b:1"),
+      MembershipChange.fromBuffer(JsonObject.of("add", JsonArray.of(member.toJson())).toBuffer()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reason", "ts", "top", "forceful", "_comment"})
+  void aFieldThatIsNoMisspellingIsLeftOutOfABody(String name) {
+    assertEquals(JsonObject.of("to", "2"), WrittenJson.ofBody(JsonObject.of("to", "2", name, 1).toBuffer(), BODY));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"to, TO, to", "to, FORCE, force", "to, Forse, force", "to, froce, force", "to, --force, force",
+    "force, too, to", "force, forced, force"})
+  void aMisspeltFieldIsRefusedBesideAKnownOne(String known, String written, String meant) {
+    JsonObject body = JsonObject.of(known, new JsonObject(BODY).getValue(known), written, 1);
+    String message = assertThrows(IllegalArgumentException.class, () -> WrittenJson.ofBody(body.toBuffer(), BODY))
+      .getMessage();
+    assertTrue(message.endsWith("unknown field '" + written + "': did you mean '" + meant + "'?"), message);
   }
 
   @ParameterizedTest
