@@ -121,8 +121,8 @@ record ExampleOptions(boolean help, boolean metrics, List<RaftOptions> servers) 
 
   /** The variables of this program that are there, but count as not set. */
   static List<String> empty(Map<String, String> environment) {
-    return OF_ONE.stream().map(ExampleOptions::variable).sorted().filter(name -> environment.entrySet().stream()
-      .anyMatch(each -> each.getKey().equals(name) && Settings.list(each.getValue()).isEmpty())).toList();
+    return OF_ONE.stream().map(ExampleOptions::variable).sorted()
+      .filter(Settings.of(environment).emptyNames("")::contains).toList();
   }
 
   private static Map<String, String> commandLine(List<String> args) {

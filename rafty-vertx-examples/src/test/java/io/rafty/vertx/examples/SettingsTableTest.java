@@ -93,7 +93,7 @@ class SettingsTableTest {
   private RaftClusterOptions manager(Map<String, String> variables, Map<String, String> given) {
     Properties properties = new Properties();
     properties.putAll(given);
-    return new ConfiguredOptions(variables, properties).read(getClass().getClassLoader());
+    return new ConfiguredOptions(variables, properties).read(getClass().getClassLoader(), warning -> { });
   }
 
   @TestFactory

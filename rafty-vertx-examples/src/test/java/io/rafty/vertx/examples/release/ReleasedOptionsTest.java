@@ -74,7 +74,7 @@ class ReleasedOptionsTest {
     Map<String, Object> defaults = own(new RaftClusterOptions().toJson());
     Map<String, Object> read;
     try {
-      read = own(configured.read(getClass().getClassLoader()).toJson());
+      read = own(configured.read(getClass().getClassLoader(), warning -> { }).toJson());
     } catch (IllegalArgumentException refused) {
       return;
     }

@@ -5,6 +5,7 @@ import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.ConfiguredOptions;
 import io.rafty.vertx.cluster.internal.HttpHost;
 import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
 import io.rafty.vertx.cluster.internal.vertx.HaBridge;
@@ -157,7 +158,8 @@ public final class RaftClusterManager implements ClusterManager {
       if (leaving.get()) {
         throw Failures.left();
       }
-      RaftClusterOptions options = given.isPresent() ? given.get() : configured().read(loader);
+      RaftClusterOptions options = given.isPresent() ? given.get()
+        : configured().read(loader, warning -> Host.log(Env.of(vertx), Env.Level.WARNING, warning));
       nodeId = UUID.randomUUID().toString();
       Sidecar sidecar = new Sidecar(vertx);
       return sidecar.call(() -> open(sidecar, options)).onComplete(opened::complete,

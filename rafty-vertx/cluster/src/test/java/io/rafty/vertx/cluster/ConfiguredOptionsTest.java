@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.cluster.internal.ConfiguredOptions;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +26,7 @@ class ConfiguredOptionsTest {
 
   private final Map<String, String> environment = new HashMap<>();
   private final Properties properties = new Properties();
+  private final List<String> warnings = new ArrayList<>();
 
   @Test
   void propertiesOverrideTheEnvironmentWhichOverridesTheFile(@TempDir Path folder) throws IOException {
@@ -68,11 +72,7 @@ class ConfiguredOptionsTest {
     "rafty.cluster.port | high | option 'port' is 'high'", "rafty.cluster.dns.name | app | unknown option 'dns.name'",
     "RAFTY_CLUSTER_NODES | 3 | unknown option 'nodes'", "RAFTY_CLUSTER_MAX_VOTERS | 4 | option 'maxVoters' is 4"})
   void aWrongSettingIsRefusedByName(String name, String text, String why) {
-    if (name.startsWith("RAFTY")) {
-      environment.put(name, text);
-    } else {
-      properties.setProperty(name, text);
-    }
+    set(name, text);
 
     String message = assertThrows(IllegalArgumentException.class, this::read).getMessage();
 
@@ -87,7 +87,95 @@ class ConfiguredOptionsTest {
     assertEquals(new RaftClusterOptions().toJson(), read().toJson());
   }
 
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "rafty.cluster.dataFolder            | ''   | dataFolder            | switch the option off",
+    "RAFTY_CLUSTER_DATA_FOLDER           | \"\" | dataFolder            | switch the option off",
+    "RAFTY_CLUSTER_PEERS                 | ,    | peers                 | switch the option off",
+    "RAFTY_CLUSTER_SECURITY_SECRET_PATH  | ''   | security.secretPath   | off, which may leave the node unprotected",
+    "rafty.cluster.sharedData.maxItems   | ' '  | sharedData.maxItems   | use the default"})
+  void anEmptySettingThatContradictsTheFileIsNamedAndChangesNothing(String name, String text, String option,
+    String advice, @TempDir Path folder) throws IOException {
+    useFile(folder, """
+      {"dataFolder": "hidden", "peers": ["hidden:1"], "security": {"secretPath": "hidden"},
+       "sharedData": {"maxItems": 9}}""");
+    JsonObject ofTheFile = read().toJson();
+    set(name, text);
+
+    assertEquals(ofTheFile, read().toJson());
+
+    assertEquals(1, warnings.size(), warnings::toString);
+    String warning = warnings.get(0);
+    assertTrue(warning.startsWith(name + " is empty") && warning.contains("option '" + option + "'"), warning);
+    assertTrue(warning.contains(advice), warning);
+    assertFalse(warning.contains("hidden"), warning);
+  }
+
+  @Test
+  void theAdviceForAnEmptyPropertyNamesEverySourceAndWorks(@TempDir Path folder) throws IOException {
+    Path file = useFile(folder, "{\"dataFolder\": \"of-the-file\", \"port\": 7800}");
+    environment.put("RAFTY_CLUSTER_DATA_FOLDER", "of-the-variable");
+    properties.setProperty("rafty.cluster.dataFolder", "");
+
+    assertEquals("of-the-variable", read().getDataFolder());
+    assertEquals(List.of("rafty.cluster.dataFolder is empty, so it counts as not set, and option 'dataFolder' keeps its"
+      + " value from RAFTY_CLUSTER_DATA_FOLDER. If that is right, remove rafty.cluster.dataFolder. If you mean to"
+      + " switch the option off, start the node without RAFTY_CLUSTER_DATA_FOLDER, and with -Drafty.cluster.config"
+      + " naming a copy of file '" + file + "' that lacks the option."), warnings);
+
+    warnings.clear();
+    environment.remove("RAFTY_CLUSTER_DATA_FOLDER");
+    properties.setProperty("rafty.cluster.config",
+      Files.writeString(folder.resolve("copy.json"), "{\"port\": 7800}").toString());
+    assertEquals(new RaftClusterOptions().setPort(7800).toJson(), read().toJson());
+    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void anEmptyPropertyForTheFileIsNamedIfAVariableNamesOne(@TempDir Path folder) throws IOException {
+    useFile(folder, "{\"port\": 7800}");
+    properties.setProperty("rafty.cluster.config", "");
+
+    assertEquals(7800, read().getPort());
+    assertTrue(warnings.get(0).endsWith("unprotected, start the node without RAFTY_CLUSTER_CONFIG."),
+      warnings::toString);
+  }
+
+  @Test
+  void anEmptySettingThatContradictsNothingIsNotMentioned(@TempDir Path folder) throws IOException {
+    useFile(folder, "{\"dns\": \"file\", \"zone\": \"\", \"peers\": [], \"nodeTimeout\": 5000}");
+    Stream.of("DNS", "ZONE", "PEERS", "NODE_TIMEOUT", "DATA_FOLDER", "UNKNOWN", "SECURITY_SECRET_PATH")
+      .forEach(name -> environment.put("RAFTY_CLUSTER_" + name, ""));
+    properties.setProperty("rafty.cluster.dns", "property");
+
+    assertEquals("property", read().getDns());
+    assertEquals(List.of(), warnings);
+  }
+
+  @Test
+  void anEmptySettingIsNamedEvenIfTheOptionsAreThenRefused(@TempDir Path folder) throws IOException {
+    useFile(folder, "{\"peers\": [\"a:1\"]}");
+    properties.putAll(Map.of("rafty.cluster.peers", "", "rafty.cluster.dns", "app"));
+
+    assertThrows(IllegalArgumentException.class, this::read);
+    assertTrue(warnings.get(0).startsWith("rafty.cluster.peers is empty"), warnings::toString);
+  }
+
+  private Path useFile(Path folder, String json) throws IOException {
+    Path file = Files.writeString(folder.resolve("cluster.json"), json);
+    environment.put("RAFTY_CLUSTER_CONFIG", file.toString());
+    return file;
+  }
+
+  private void set(String name, String text) {
+    if (name.startsWith("RAFTY")) {
+      environment.put(name, text);
+    } else {
+      properties.setProperty(name, text);
+    }
+  }
+
   private RaftClusterOptions read() {
-    return new ConfiguredOptions(environment, properties).read(getClass().getClassLoader());
+    return new ConfiguredOptions(environment, properties).read(getClass().getClassLoader(), warnings::add);
   }
 }

@@ -14,8 +14,11 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.shareddata.Lock;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What applications that come from another cluster manager expect. */
 class LikeOtherManagersTest {
@@ -54,6 +57,21 @@ class LikeOtherManagersTest {
       assertEquals(1, log.with("WARNING cluster manager: [rafty.cluster.dns] has no effect").size());
     } finally {
       System.clearProperty("rafty.cluster.dns");
+    }
+  }
+
+  @Test
+  void anEmptyPropertyThatContradictsTheFileIsLogged(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("cluster.json"), loopback(1).setZone("west").toJson().encode());
+    System.setProperty("rafty.cluster.config", file.toString());
+    System.setProperty("rafty.cluster.zone", "");
+    try (WrittenLog log = WrittenLog.open()) {
+      await(await(Vertx.builder().buildClustered()).close());
+
+      assertEquals(1, log.with("WARNING cluster manager: rafty.cluster.zone is empty").size());
+    } finally {
+      System.clearProperty("rafty.cluster.config");
+      System.clearProperty("rafty.cluster.zone");
     }
   }
 

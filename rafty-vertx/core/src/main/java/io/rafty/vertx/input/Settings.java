@@ -8,7 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,12 +28,15 @@ public final class Settings {
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*\"|'[^']*'");
 
   private final Map<String, String> given = new TreeMap<>();
+  private final Set<String> empty = new TreeSet<>();
 
   private Settings(Iterable<String> names, UnaryOperator<String> values) {
     for (String name : names) {
       String value = values.apply(name);
       // a list of variables that are all missing leaves its commas
-      if (!unquoted(value).matches("[\\s,]*") && !SERVICE_LINK.matcher(name + "=" + value).matches()) {
+      if (unquoted(value).matches("[\\s,]*")) {
+        empty.add(WrittenText.visible(name));
+      } else if (!SERVICE_LINK.matcher(name + "=" + value).matches()) {
         given.putIfAbsent(WrittenText.visible(name), value);
       }
     }
@@ -72,7 +77,16 @@ public final class Settings {
 
   /** The names that are set, and begin with this in any case. */
   public List<String> names(String prefix) {
-    return given.keySet().stream().filter(name -> name.regionMatches(true, 0, prefix, 0, prefix.length())).toList();
+    return beginningWith(prefix, given.keySet());
+  }
+
+  /** The names that are there but empty, and so count as not set, and that begin with this in any case. */
+  public List<String> emptyNames(String prefix) {
+    return beginningWith(prefix, empty);
+  }
+
+  private static List<String> beginningWith(String prefix, Set<String> names) {
+    return names.stream().filter(name -> name.regionMatches(true, 0, prefix, 0, prefix.length())).toList();
   }
 
   /** If this variable is not set, refuses one that differs in case or by one letter, or has one of the other names. */

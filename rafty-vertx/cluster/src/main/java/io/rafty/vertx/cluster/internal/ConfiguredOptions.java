@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** Options from outside the program: a file, over that the environment, and over both the system properties. */
 public final class ConfiguredOptions {
 
-  private static final String PROPERTY = "rafty.cluster.";
+  static final String PROPERTY = "rafty.cluster.";
   private static final String VARIABLE = "RAFTY_CLUSTER_";
-  private static final String FILE = "config";
+  static final String FILE = "config";
   private static final String RESOURCE = "rafty-cluster.json";
   private static final Pattern WORD = Pattern.compile("_([a-z])");
 
@@ -38,19 +40,31 @@ public final class ConfiguredOptions {
 
   /** By the names of the options, with dots between the levels. */
   private final Map<String, Setting> settings = new LinkedHashMap<>();
+  private final List<EmptySetting> empty = new ArrayList<>();
   private final List<String> allNames;
 
   public ConfiguredOptions(Map<String, String> environment, Properties properties) {
     Settings variables = Settings.of(environment);
-    for (String name : variables.names(VARIABLE)) {
-      String words = name.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
-        .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
-      settings.putIfAbsent(WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT)),
-        new Setting(name, variables));
-    }
+    variables.names(VARIABLE).forEach(name -> settings.putIfAbsent(optionOf(name), new Setting(name, variables)));
     Settings given = Settings.of(properties);
     given.names(PROPERTY).forEach(name -> settings.put(name.substring(PROPERTY.length()), new Setting(name, given)));
     allNames = Stream.concat(variables.names("").stream(), given.names("").stream()).toList();
+    // an empty setting contradicts only the sources that it would override
+    variables.emptyNames(VARIABLE).stream().filter(name -> !settings.containsKey(optionOf(name)))
+      .forEach(name -> empty.add(new EmptySetting(name, optionOf(name), Optional.empty())));
+    for (String name : given.emptyNames(PROPERTY)) {
+      String option = name.substring(PROPERTY.length());
+      Optional<Setting> used = Optional.ofNullable(settings.get(option));
+      if (used.isEmpty() || used.get().among() == variables) {
+        empty.add(new EmptySetting(name, option, used.map(Setting::source)));
+      }
+    }
+  }
+
+  private static String optionOf(String variable) {
+    String words = variable.substring(VARIABLE.length()).toLowerCase(Locale.ROOT)
+      .replaceFirst("^(shared_data|security_ssl|security)_", "$1.").replace("security_ssl.", "security.ssl.");
+    return WORD.matcher(words).replaceAll(word -> word.group(1).toUpperCase(Locale.ROOT));
   }
 
   /** The names of the properties and variables that are set. */
@@ -58,8 +72,13 @@ public final class ConfiguredOptions {
     return settings.values().stream().map(Setting::source).toList();
   }
 
-  /** Throws an {@link IllegalArgumentException} that names the wrong option, and the sources of the options. */
-  public RaftClusterOptions read(ClassLoader loader) {
+  /**
+   * Throws an {@link IllegalArgumentException} that names the wrong option, and the sources of the options.
+   *
+   * @param warn is told of each empty setting that contradicts another source. That happens before the options are
+   *             checked, since it may explain why they are refused
+   */
+  public RaftClusterOptions read(ClassLoader loader, Consumer<String> warn) {
     String file = Optional.ofNullable(settings.get(FILE)).map(Setting::text).orElse("");
     Map<String, Setting> single = new LinkedHashMap<>(settings);
     single.remove(FILE);
@@ -67,6 +86,7 @@ public final class ConfiguredOptions {
       JsonObject json = in == null ? new JsonObject()
         : WrittenJson.ofFile(file.isEmpty() ? RESOURCE : file, in.readAllBytes());
       JsonObject defaults = new RaftClusterOptions().toJson();
+      empty.forEach(setting -> setting.warning(file.isEmpty() ? RESOURCE : file, json, defaults).ifPresent(warn));
       single.forEach((name, setting) -> put(json, defaults, name, setting.text()));
       Stream.concat(unset("", json, defaults), Stream.of(FILE).filter(name -> file.isEmpty()))
         .forEach(option -> refuseMisspelt(option, !json.containsKey("security")));

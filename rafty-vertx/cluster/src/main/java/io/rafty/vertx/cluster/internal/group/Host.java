@@ -61,7 +61,12 @@ public interface Host {
   Storage dataFolder();
 
   default void log(Env.Level level, String line) {
-    env().log(level, "cluster manager: " + Printable.of(line), Optional.empty());
+    log(env(), level, line);
+  }
+
+  /** For what is logged before there is a host. */
+  static void log(Env env, Env.Level level, String line) {
+    env.log(level, "cluster manager: " + Printable.of(line), Optional.empty());
   }
 
   /** Succeeds when the work has ended, well or not, or when the time is over. */

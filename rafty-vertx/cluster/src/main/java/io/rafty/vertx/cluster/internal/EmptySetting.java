@@ -1,0 +1,55 @@
+package io.rafty.vertx.cluster.internal;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A variable or property that is empty, and so counts as not set. Its author may have meant to switch the option off,
+ * or a script may have lost the value. The warning serves both, and never shows a value.
+ *
+ * @param source   the name of the variable or property
+ * @param option   the name of its option, with dots between the levels
+ * @param variable for an empty property, the variable that sets the same option
+ */
+record EmptySetting(String source, String option, Optional<String> variable) {
+
+  /** Empty unless the variable, or the file with these contents, gives the option a value. */
+  Optional<String> warning(String file, JsonObject contents, JsonObject defaults) {
+    Object usual = valueIn(defaults, option);
+    Object inFile = valueIn(contents, option);
+    // compared as text, because the same number may be an Integer or a Long
+    boolean setInFile = !isNothing(inFile) && !String.valueOf(inFile).equals(String.valueOf(usual));
+    if (variable.isEmpty() && !setInFile) {
+      return Optional.empty();
+    }
+    List<String> steps = new ArrayList<>();
+    variable.ifPresent(name -> steps.add("without " + name));
+    if (setInFile) {
+      // not the file itself, which other nodes may need as it is
+      steps.add("with -D" + ConfiguredOptions.PROPERTY + ConfiguredOptions.FILE + " naming a copy of file '" + file
+        + "' that lacks the option");
+    }
+    boolean mayProtect = option.startsWith("security.") || option.equals(ConfiguredOptions.FILE);
+    return Optional.of(source + " is empty, so it counts as not set, and option '" + option + "' keeps its value from "
+      + variable.orElse("file '" + file + "'") + ". If that is right, remove " + source + ". If you mean to "
+      + (isNothing(usual) ? "switch the option off" : "use the default")
+      + (mayProtect ? ", which may leave the node unprotected" : "") + ", start the node "
+      + String.join(", and ", steps) + ".");
+  }
+
+  private static boolean isNothing(@Nullable Object value) {
+    return value == null || value.equals("") || (value instanceof JsonArray list && list.isEmpty());
+  }
+
+  private static @Nullable Object valueIn(JsonObject json, String name) {
+    String[] levels = name.split("\\.", 2);
+    if (levels.length == 1) {
+      return json.getValue(name);
+    }
+    return json.getValue(levels[0]) instanceof JsonObject inner ? valueIn(inner, levels[1]) : null;
+  }
+}
