@@ -37,7 +37,6 @@
     <module>rafty-vertx</module>
     <module>rafty-vertx-examples</module>
     <module>benchmarks</module>
-    <module>src-docs</module>
   </modules>
 
   <properties>
@@ -55,24 +54,30 @@
     <micrometer.version>1.15.4</micrometer.version>
     <rocksdb.version>10.2.1</rocksdb.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <!-- What verify runs; the profile 'trials' adds what measures time, lasts long or drives other libraries -->
-    <tests>**/*Test.java</tests>
-    <tests.without>none</tests.without>
-    <tests.without.tag>trials</tests.without.tag>
-    <tests.seconds>3600</tests.seconds>
-    <!-- A module may set these two. Each further JVM loads and compiles the library again, which pays only where
-         tests wait for elections. The second compiler costs more than it gains in what runs for seconds only. -->
-    <tests.jvms>1</tests.jvms>
-    <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
-    <!-- less inlining: half as much time goes into the second compiler -->
-    <tests.both.compilers>-XX:FreqInlineSize=75 -XX:InlineSmallCode=500</tests.both.compilers>
-    <tests.forks>${tests.jvms}</tests.forks>
-    <tests.java.options>-Xmx2g -XX:+UseSerialGC ${tests.compilers}</tests.java.options>
-    <tests.java.pages/>
+    <!-- Surefire's own properties. Modules with many tests raise forkCount, since tests mostly wait for elections. -->
+    <excludedGroups>full,trials</excludedGroups>
+    <forkCount>1</forkCount>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <surefire.timeout>3600</surefire.timeout>
+    <!-- The optimizing compiler costs more than it gains in a JVM that runs for less than a minute. -->
+    <argLine>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+    <!-- The module 'tests' runs the classes with this tag in an execution of their own. -->
+    <simulated.tag>simulated</simulated.tag>
+    <simulated.phase>test</simulated.phase>
+    <!-- How many seeds each random search tries: quick, full or long. See the class Depth. -->
+    <rafty.search>quick</rafty.search>
+    <!-- The seeds of each StateMachineCheck in the examples; empty for the number that the example sets -->
+    <testkit.seeds>1</testkit.seeds>
   </properties>
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.rafty</groupId>
+        <artifactId>test-support</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
+      </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-stack-depchain</artifactId>
@@ -129,7 +134,7 @@
             <compilerArgs>
               <!-- 'exports' wants optional modules to be transitive, and then no program would compile without them -->
               <arg>-Xlint:all,-processing,-serial,-classfile,-exports</arg>
-              <!-- comments are not demanded where names say all: TidyTest demands them of public types -->
+              <!-- comments are not demanded where names say all: Checkstyle demands them of public types -->
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-Werror</arg>
               <!-- otherwise the JVM generates classes for each shape of concatenation while a server starts -->
@@ -141,25 +146,15 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.2</version>
           <configuration>
-            <redirectTestOutputToFile>false</redirectTestOutputToFile>
             <useModulePath>false</useModulePath>
-            <trimStackTrace>false</trimStackTrace>
-            <forkCount>${tests.forks}</forkCount>
-            <argLine>${tests.java.pages} ${tests.java.options}</argLine>
             <systemPropertyVariables>
+              <rafty.search>${rafty.search}</rafty.search>
               <!-- Vert.x copies each key into a store in memory, whose password took most of the time of TLS tests -->
               <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             </systemPropertyVariables>
-            <excludedGroups>${tests.without.tag}</excludedGroups>
             <includes>
-              <include>${tests}</include>
+              <include>**/*Test.java</include>
             </includes>
-            <excludes>
-              <exclude>**/*$*</exclude>
-              <exclude>${tests.without}</exclude>
-            </excludes>
-            <!-- when even the limit of a test cannot end it -->
-            <forkedProcessTimeoutInSeconds>${tests.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
         <plugin>
@@ -195,20 +190,6 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
           <version>3.6.0</version>
-          <executions>
-            <execution>
-              <id>trials</id>
-              <phase>generate-test-sources</phase>
-              <goals>
-                <goal>add-test-source</goal>
-              </goals>
-              <configuration>
-                <sources>
-                  <source>src/trials/java</source>
-                </sources>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.asciidoctor</groupId>
@@ -217,39 +198,236 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>trials</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/trials/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Without the tests: verify -DskipTests -Plint -->
-      <id>lint</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
+      <!-- What CI runs: all tests, more seeds, the linter, the type checker, and the site of the manual -->
+      <id>full</id>
       <modules>
-        <module>.mvn/lint</module>
+        <module>src-docs</module>
       </modules>
+      <properties>
+        <excludedGroups>trials</excludedGroups>
+        <rafty.search>full</rafty.search>
+        <testkit.seeds/>
+        <lint.folder>${maven.multiModuleProjectDirectory}/.mvn/lint</lint.folder>
+        <!-- Checkstyle and Error Prone: the last versions that run on Java 17 -->
+        <checkstyle.version>12.3.1</checkstyle.version>
+        <errorprone.version>2.42.0</errorprone.version>
+        <nullaway.version>0.12.10</nullaway.version>
+      </properties>
       <build>
         <plugins>
           <plugin>
-            <!-- No main class, new or old, may depend on the default locale, charset or time zone. -->
-            <groupId>de.thetaphi</groupId>
-            <artifactId>forbiddenapis</artifactId>
-            <version>3.11</version>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
             <executions>
               <execution>
-                <id>no-default-locale</id>
-                <phase>verify</phase>
+                <!-- sets lint.exempt -->
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>${lint.folder}/exempt.properties</files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <!-- runs once, for the files of all modules -->
+            <inherited>false</inherited>
+            <dependencies>
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>${checkstyle.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <sourceDirectories>${project.basedir}</sourceDirectories>
+              <testSourceDirectories/>
+              <includeResources>false</includeResources>
+              <includeTestResources>false</includeTestResources>
+            </configuration>
+            <executions>
+              <execution>
+                <id>new-files</id>
                 <goals>
                   <goal>check</goal>
                 </goals>
                 <configuration>
-                  <bundledSignatures>
-                    <bundledSignature>jdk-unsafe-17</bundledSignature>
-                  </bundledSignatures>
-                  <failOnMissingClasses>false</failOnMissingClasses>
+                  <configLocation>${lint.folder}/checkstyle.xml</configLocation>
+                  <cacheFile>${project.build.directory}/checkstyle-new-files</cacheFile>
+                  <includes>**/src/*/java/**/*.java</includes>
+                  <excludes>**/target/**,${lint.exempt}</excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>all-files</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <configLocation>${lint.folder}/conventions.xml</configLocation>
+                  <includes>**/*.java,**/*.adoc,**/*.md,**/*.xml,**/*.json,**/*.properties,**/*.y*ml,.ci/*</includes>
+                  <excludes>**/target/**,data/**,*/data/**,.mvn/**,.idea/**,.vscode/**</excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Compiles the new main sources again, only for the findings. The goal 'compile' would replace the
+                     module's artifact. .mvn/jvm.config opens javac for Error Prone. -->
+                <id>error-prone</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${project.basedir}</compileSourceRoots>
+                  <testIncludes>src/main/java/**/*.java,starter/src/main/java/**/*.java</testIncludes>
+                  <testExcludes>**/module-info.java,${lint.exempt}</testExcludes>
+                  <outputDirectory>${project.build.directory}/error-prone</outputDirectory>
+                  <useIncrementalCompilation>false</useIncrementalCompilation>
+                  <proc>none</proc>
+                  <compilerArgs combine.self="override">
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <!-- Off: ordinals are part of the formats; @InlineMe would need a dependency -->
+                    <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rafty,example -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.* -Xep:DefaultLocale:ERROR -Xep:EnumOrdinal:OFF -Xep:InlineMeSuggester:OFF</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths combine.self="override">
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>de.thetaphi</groupId>
+            <artifactId>forbiddenapis</artifactId>
+            <version>3.11</version>
+            <configuration>
+              <failOnMissingClasses>false</failOnMissingClasses>
+              <ignoreSignaturesOfMissingClasses>true</ignoreSignaturesOfMissingClasses>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- No production class depends on the default locale, charset or time zone. -->
+                <id>default-locale</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <bundledSignatures>jdk-unsafe-17</bundledSignatures>
+                </configuration>
+              </execution>
+              <execution>
+                <id>waiting</id>
+                <goals>
+                  <goal>check</goal>
+                  <goal>testCheck</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>${lint.folder}/forbidden/waiting.txt</signaturesFiles>
+                  <excludes>**/jmh_generated/**</excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- ArchitectureTest has this rule for the library. -->
+                <id>reflection</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>${lint.folder}/forbidden/reflection.txt</signaturesFiles>
+                  <includes>**/examples/**,**/benchmarks/**</includes>
+                  <excludes>**/jmh_generated/**</excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Each kind of input has one reader. The next three rules exclude only the classes that own the rule. -->
+                <id>bodies</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>${lint.folder}/forbidden/bodies.txt</signaturesFiles>
+                  <excludes>**/benchmarks/**,**/Bodies.class</excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>responses</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>${lint.folder}/forbidden/responses.txt</signaturesFiles>
+                  <excludes>**/benchmarks/**,**/Bodies.class,**/Statuses.class,**/RaftRouter.class,**/ServerExchange.class,**/ServerSentEvents.class,**/Watching.class,**/ServerPort.class,**/Connections.class,**/PageFile.class</excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>host-names</id>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>${lint.folder}/forbidden/host-names.txt</signaturesFiles>
+                  <excludes>**/benchmarks/**,**/NameLookup.class,**/tool/remote/Server.class,**/examples/TrainingRun.class,**/HttpPeers.class,**/HttpTransport.class,**/MemberProbe.class,**/FreePorts.class</excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- The starter project is compiled with the tests of the examples. -->
+                <id>starter</id>
+                <goals>
+                  <goal>testCheck</goal>
+                </goals>
+                <configuration>
+                  <signaturesFiles>
+                    <signaturesFile>${lint.folder}/forbidden/reflection.txt</signaturesFile>
+                    <signaturesFile>${lint.folder}/forbidden/bodies.txt</signaturesFile>
+                    <signaturesFile>${lint.folder}/forbidden/responses.txt</signaturesFile>
+                    <signaturesFile>${lint.folder}/forbidden/host-names.txt</signaturesFile>
+                  </signaturesFiles>
+                  <includes>example/**</includes>
+                  <excludes>**/*Test*.class</excludes>
                 </configuration>
               </execution>
             </executions>
@@ -258,25 +436,7 @@
       </build>
     </profile>
     <profile>
-      <id>quick</id>
-      <properties>
-        <tests.without>%regex[.*/(client|kill|mutation|page|shared|tool|release|verticle)/.*|.*/SharedDataTest.*]</tests.without>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Large pages save the tests a twelfth of their time. -->
-      <id>large-pages</id>
-      <activation>
-        <file>
-          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
-        </file>
-      </activation>
-      <properties>
-        <tests.java.pages>-XX:+UseTransparentHugePages</tests.java.pages>
-      </properties>
-    </profile>
-    <profile>
-      <!-- -Dtest=NAME runs all of that test, also the methods that verify leaves to the trials -->
+      <!-- -Dtest=NAME runs that test whatever its tags, and prints its output. -->
       <id>named-test</id>
       <activation>
         <property>
@@ -284,58 +444,103 @@
         </property>
       </activation>
       <properties>
-        <tests.without.tag>none-at-all</tests.without.tag>
-      </properties>
-    </profile>
-    <profile>
-      <!-- The long search: the tests with the long counts of Depth, and all planted bugs; no processes, no browser -->
-      <id>search</id>
-      <properties>
-        <tests>**/*Test.java,**/*MutationTrial.java</tests>
-        <tests.without>%regex[.*/(kill|page)/.*]</tests.without>
-        <tests.without.tag>none-at-all</tests.without.tag>
-        <tests.seconds>0</tests.seconds>
+        <excludedGroups/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <argLine>-Xmx3g -XX:+UseParallelGC</argLine>
+        <simulated.tag/>
+        <simulated.phase>none</simulated.phase>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <systemPropertyVariables>
-                  <rafty.search.long>true</rafty.search.long>
-                </systemPropertyVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Surefire would fail in every module that lacks the test. It fails here only in the last module,
+                     and only if no earlier module has run a test. -->
+                <id>fail-if-no-module-has-the-test</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>bsh-property</goal>
+                </goals>
+                <configuration>
+                  <properties>lastChance</properties>
+                  <source><![CDATA[
+                    lastChance = true;
+                    for (other : session.getProjects()) {
+                      if (other != project && other.getPackaging().equals("jar")) {
+                        if (session.getResult().getBuildSummary(other) == null) lastChance = false;
+                        reports = new File(other.getBuild().getDirectory(), "surefire-reports").listFiles();
+                        for (report : reports == null ? new File[0] : reports) {
+                          if (report.lastModified() >= session.getStartTime().getTime()) lastChance = false;
+                        }
+                      }
+                    }
+                  ]]></source>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <failIfNoSpecifiedTests>${lastChance}</failIfNoSpecifiedTests>
+            </configuration>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
-      <id>trials</id>
+      <!-- The long search: all seeds and all planted bugs, but no processes and no browser -->
+      <id>search</id>
       <properties>
-        <tests>**/*Test.java,**/*Trial.java</tests>
-        <tests.without.tag>none-at-all</tests.without.tag>
-        <tests.forks>1</tests.forks>
-        <tests.seconds>0</tests.seconds>
-        <tests.java.options>-Xmx2g</tests.java.options>
-        <tests.java.pages/>
+        <excludedGroups/>
+        <rafty.search>long</rafty.search>
+        <surefire.timeout>0</surefire.timeout>
+        <argLine>-Xmx3g -XX:+UseParallelGC</argLine>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <systemPropertyVariables>
-                  <rafty.search.long>true</rafty.search.long>
-                  <!-- for OneModuleAtATime -->
-                  <tests.lock>${maven.multiModuleProjectDirectory}/rafty-vertx/core/target/trials.lock</tests.lock>
-                </systemPropertyVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes combine.children="append">
+                <include>**/*MutationTrial.java</include>
+              </includes>
+              <excludes>
+                <exclude>**/kill/**</exclude>
+                <exclude>**/page/**</exclude>
+                <exclude>**/*$*</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The long search, and all tests that take long, measure time or use other libraries -->
+      <id>trials</id>
+      <properties>
+        <excludedGroups/>
+        <rafty.search>long</rafty.search>
+        <testkit.seeds/>
+        <surefire.timeout>0</surefire.timeout>
+        <argLine>-Xmx2g</argLine>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <!-- trials measure time and use fixed ports -->
+              <forkCount>1</forkCount>
+              <includes combine.children="append">
+                <include>**/*Trial.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>
@@ -414,6 +619,7 @@
               <publishingServerId>central</publishingServerId>
               <!-- a release cannot be taken back: the maintainer confirms it in the portal -->
               <autoPublish>false</autoPublish>
+              <excludeArtifacts>test-support</excludeArtifacts>
             </configuration>
           </plugin>
         </plugins>

@@ -96,19 +96,14 @@
       <version>2.0.17</version>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
+      <groupId>io.rafty</groupId>
+      <artifactId>test-support</artifactId>
     </dependency>
   </dependencies>
 
   <build>
     <finalName>benchmarks</finalName>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -119,17 +114,6 @@
               <version>${jmh.version}</version>
             </path>
           </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- the peers talk a lot -->
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- the limit of a test, and what a failure tells, are those of the library's tests -->
-          <additionalClasspathElements>
-            <additionalClasspathElement>${project.basedir}/../rafty-vertx/core/target/test-classes</additionalClasspathElement>
-          </additionalClasspathElements>
         </configuration>
       </plugin>
       <plugin>

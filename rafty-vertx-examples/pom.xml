@@ -13,8 +13,7 @@
 
   <properties>
     <exec.skip>false</exec.skip>
-    <tests.java.options>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</tests.java.options>
-    <tests.jvms>2</tests.jvms>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -99,9 +98,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
+      <groupId>io.rafty</groupId>
+      <artifactId>test-support</artifactId>
     </dependency>
   </dependencies>
 
@@ -129,10 +127,9 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- the limit of a test, and what a failure tells, are those of the library's tests -->
-          <additionalClasspathElements>
-            <additionalClasspathElement>${project.basedir}/../rafty-vertx/core/target/test-classes</additionalClasspathElement>
-          </additionalClasspathElements>
+          <systemPropertyVariables>
+            <rafty.test.seeds>${testkit.seeds}</rafty.test.seeds>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -145,7 +142,6 @@
             </goals>
             <configuration>
               <outputFile>${project.build.directory}/example.jar</outputFile>
-              <!-- it would appear among the sources while TidyTest reads them -->
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

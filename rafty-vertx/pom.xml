@@ -14,6 +14,7 @@
   <description>What the modules of rafty-vertx have in common</description>
 
   <modules>
+    <module>test-support</module>
     <module>core</module>
     <module>client</module>
     <module>shared</module>
@@ -25,11 +26,6 @@
     <module>tck</module>
   </modules>
 
-  <properties>
-    <!-- -Dtest=NAME visits every module -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-  </properties>
-
   <dependencies>
     <!-- @DataObject, for applications that generate code with our options as a type; not needed to run -->
     <dependency>
@@ -37,24 +33,40 @@
       <artifactId>vertx-codegen-api</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.rafty</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
+    <!-- for the fixtures of the core -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web-client</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
-    <testResources>
-      <testResource>
-        <directory>src/test/resources</directory>
-      </testResource>
-      <!-- The fixtures and JUnit's settings, of the core. A test jar would be published with the core, and Maven could
-           not resolve it for the README's "compile exec:java". -->
-      <testResource>
-        <directory>../core/target/test-classes</directory>
-        <excludes>
-          <exclude>**/*Test.class</exclude>
-          <exclude>**/*Test$*.class</exclude>
-        </excludes>
-      </testResource>
-    </testResources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Fixtures that need the library are shared as source. A test jar would be published with its module,
+                 and Maven could not resolve it for README's "compile exec:java". -->
+            <id>fixtures</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>src/fixtures/java</source>
+                <source>../core/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>

@@ -18,8 +18,8 @@
   </properties>
 
   <dependencies>
-    <!-- What the sources of the library may name. The library itself is missing, so that the manual need not wait for
-         its tests. -->
+    <!-- What the sources of the library may name. The library itself is missing, so that the manual can be built
+         alone. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>

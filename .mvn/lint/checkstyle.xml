@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
   "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- For every Java file that exempt.txt does not name. To make an exception: @SuppressWarnings("checkstyle:Rule") -->
+<!-- For every Java file that exempt.properties does not name. For an exception: @SuppressWarnings("checkstyle:Rule") -->
 <module name="Checker">
   <property name="charset" value="UTF-8"/>
   <property name="localeLanguage" value="en"/>

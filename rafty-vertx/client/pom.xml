@@ -12,16 +12,15 @@
   <name>rafty-vertx: client</name>
   <description>Commands and reads for applications outside of the cluster</description>
 
+  <properties>
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -12,16 +12,15 @@
   <name>rafty-vertx: cluster manager</name>
   <description>A cluster manager for Vert.x that needs no other software</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx-shared</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -13,7 +13,7 @@
   <description>A Raft node in a Vert.x application</description>
 
   <properties>
-    <tests.jvms>3</tests.jvms>
+    <forkCount>4</forkCount>
   </properties>
 
   <dependencies>
@@ -53,16 +53,6 @@
       <artifactId>vertx-config-yaml</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -72,49 +62,5 @@
         <filtering>true</filtering>
       </resource>
     </resources>
-    <!-- without the fixtures, which are compiled here -->
-    <testResources>
-      <testResource>
-        <directory>src/test/resources</directory>
-      </testResource>
-    </testResources>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- All tests wait for this module, so it arranges for their summary at the end of the build. -->
-      <id>summary</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>summary</id>
-                <phase>process-test-classes</phase>
-                <goals>
-                  <goal>java</goal>
-                </goals>
-                <configuration>
-                  <skip>${maven.test.skip}</skip>
-                  <classpathScope>test</classpathScope>
-                  <mainClass>io.rafty.vertx.summary.EndOfBuild</mainClass>
-                  <commandlineArgs>"${maven.multiModuleProjectDirectory}"</commandlineArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

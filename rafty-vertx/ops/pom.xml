@@ -12,6 +12,10 @@
   <name>rafty-vertx: operations</name>
   <description>Command line, cluster page, metrics and health checks</description>
 
+  <properties>
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
@@ -47,11 +51,6 @@
       <artifactId>rafty-vertx-cluster</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -12,16 +12,15 @@
   <name>rafty-vertx: shared data</name>
   <description>Locks, elections, counters, maps and services that the cluster keeps</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -12,16 +12,15 @@
   <name>rafty-vertx: test kit</name>
   <description>Tests an application's state machine in a simulated cluster</description>
 
+  <properties>
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.rafty</groupId>
       <artifactId>rafty-vertx</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

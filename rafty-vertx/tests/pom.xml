@@ -15,8 +15,7 @@
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <tests.jvms>4</tests.jvms>
-    <tests.compilers>${tests.both.compilers}</tests.compilers>
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -74,11 +73,6 @@
     </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
-      <artifactId>vertx-web-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
       <artifactId>vertx-junit5</artifactId>
       <scope>test</scope>
     </dependency>
@@ -107,59 +101,62 @@
       <version>2.0.17</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
-    <testResources>
-      <testResource>
-        <directory>src/test/resources</directory>
-      </testResource>
-      <testResource>
-        <!-- the simulator's base, so that a program needs only these test classes and the core to run a simulation -->
-        <directory>../testkit/target/classes</directory>
-        <includes>
-          <include>io/rafty/vertx/sim/**</include>
-        </includes>
-      </testResource>
-      <!-- the fixtures of these modules -->
-      <testResource>
-        <directory>../core/target/test-classes</directory>
-        <excludes>
-          <exclude>**/*Test.class</exclude>
-          <exclude>**/*Test$*.class</exclude>
-        </excludes>
-      </testResource>
-      <testResource>
-        <directory>../shared/target/test-classes</directory>
-        <excludes>
-          <exclude>**/*Test.class</exclude>
-          <exclude>**/*Test$*.class</exclude>
-        </excludes>
-      </testResource>
-      <testResource>
-        <directory>../cluster/target/test-classes</directory>
-        <excludes>
-          <exclude>**/*Test.class</exclude>
-          <exclude>**/*Test$*.class</exclude>
-        </excludes>
-      </testResource>
-      <testResource>
-        <directory>../ops/target/test-classes</directory>
-        <excludes>
-          <exclude>**/*Test.class</exclude>
-          <exclude>**/*Test$*.class</exclude>
-        </excludes>
-      </testResource>
-    </testResources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- in addition to those of the core -->
+            <id>fixtures-of-other-modules</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../shared/src/fixtures/java</source>
+                <source>../cluster/src/fixtures/java</source>
+                <source>../ops/src/fixtures/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Tests in real time mostly wait, so several JVMs run them. -->
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>${excludedGroups},${simulated.tag}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Tests in virtual time only compute, and take four times as long without the optimizing compiler. -->
+            <id>simulated</id>
+            <phase>${simulated.phase}</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>simulated</groups>
+              <forkCount>1</forkCount>
+              <!-- less inlining halves the time of that compiler -->
+              <argLine>-Xmx3g -XX:+UseParallelGC -XX:FreqInlineSize=75 -XX:InlineSmallCode=500</argLine>
+              <properties>
+                <configurationParameters>
+                  junit.jupiter.execution.parallel.enabled = true
+                  junit.jupiter.execution.parallel.mode.default = concurrent
+                  junit.jupiter.execution.parallel.mode.classes.default = same_thread
+                </configurationParameters>
+              </properties>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -193,62 +190,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Tests in real time mostly wait, and so run in several JVMs with the first compiler. Those in virtual time
-           only compute, and take twice as long in a cold JVM: they share one, and the methods of a class run on all
-           cores. A test that -Dtest=NAME names runs once, with both compilers. -->
-      <id>two-kinds-of-time</id>
-      <activation>
-        <property>
-          <name>!test</name>
-        </property>
-      </activation>
-      <properties>
-        <real.time>ApplicationMistakes|ClusterData|DeparturesThreads|HttpHost|ManyAtOnce|RealWorld|RequestFuzz|Start</real.time>
-        <!-- Surefire forbids a negative lookahead: the atomic group swallows the names above, and leaves no match -->
-        <virtual.time>%regex[(?>.*/(${real.time})Test.class|).*/vertx/((sim|scenario|explore|cluster|fuzz)/.*|.*Crash|.*FlippedBit)Test.class]</virtual.time>
-        <tests.compilers>-XX:TieredStopAtLevel=1</tests.compilers>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <!-- those that wait longest run beside the examples and the lint, and those that compute come last -->
-                  <runOrder>reversealphabetical</runOrder>
-                  <excludes combine.children="append">
-                    <exclude>${virtual.time}</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>virtual-time</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override">
-                    <include>${virtual.time}</include>
-                  </includes>
-                  <forkCount>1</forkCount>
-                  <argLine>-Xmx3g -XX:+UseParallelGC ${tests.java.pages} ${tests.both.compilers}</argLine>
-                  <properties>
-                    <configurationParameters>
-                      junit.jupiter.execution.parallel.enabled = true
-                      junit.jupiter.execution.parallel.mode.default = concurrent
-                      junit.jupiter.execution.parallel.mode.classes.default = same_thread
-                    </configurationParameters>
-                  </properties>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- sources and Javadoc of what the test jar contains -->
       <id>release</id>

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,7 @@ class AddressesTableTest {
   }
 
   @Test
+  @Tag("full")
   void peersWithASlashFormAGroup() throws IOException {
     List<Integer> ports = FreePorts.take(2);
     List<RaftGroups> servers = ports.stream().map(port -> RaftGroups.create(withSlashes(port, ports))).toList();

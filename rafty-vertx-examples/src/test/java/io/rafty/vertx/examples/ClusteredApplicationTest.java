@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -103,6 +104,7 @@ class ClusteredApplicationTest {
 
   /** Had the first of two nodes died instead of leaving, the other would have no majority to remove it. */
   @Test
+  @Tag("full")
   void twoPodsAnswerInTurnAndOneLeavesOnSigtermWithoutAWarning() throws Exception {
     int port = Integer.parseInt(FreePorts.prefix(4) + 1);
     Files.writeString(folder.resolve(config.getKey()), options().setDns("").setPort(port).setLoopbackPorts(2)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
@@ -82,6 +83,7 @@ class CommonErrorsTest {
 
   /** Messages that take several servers or a well-timed fault are looked up in the sources instead. */
   @Test
+  @ExpectSevere("event=StateMachineFailed")
   void everyMessageIsProvokedOrIsInTheSources() throws IOException {
     callANodeWrongly();
     callOverHttpWrongly();

@@ -30,6 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
@@ -289,6 +290,7 @@ class DeploymentFilesTest {
   }
 
   @Test
+  @Tag("full")
   void withKeysAProbeNeedsNoCertificate() throws Exception {
     SecurityPage.assumeOpenssl();
     Path home = Files.createDirectory(folder.resolve("home"));

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -89,6 +90,7 @@ class ExampleServersTest {
   /** A supervisor starts it again. Here the disk is full, because files may not grow beyond 300 KiB. */
   @Test
   @DisabledOnOs(OS.WINDOWS)
+  @Tag("full")
   void aServerWhoseLogFailsEndsTheProcessWithExitCodeThree() throws Exception {
     Path errors = folder.resolve("errors");
     Process server = new ProcessBuilder("bash", "-c", "ulimit -f 300; exec \"$0\" \"$@\"",

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -31,6 +32,7 @@ class GettingStartedTest {
   private Path folder;
 
   @Test
+  @Tag("full")
   void everyCommandPrintsWhatThePageSays() throws IOException {
     String ports = FreePorts.prefix(6);
     List<Step> steps = Typist.steps(PAGE).stream().filter(step -> !step.build())

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs on the module path, on each JDK of {@code -Drafty.jdks=FOLDER,FOLDER} or else on this one. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("full")
 class ModulePathTest {
 
   @TempDir

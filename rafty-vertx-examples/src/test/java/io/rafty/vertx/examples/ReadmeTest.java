@@ -92,5 +92,6 @@ class ReadmeTest {
     assertEquals(2, commands.size());
     assertTrue(commands.get(0).matches("git clone .+\n\\./mvnw .+"), commands::toString);
     assertTrue(commands.get(1).matches("\\./mvnw .+"), commands::toString);
+    assertTrue(Files.readString(ROOT.resolve(".ci/run")).contains("exec " + commands.get(1) + " "), ".ci/run differs");
   }
 }

@@ -54,6 +54,7 @@ class SecurityPageTest {
   }
 
   @Test
+  @Tag("full")
   void threeServersWithTheCertificatesReplicateAndRefuseOthers() throws IOException {
     assertTrue(Files.writeString(home.resolve("mvnw"), MAVEN).toFile().setExecutable(true));
     List<Integer> ports = FreePorts.take(3);

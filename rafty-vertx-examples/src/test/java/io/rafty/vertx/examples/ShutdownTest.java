@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.logging.LogManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The applications that users copy stop their node on SIGTERM, and exit if it cannot start. */
 @DisabledOnOs(OS.WINDOWS)
+@Tag("full")
 class ShutdownTest {
 
   private static final int AFTER_SIGTERM = 143;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -67,6 +68,7 @@ class SystemdUnitTest {
   }
 
   @Test
+  @Tag("full")
   void aFailedStartIsRetriedAndSigtermIsACleanStop() throws Exception {
     int port = FreePorts.take(1).get(0);
     Process server = start(port);

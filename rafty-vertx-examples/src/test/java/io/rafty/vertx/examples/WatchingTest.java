@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The metrics and health checks of running servers. */
+@Tag("full")
 class WatchingTest {
 
   private static final long POLL_MILLIS = 20;

@@ -38,7 +38,7 @@ class StackTrial {
 
   /** {@code build} leaves the class path in {@code cp}, and {@code run} starts a class of the project with it. */
   private static final String TOOLS = """
-    mvn() { "$PROJECT/mvnw" -q -B -T1 -Dmaven.repo.local="$KEPT/m2" -Dmaven.repo.local.tail="$HOME/.m2/repository" \\
+    mvn() { "$PROJECT/mvnw" -q -B -Dmaven.repo.local="$KEPT/m2" -Dmaven.repo.local.tail="$HOME/.m2/repository" \\
       "$@" >> maven.log 2>&1; }
     build() { mvn "$@" dependency:3.8.1:build-classpath -Dmdep.outputFile=cp; }
     run() { "${JAVA:-java}" -XX:TieredStopAtLevel=1 -cp "target/classes:$(cat cp)" "$@"; }

@@ -1,43 +1,63 @@
 package io.rafty.vertx;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No message and no page advises to destroy data: whoever obeys it on every server would lose everything. */
+@Tag("full")
 class SafeAdviceTest {
 
   private static final Pattern DESTROYS = Pattern.compile("(?i)(?<!\\b(?:an|is|are|was|not|never|be|with|and its) )"
     + "\\b(?:empty|delete|wipe|erase) (?:only )?(?:the|its|their|both|this|that|all|your|each|every)\\b"
     + "(?: [\\w'-]+){0,3}? (?:folders?|director(?:y|ies)|files|volumes?|disks?)\\b");
-  private static final Pattern LITERAL = Pattern.compile("\"(?:[^\"\\\\\n]|\\\\.)*+\"");
+  private static final Pattern TEXT = Pattern.compile("[\\s -~]{12,}");
 
-  /** The literals of a source file, joined where they are concatenated; or all of a page. */
-  private static String words(SourceFile file) {
-    if (!file.isJava()) {
-      return file.text().replaceAll("\\s+", " ");
+  private static Stream<String> advice(Object file, String text) {
+    return DESTROYS.matcher(text.replaceAll("\\s+", " ")).results().map(advice -> file + ": " + advice.group());
+  }
+
+  /** The compiler has joined concatenated literals, so a class file has each message in one piece. */
+  @Test
+  void noMessageAdvisesToEmptyOrDeleteAFolder() throws IOException {
+    List<String> found = new ArrayList<>();
+    for (String module : SourceFile.MODULES) {
+      try (Stream<Path> files = Files.walk(SourceFile.root().resolve("rafty-vertx/" + module + "/target/classes"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          advice(file, texts(Files.readString(file, StandardCharsets.ISO_8859_1))).forEach(found::add);
+        }
+      }
     }
-    return String.join("\n", LITERAL.matcher(file.text().replaceAll("\"\\s*\\+\\s*\"", "")).results()
-      .map(MatchResult::group).toList());
+    assertEquals(List.of(), found);
+  }
+
+  /** The byte before a text in a class file is its length, which may look like a letter. So each text appears twice. */
+  private static String texts(String bytes) {
+    return TEXT.matcher(bytes).results().map(MatchResult::group).filter(text -> text.contains(" "))
+      .map(text -> text + " | " + text.substring(1)).collect(Collectors.joining(" | "));
   }
 
   @Test
-  void nothingAdvisesToEmptyOrDeleteAFolder() {
-    assertEquals(List.of(), SourceFile.ofProject().stream()
-      .filter(file -> file.isLibrary() || file.path().matches(".*\\.(adoc|md|ya?ml)"))
-      .flatMap(file -> DESTROYS.matcher(words(file)).results().map(advice -> file.path() + ": " + advice.group()))
-      .toList());
+  void noPageAdvisesToEmptyOrDeleteAFolder() {
+    assertEquals(List.of(), SourceFile.ofProject().stream().filter(file -> file.path().matches(".*\\.(adoc|md|ya?ml)"))
+      .flatMap(file -> advice(file.path(), file.text())).toList());
   }
 
   @Test
-  void suchAdviceIsFoundAcrossLines() {
-    assertTrue(DESTROYS.matcher(words(SourceFile.of("A.java", "\"so empty the\"\n + \" data folder\""))).find());
-    assertTrue(DESTROYS.matcher(words(SourceFile.of("a.adoc", "Delete its\nsnapshot files."))).find());
-    assertFalse(DESTROYS.matcher(words(SourceFile.of("a.adoc", "Never delete the files."))).find());
+  void suchAdviceIsFound() {
+    assertEquals(1, advice("A.class", texts("\1\0AEmpty the data folder\1")).count());
+    assertEquals(1, advice("a.adoc", "Delete its\nsnapshot files.").count());
+    assertEquals(0, advice("a.adoc", "Never delete the files.").count());
   }
 }

@@ -45,7 +45,7 @@ class UpgradesPageTest {
   void everyFormatHasARowWithItsNumbers() throws IOException {
     Map<String, String> inSources = new TreeMap<>();
     for (SourceFile file : SourceFile.ofProject()) {
-      Matcher newest = NEWEST.matcher(file.code());
+      Matcher newest = NEWEST.matcher(file.text());
       if (file.isLibrary() && newest.find()) {
         String name = file.path().substring(file.path().indexOf(SOURCES) + SOURCES.length()).replace(".java", "");
         inSources.put(name, upTo(newest.group(1)));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftGroups;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
@@ -192,6 +193,7 @@ class CapabilitiesTest {
   }
 
   @Test
+  @ExpectSevere("HttpException: Unauthorized")
   void aGuardedServerDistinguishesUsersFromOperators() throws IOException {
     Path secret = Files.writeString(folder.resolve("servers"), "thirty-two-printable-characters-of-it\n");
     RaftOptions options = server();

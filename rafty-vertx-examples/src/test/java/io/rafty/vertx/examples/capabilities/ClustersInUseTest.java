@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ class ClustersInUseTest {
   }
 
   @Test
+  @Tag("full")
   void aServerFindsAnotherInAFile() throws IOException {
     RaftVerticle first = alone("1");
     Path file = Files.writeString(folder.resolve("servers"), "");
@@ -112,6 +114,7 @@ class ClustersInUseTest {
   }
 
   @Test
+  @Tag("full")
   void aServerFindsAnotherByDns() {
     RaftVerticle first = alone("1");
     DatagramSocket names = NameServer.listen(vertx, HOST).await();

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Command lines as scripts have them keep their exit codes, and the fields of the JSON that they print. */
+@Tag("full")
 class ReleasedCommandsTest {
 
   private static final Map<String, String> PATIENT = Map.of("RAFTY_TIMEOUT", "10m");

@@ -9,6 +9,7 @@ import io.vertx.ext.web.healthchecks.HealthCheckHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ class ReleasedRoutesTest {
   }
 
   @Test
+  @Tag("full")
   void theRoutesOfGroupsAnswerAsBefore(@TempDir Path folder) throws IOException {
     try (Served groups = Served.groups(folder, "orders")) {
       server = groups;

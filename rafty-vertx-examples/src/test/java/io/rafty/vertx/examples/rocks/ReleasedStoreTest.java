@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * compared whole with what they had acknowledged. A second start shows that the first has left usable data. With
  * {@code -Drafty.release=NAME}, these sources first write the data of that release, unless it has some.
  */
+@Tag("full")
 class ReleasedStoreTest {
 
   private static final int STARTS = 2;

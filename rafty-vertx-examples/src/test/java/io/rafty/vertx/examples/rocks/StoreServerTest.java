@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class StoreServerTest {
   }
 
   @Test
+  @Tag("full")
   void restartsCopyNothingAndANewServerGetsTheDatabase() throws IOException {
     RaftVerticle first = start("a");
     Path marker = Files.createFile(folder.resolve("a/db/not-replaced"));

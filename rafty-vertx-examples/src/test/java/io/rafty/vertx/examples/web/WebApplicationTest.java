@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class WebApplicationTest {
   }
 
   @Test
+  @Tag("full")
   void wrongRequestsAreRefusedAndOtherRoutesStillWork() throws Exception {
     untilALeaderIsKnown(0);
     for (String body : List.of("", "[]", "{", "{\"on\": 1}", "{\"on\": true}")) {

@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class LostClusterTest {
   }
 
   @Test
+  @Tag("full")
   void aClientWhoseClusterIsGoneDoesNotUseAnother() throws IOException {
     List<Alone> clusters = List.of(alone("a"), alone("b"));
     RaftClient client = RaftClient.create(vertx, of(clusters.get(0).address, clusters.get(1).address));

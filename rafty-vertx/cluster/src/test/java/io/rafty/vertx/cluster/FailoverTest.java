@@ -4,6 +4,7 @@ import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.cluster.HaNodes.Node;
 import io.rafty.vertx.cluster.internal.directory.Change;
 import io.rafty.vertx.cluster.internal.directory.Command;
@@ -26,6 +27,7 @@ class FailoverTest {
   private static final long NODE_TIMEOUT = 10_000;
 
   @Test
+  @ExpectSevere({"Failed to handle failover", "Failed to redeploy verticle after failover", "Verticle un-deployed"})
   void anHeirThatDiesHalfwayPassesEachVerticleOnOnce() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node first = nodes.start();
@@ -45,6 +47,7 @@ class FailoverTest {
   }
 
   @Test
+  @ExpectSevere("its database is down")
   void aVerticleThatFailsToStartIsTriedAgainWhenTheGroupChanges() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node first = nodes.start();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.cluster.ClusterException.Reason;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +63,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @ExpectSevere("Failed to initialize clustered Vert.x")
   void theServiceLoaderStartsNothingAndOnlyAJoinReadsTheFile(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("cluster.json"), "{\"prot\": 1}");
     System.setProperty(CONFIG, file.toString());
@@ -81,6 +84,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @ExpectSevere("Failed to initialize clustered Vert.x")
   void aJoinEndsWhenItTimesOutOrTheNodeLeavesOrThePortIsTaken() throws IOException {
     RaftClusterOptions lonely = new HaNodes(NODE_TIMEOUT).options().setExpectedNodes(2);
     RaftClusterManager manager = RaftClusterManager.create(lonely);
@@ -97,6 +101,7 @@ class ManagerLifecycleTest {
   }
 
   @Test
+  @Tag("full")
   void everyCallEndsWhileTheNodeLeavesTwice() throws IOException {
     try (HaNodes nodes = new HaNodes(NODE_TIMEOUT)) {
       Node other = nodes.start();

@@ -12,9 +12,11 @@ import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real manager beside an address that neither accepts nor refuses connections, like that of a deleted pod. */
+@Tag("full")
 class SilentPeerTest {
 
   private final List<AutoCloseable> sockets = new ArrayList<>();

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A link that is so slow that a large message stays on it until the test lets it pass. */
@@ -106,6 +107,7 @@ class BypassTest {
   }
 
   @Test
+  @Tag("full")
   void aLargeMessageOutlastsTheSilenceAfterWhichASmallOneIsGivenUp() {
     world.options.setMaxElectionTimeout(1_000).setRequestTimeout(100);
     Peer peer = behindTheLink();

@@ -17,6 +17,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Peers on real sockets, with the options of the transport at the ends of their ranges. */
@@ -49,6 +50,7 @@ class ExtremeOptionsTest {
   }
 
   @Test
+  @Tag("full")
   void theSlowestIdleLeaderKeepsItsExchangeDespiteTheShortestRequestTimeout() {
     world.options.setHeartbeatInterval(10).setMinElectionTimeout(200).setMaxElectionTimeout(500).setRequestTimeout(1);
     outlastAnUnusedExchange();

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups that share a server and a connection get their own messages, and failures stay in their group. */
@@ -233,6 +234,7 @@ class GroupRouterTest {
 
   /** For example, one group has lost its disk. The connection is fine, and the other group hears its leader over it. */
   @Test
+  @Tag("full")
   void aGroupThatRefusesMessagesDoesNotCloseTheSharedConnection() {
     users.onVote = request -> Future.failedFuture(new RejectedException(Reason.WRONG_SERVER, "this is b#2"));
     AppendEntries beat = new AppendEntries("c1", new ServerId("b", 1), 1, new ServerId("a", 1), 0, 0, List.of(), 0);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Servers that are unreachable, silent or broken, or that crash. */
@@ -188,6 +190,7 @@ class HttpPeerBadDaysTest {
 
   /** TCP retransmits at growing intervals: the old connection stays silent for seconds after the network recovers. */
   @Test
+  @Tag("full")
   void aServerIsReachedOverASecondConnectionWhenTheFirstHasFallenSilent() {
     LossyNetwork network = lossyNetwork();
     Peer peer = network.peer();
@@ -204,6 +207,7 @@ class HttpPeerBadDaysTest {
   }
 
   @Test
+  @Tag("full")
   void anUnreachableServerIsTriedOverOneMoreConnectionAtATime() {
     LossyNetwork network = lossyNetwork();
     Peer peer = network.peer();
@@ -220,6 +224,7 @@ class HttpPeerBadDaysTest {
   }
 
   @Test
+  @ExpectSevere("invalid version format")
   void garbageEndsTheExchange() {
     Buffer wrongKind = Buffer.buffer();
     Frames.append(wrongKind, WireCodec.OLDEST, 1, WireKind.REQUEST_VOTE, HttpWorld.vote(1));
@@ -258,6 +263,7 @@ class HttpPeerBadDaysTest {
   }
 
   @Test
+  @Tag("full")
   void aConnectionToTheWrongServerIsGivenUpOnceAllRequestsAreAnswered() {
     for (Reason reason : List.of(Reason.WRONG_SERVER, Reason.FOREIGN_CLUSTER)) {
       Promise<CommandResponse> late = Promise.promise();
@@ -273,6 +279,7 @@ class HttpPeerBadDaysTest {
   }
 
   @Test
+  @Tag("full")
   void requestsOnAReplacedConnectionFailWhenThePeerIsClosed() {
     node.onCommand = request -> Promise.<CommandResponse>promise().future();
     node.onVote = request -> Future.failedFuture(new RejectedException(Reason.WRONG_SERVER, "another server", "a"));
@@ -285,6 +292,7 @@ class HttpPeerBadDaysTest {
 
   /** The leader's address may even lead back to the sender. Then no server reports that it is the wrong one. */
   @Test
+  @Tag("full")
   void aConnectionThatSendsCommandsInACircleIsGivenUp() {
     node.onCommand = request -> Future.succeededFuture(
       CommandResponse.failure(new RejectedException(Reason.TOO_MANY_HOPS, "passed on too often", "a")));

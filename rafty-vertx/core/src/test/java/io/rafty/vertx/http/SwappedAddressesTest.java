@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All pods restart, each at the address that another one had, and DNS learns of it late. */
+@Tag("full")
 class SwappedAddressesTest {
 
   private static final List<String> IDS = List.of("a", "b", "c");

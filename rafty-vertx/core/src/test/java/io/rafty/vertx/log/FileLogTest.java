@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -361,6 +362,7 @@ class FileLogTest {
   }
 
   @Test
+  @Tag("full")
   void openingReadsAMillionEntriesOnceAndFindingOneReadsLittle() throws Exception {
     FileLog log = FileLog.create(vertx, folder.toString(), 16 << 20);
     await(log.open());

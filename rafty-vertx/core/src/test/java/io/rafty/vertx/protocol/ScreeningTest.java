@@ -25,6 +25,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Messages that no correct server of the cluster can have sent. */
@@ -156,6 +157,7 @@ class ScreeningTest {
 
   /** A server may stop because of its own bugs, but never because of a message. */
   @Test
+  @Tag("full")
   void noMessageStopsAServer() {
     long[] numbers = {Long.MIN_VALUE, -1, 0, 2, 3, 4, 5, 6, 1L << 31, Long.MAX_VALUE};
     for (long term : numbers) {

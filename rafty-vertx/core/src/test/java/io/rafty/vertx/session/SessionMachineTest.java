@@ -15,6 +15,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SessionMachineTest {
@@ -324,6 +325,7 @@ class SessionMachineTest {
 
   /** Between two pieces the event loop does other work. */
   @Test
+  @Tag("full")
   void aHundredThousandKeysAreWrittenInSmallPieces() {
     for (int key = 0; key < 100_000; key++) {
       apply(machine, keyed("k" + key, 0, "x"));

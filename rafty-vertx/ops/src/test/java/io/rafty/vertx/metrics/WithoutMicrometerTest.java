@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application without the optional dependencies for monitoring. */
+@Tag("full")
 class WithoutMicrometerTest {
 
   private static URL[] classPathWithout(String... names) throws MalformedURLException {

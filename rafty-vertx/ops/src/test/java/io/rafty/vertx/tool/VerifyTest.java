@@ -35,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -264,6 +265,7 @@ class VerifyTest {
   }
 
   @Test
+  @Tag("full")
   void verifyPredictsWhetherAServerStartsAfterAnyBitFlip() throws IOException {
     Folders.write(folder, "1", 60);
     Map<String, byte[]> sound = content();

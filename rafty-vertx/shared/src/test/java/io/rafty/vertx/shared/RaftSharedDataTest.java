@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Codec;
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.Postmortem;
 import io.rafty.vertx.RaftNode;
@@ -40,6 +41,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -157,6 +159,7 @@ class RaftSharedDataTest {
 
   /** Vert.x catches the exceptions of handlers. */
   @Test
+  @ExpectSevere("IllegalStateException: broken")
   void aHandlerThatThrowsDoesNotHideTheLossOfOtherLocks() {
     List<FencedLock> held = List.of("a", "b", "c").stream().map(name -> await(shared.get(0).getLock(name))).toList();
     Future<FencedLock> next = shared.get(1).getLock("a");
@@ -183,6 +186,7 @@ class RaftSharedDataTest {
   }
 
   @Test
+  @Tag("full")
   void aLockIsKeptForLongerThanItsLeaseAndLostWithItsServer() {
     RaftSharedData here = withShortLease(0);
     AtomicReference<FencedLock> held = new AtomicReference<>();

@@ -34,12 +34,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Undeploying a verticle cancels its timers, but callers that wait for something there must be notified. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class UndeployedTest {
 
   private final Vertx vertx = Vertx.vertx();

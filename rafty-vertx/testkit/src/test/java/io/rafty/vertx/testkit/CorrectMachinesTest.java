@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The check raises no false alarm, although it disturbs in earnest. For more: {@code -Drafty.test.seeds=1000}. */
@@ -114,6 +115,7 @@ class CorrectMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void clustersOfOtherSizes() {
     for (int servers : List.of(1, 2, 5)) {
       check(server -> new Tally()).options(new TestOptions().setServers(servers)).seeds(1).run();

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With its default options, the check finds each mistake and names its cause. */
@@ -183,6 +184,7 @@ class WrongMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void anIndexThatIsWrittenInASecondTransaction() {
     finds(check(server -> new DiskTally(server) {
       @Override

@@ -19,11 +19,13 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The compiled library keeps the rules of {@link Layers}, {@link Effects} and {@link Circles}; samples break them. */
+@Tag("full")
 class ArchitectureTest {
 
   private static final String IMPORTS = "import io.rafty.vertx.*; import java.io.*; import java.time.*;"

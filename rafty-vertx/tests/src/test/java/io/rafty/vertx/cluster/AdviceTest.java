@@ -4,6 +4,7 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the log of a cluster manager tells an operator to do. */
+@Simulated
 class AdviceTest {
 
   private final Fleet fleet = new Fleet(1);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.FreePorts;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.shared.FencedLock;
@@ -27,6 +28,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -114,6 +116,7 @@ class ClusterDataTest {
   }
 
   @Test
+  @Tag("full")
   void twoNodesKeepTheLargestValuesThroughARollingRestart() {
     start("", "");
     String large = "v".repeat((2 << 20) - 1);
@@ -143,6 +146,7 @@ class ClusterDataTest {
   }
 
   @Test
+  @Tag("full")
   void foldersSurviveAFullStopWithNewAddressesAndAnEmptyOneAmongThem(@TempDir Path disk) throws IOException {
     start(disk.resolve("a"), disk.resolve("b"));
     await(map(0).put("key", "value"));
@@ -155,6 +159,7 @@ class ClusterDataTest {
   }
 
   @Test
+  @ExpectSevere("Failed to initialize clustered Vert.x")
   void aNodeWithTheFolderOfAnotherClusterDoesNotStart(@TempDir Path disk) {
     options.setExpectedNodes(1);
     for (String folder : List.of("old", "new")) {
@@ -168,6 +173,7 @@ class ClusterDataTest {
   }
 
   @Test
+  @Tag("full")
   void theLastFolderCanBeRecovered(@TempDir Path disk) {
     Path last = disk.resolve("last");
     start(last, disk.resolve("lost"));

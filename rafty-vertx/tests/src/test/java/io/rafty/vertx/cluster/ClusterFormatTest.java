@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Golden;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.directory.Change;
 import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The first formats of the cluster manager: what nodes tell each other, and the keys and values of their maps. */
+@Simulated
 class ClusterFormatTest {
 
   private static final List<Change> CHANGES = List.of(new Change.Register(new Registration("news", 4), true),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
@@ -16,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How simulated nodes come back after most of them have died, and when they must not. */
+@Simulated
 class ComebackTest {
 
   private static final long LEASE = SharedDataOptions.DEFAULT_LEASE_MILLIS;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.group.Timing;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
@@ -20,12 +21,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The cluster manager in the simulator. The judges of the {@link Fleet} watch over the stories, too. */
+@Simulated
 class FleetTest {
 
   private final Fleet fleet = new Fleet(1);
@@ -91,11 +94,13 @@ class FleetTest {
   }
 
   @Test
+  @Tag("full")
   void selectorsAreToldAtOnceAlsoAfterABurstOfJoins() {
     FleetSeeds.run("CROWD", 1, Depth.of(1, 2));
   }
 
   @Test
+  @Tag("full")
   void theSameSeedGivesTheSameRun() {
     Fleet again = new Fleet(1);
     Ordeal.CARNAGE.run(fleet);

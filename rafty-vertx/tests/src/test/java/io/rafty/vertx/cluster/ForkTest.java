@@ -4,12 +4,14 @@ import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** DNS drops nodes that are cut off but alive, so the data goes on twice. No side may lose what it has acknowledged. */
+@Simulated
 class ForkTest {
 
   private final Fleet fleet = new Fleet(1);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
@@ -20,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated clusters that were founded apart, and then meet. */
+@Simulated
 class MergeTest {
 
   private Fleet fleet = new Fleet(1);
@@ -104,6 +107,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aFirstWriteDuringTheMergerIsKept() {
     for (int millis = 0; millis < 600; millis += 20) {
       fleet = new Fleet(millis);

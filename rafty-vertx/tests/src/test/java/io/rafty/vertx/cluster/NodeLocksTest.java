@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataException;
 import io.rafty.vertx.sim.Stories;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A lock belongs to its simulated node, for as long as its lease. */
+@Simulated
 class NodeLocksTest {
 
   private final Fleet fleet = new Fleet(1);

@@ -3,9 +3,11 @@ package io.rafty.vertx.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Member;
+import io.rafty.vertx.Simulated;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Simulated
 class ZonedNodesTest {
 
   private final Fleet fleet = new Fleet(1);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Holds the counted costs against their table. {@code -Drafty.cost.lower=true} writes the lower ones into it. */
@@ -22,6 +23,7 @@ class CostTest {
   private static final double MAY_FALL = 0.1;
 
   @Test
+  @Tag("full")
   void noCostHasRisen() throws IOException, InterruptedException {
     List<Cost> counted = count();
     counted.forEach(cost -> System.out.println(cost.toRow()));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.explore.Action.Kind;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Follows all paths from a few beginnings, as far as a few seconds allow: {@code -Drafty.explore.states=N} for each.
  */
+@Simulated
 class ExplorerTest {
 
   private static final int STATES = Depth.of("rafty.explore.states", 30_000, 100_000);

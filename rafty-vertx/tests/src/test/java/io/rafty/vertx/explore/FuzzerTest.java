@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.explore.Action.Kind;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.Test;
  * Executes random actions on small clusters: {@code -Drafty.explore.runs=N} times, with the seeds from {@code
  * -Drafty.explore.from=S} on.
  */
+@Simulated
+@Tag("full")
 class FuzzerTest {
 
   static final Set<Judge> JUDGES = EnumSet.allOf(Judge.class);

@@ -2,6 +2,7 @@ package io.rafty.vertx.explore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Simulated;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /** Replays the traces of fixed bugs: no judge may find a broken rule. */
+@Simulated
 class TracesTest {
 
   private static final Path FOLDER = Path.of("src/test/resources/traces");

@@ -8,6 +8,7 @@ import com.sun.management.ThreadMXBean;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.SnapshotScan;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Data folders and backups that are changed at several places, truncated, extended, or exchanged. They are read
  * correctly, or refused with an error that names the folder.
  */
+@Simulated
+@Tag("full")
 class FileFuzzTest {
 
   private static final int CHANGES = 100;

@@ -3,6 +3,7 @@ package io.rafty.vertx.fuzz;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.sim.PeerRequest;
@@ -14,9 +15,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends changed messages between servers while a client writes. */
+@Simulated
+@Tag("full")
 class MessageFuzzTest {
 
   private static final int ROUNDS = 200;

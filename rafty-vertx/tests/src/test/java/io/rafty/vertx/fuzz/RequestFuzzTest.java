@@ -35,10 +35,12 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends arbitrary data to the port of a real server while a client writes. */
+@Tag("full")
 class RequestFuzzTest {
 
   private static final int REQUESTS = 20;

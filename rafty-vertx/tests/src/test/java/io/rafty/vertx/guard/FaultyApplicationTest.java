@@ -7,6 +7,7 @@ import io.rafty.vertx.BatchStateMachine;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each method that an application implements misbehaves in each way, on one server of five. The others must go on, that
  * server must keep up or say why it does not, all its calls must end, and a corrected version must heal it.
  */
+@Simulated
 class FaultyApplicationTest {
 
   /** A node calls these only through another method, or only for an application that calls them itself. */
@@ -53,7 +55,7 @@ class FaultyApplicationTest {
         }
       }
     }
-    return IntStream.range(0, faults.size()).filter(i -> i % Depth.of(13, 1) == 0).mapToObj(faults::get);
+    return IntStream.range(0, faults.size()).filter(i -> i % Depth.of(67, 13, 1) == 0).mapToObj(faults::get);
   }
 
   @ParameterizedTest(name = "{1} of {0} {2}")

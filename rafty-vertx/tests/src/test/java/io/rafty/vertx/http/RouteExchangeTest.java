@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -208,6 +209,7 @@ class RouteExchangeTest {
   }
 
   @Test
+  @Tag("full")
   void commandsAvoidAProxyThatDelaysTheBodiesOfAnExchange() {
     NetClient upstream = world.vertx.createNetClient();
     int proxy = await(world.vertx.createNetServer().connectHandler(front -> {

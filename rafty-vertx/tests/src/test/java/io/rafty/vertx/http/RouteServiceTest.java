@@ -32,10 +32,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that have valid credentials, and write what they like into their exchanges. */
+@Tag("full")
 class RouteServiceTest {
 
   private static final String LOCAL = "/query?consistency=local";
@@ -192,7 +194,11 @@ class RouteServiceTest {
       context.request().pause();
       world.replaceSecrets("n".repeat(32)).onComplete(replaced -> context.next());
     };
-    assertEquals(401, new Hostile("/command").response.statusCode());
+    HttpClient http = world.vertx.createHttpClient();
+    assertEquals(401, await(http.request(HttpMethod.POST, world.port, RouteWorld.HOST, "/command")
+      .compose(request -> request.putHeader("content-type", RouteExchange.CONTENT_TYPE)
+        .putHeader("authorization", "Bearer " + RouteWorld.SECRET).send())).statusCode());
+    await(http.close());
   }
 
   @Test

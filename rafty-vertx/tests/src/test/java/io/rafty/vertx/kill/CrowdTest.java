@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hundreds of clients overload a server that has little memory or few files. The server must survive. */
+@Tag("full")
 class CrowdTest {
 
   private static final int MIB = 1 << 20;

@@ -1,10 +1,12 @@
 package io.rafty.vertx.kill;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes: the leader is killed, then all of them. {@code ProcessKillTrial} runs longer, with five. */
+@Tag("full")
 class ProcessKillTest {
 
   private static final int SERVERS = 3;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Random histories with crashes. {@code -Drafty.log.seeds=20000} runs more of them, {@code
  * -Drafty.log.seed=17} replays one.
  */
+@Simulated
 class FileLogCrashTest {
 
   private static final int SEEDS = Depth.of("rafty.log.seeds", 1000, 3000);

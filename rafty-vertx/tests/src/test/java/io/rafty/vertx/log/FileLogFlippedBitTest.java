@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.EntryType;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** One bit of durable content flips: the log detects it, or it does no harm. */
+@Simulated
 class FileLogFlippedBitTest {
 
   private static final int SEEDS = Depth.of("rafty.log.flips", 1300, 4000);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimDisk;
 import io.rafty.vertx.sim.VirtualTime;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Many random histories with crashes, and flipped bits. {@code -Drafty.snapshots.seeds=20000} runs more of them, {@code
  * -Drafty.snapshots.seed=17} replays one.
  */
+@Simulated
 class FileSnapshotsCrashTest {
 
   private static final int SEEDS = Depth.of("rafty.snapshots.seeds", 330, 1000);

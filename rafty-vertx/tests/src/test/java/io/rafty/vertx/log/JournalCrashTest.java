@@ -3,11 +3,13 @@ package io.rafty.vertx.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Random histories of groups that share a journal. {@code -Drafty.journal.seeds=20000} runs more of them. */
+@Simulated
 class JournalCrashTest {
 
   @Test

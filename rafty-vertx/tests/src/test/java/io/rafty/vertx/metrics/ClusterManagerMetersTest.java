@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -42,6 +43,7 @@ class ClusterManagerMetersTest {
   }
 
   @Test
+  @Tag("full")
   void aNodeIsReadyExceptWhileItIsIsolatedAndAfterItHasLeft() throws IOException {
     RaftClusterOptions options = ManagedNodes.loopback(2).setNodeTimeout(1000);
     Vertx first = nodes.start(options);

@@ -3,6 +3,7 @@ package io.rafty.vertx.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimClock;
 import io.rafty.vertx.sim.SimEnv;
 import io.rafty.vertx.sim.World;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The estimate of how long a backlog takes errs on the side of admitting commands. */
+@Simulated
 class ApplyStopwatchTest {
 
   private final World world = new World(1);

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class ClusterManagerPageTest {
   }
 
   @Test
+  @Tag("full")
   void ofAHundredThousandAddressesAHundredAreSentAndAnyCanBeFound() throws IOException {
     Vertx node = nodes.start(ManagedNodes.loopback(1));
     RaftClusterManager manager = RaftClusterManager.of(node);

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The guard of the API, tried on two versions of a small type. */
+@Tag("full")
 class PublicApiTest {
 
   private static final String LOST = "A has lost or changed: ";

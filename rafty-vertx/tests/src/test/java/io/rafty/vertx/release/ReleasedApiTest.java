@@ -77,7 +77,7 @@ class ReleasedApiTest {
   /** Otherwise the next release would promise an internal package, or export one that nothing guards. */
   @Test
   void thePackagesOfTheApiAreThoseThatTheModulesExport() throws IOException {
-    Path[] modules = foldersWith(LIBRARY, "src/main/java").stream().map(module -> module.resolve("target/classes"))
+    Path[] modules = modules().stream().map(module -> module.resolve("target/classes"))
       .toArray(Path[]::new);
 
     assertEquals(ModuleFinder.of(modules).findAll().stream().flatMap(module -> module.descriptor().exports().stream())
@@ -106,7 +106,7 @@ class ReleasedApiTest {
   /** The jar of each module with main sources, and the test jar with the classes that its pom includes. */
   private static List<Artifact> artifacts() throws IOException {
     List<Artifact> all = new ArrayList<>();
-    for (Path module : foldersWith(LIBRARY, "src/main/java")) {
+    for (Path module : modules()) {
       all.add(new Artifact(artifactId(module), module.resolve("target/classes"), file -> true));
     }
     Path tests = LIBRARY.resolve("tests");
@@ -115,6 +115,10 @@ class ReleasedApiTest {
     all.add(new Artifact(artifactId(tests) + ":test-jar", tests.resolve("target/test-classes"),
       Pattern.compile(included).asMatchPredicate()));
     return all;
+  }
+
+  private static List<Path> modules() throws IOException {
+    return foldersWith(LIBRARY, "src/main/java").stream().filter(module -> !module.endsWith("test-support")).toList();
   }
 
   private static String artifactId(Path module) throws IOException {

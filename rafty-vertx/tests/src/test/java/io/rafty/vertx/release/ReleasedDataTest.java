@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -36,6 +37,9 @@ class ReleasedDataTest {
   static final String MIGRATED = "af37554";
   private static final List<String> SERVERS = List.of("1", "2", "3");
   private static final int STARTS = 2;
+
+  /** The fixtures that every build opens. */
+  private static final List<List<Object>> SAMPLE = List.of(List.of("fdcaaf62", "service"));
 
   /** The data of the example on RocksDB, which {@code ReleasedStoreTest} opens among the examples. */
   private static final List<String> OF_EXAMPLES = List.of("rocks", "rocks-backup");
@@ -58,9 +62,28 @@ class ReleasedDataTest {
     return all;
   }
 
+  static List<Arguments> sample() throws IOException {
+    return fixtures().stream().filter(fixture -> SAMPLE.contains(List.of(fixture.get()))).toList();
+  }
+
+  static List<Arguments> others() throws IOException {
+    return fixtures().stream().filter(fixture -> !SAMPLE.contains(List.of(fixture.get()))).toList();
+  }
+
   @ParameterizedTest(name = "{1} of {0}")
-  @MethodSource("fixtures")
+  @MethodSource("sample")
+  void theLastReleaseOpensWhole(String release, String name, @TempDir Path folder) throws IOException {
+    assertOpensWhole(release, name, folder);
+  }
+
+  @ParameterizedTest(name = "{1} of {0}")
+  @MethodSource("others")
+  @Tag("full")
   void opensWhole(String release, String name, @TempDir Path folder) throws IOException {
+    assertOpensWhole(release, name, folder);
+  }
+
+  private static void assertOpensWhole(String release, String name, Path folder) throws IOException {
     Fixtures.unpack(release, name, folder);
     Path data = folder.resolve(name);
     Path backup = folder.resolve("kv.backup");

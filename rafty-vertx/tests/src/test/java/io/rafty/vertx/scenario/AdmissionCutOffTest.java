@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A leader that is cut off from the majority adds a sixth server, but never commits that entry. */
+@Simulated
 class AdmissionCutOffTest {
 
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};

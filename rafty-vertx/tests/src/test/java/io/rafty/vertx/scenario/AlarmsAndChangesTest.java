@@ -10,6 +10,7 @@ import io.rafty.vertx.ChangesLostException;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.scenario.Reminders.Event;
 import io.rafty.vertx.scenario.Reminders.Open;
@@ -32,6 +33,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The leader brings the time when a state machine needs it, and every server streams the events. */
+@Simulated
 class AlarmsAndChangesTest {
 
   private final SimCluster cluster = SimCluster.of(3).machines(() -> SERVICE.keepChanges(2000).newMachine())

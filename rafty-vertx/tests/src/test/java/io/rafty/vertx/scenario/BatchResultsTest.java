@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.BatchStateMachine;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.node.loop.Hosting;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The results of a batch keep within their share of the heap. Each command names the size of its result. */
+@Simulated
 class BatchResultsTest {
 
   private static final long HEAP = 16 << 20;

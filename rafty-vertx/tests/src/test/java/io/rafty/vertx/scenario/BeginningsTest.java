@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.FolderReport;
 import io.rafty.vertx.log.Verifier;
 import io.rafty.vertx.sim.SimCluster;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Clusters that are founded, or restarted, at a bad moment. */
+@Simulated
 class BeginningsTest {
 
   private final SimCluster cluster = SimCluster.of(11);

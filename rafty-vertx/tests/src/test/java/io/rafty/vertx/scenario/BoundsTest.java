@@ -9,6 +9,7 @@ import io.rafty.vertx.MemoryBudget;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The limits on a server's open requests, and what happens beyond them. */
+@Simulated
 class BoundsTest {
 
   private final SimCluster cluster = SimCluster.of(7).limits(options -> options.setSessionTimeout(60_000)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.Journal;
 import io.rafty.vertx.sim.SimCluster;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A state machine whose snapshot begins with a checkpoint of a database, which takes time and may fail. */
+@Simulated
 class CheckpointTest {
 
   private Function<Journal, Future<Optional<ChunkSource>>> checkpoint = Journal::snapshot;

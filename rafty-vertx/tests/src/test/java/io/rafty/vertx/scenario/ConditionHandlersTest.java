@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A running node lists its conditions, and tells the application's handlers of each change. */
+@Simulated
 class ConditionHandlersTest {
 
   private final SimCluster cluster = SimCluster.of(3);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.log.ForwardingLog;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A running server replaces what is damaged on its disk, from the state that it has in memory. */
+@Simulated
 class DamageTest extends Story {
 
   private static final long MINUTE = 60_000;

@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimDatabase;
 import io.rafty.vertx.sim.Violation;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A state machine on disk gets batches, is synced to shorten the log, and is copied only for somebody who needs it. */
+@Simulated
 class DatabaseTest {
 
   private final Tallies tallies = new Tallies();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
@@ -19,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Errors of the original Rafty that appear only in a whole cluster, with partitions and loss of unsynced data. */
+@Simulated
 class DeparturesClusterTest {
 
   private final SimCluster cluster = SimCluster.of(11);

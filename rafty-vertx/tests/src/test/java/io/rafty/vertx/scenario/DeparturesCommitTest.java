@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.spi.EntryType;
@@ -17,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Errors in the commit rule of the original Rafty. The number in a test's name identifies the error. */
+@Simulated
 class DeparturesCommitTest {
 
   private static final List<String> THREE = List.of("a", "b", "c");

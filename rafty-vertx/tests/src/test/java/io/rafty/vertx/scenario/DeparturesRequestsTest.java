@@ -10,6 +10,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandRequest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Errors of the original Rafty with requests: endless forwarding, errors as successes, requests after a stop.
  */
+@Simulated
 class DeparturesRequestsTest {
 
   private final SimCluster cluster = SimCluster.of(12);

@@ -41,6 +41,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many threads call a real node on Vert.x at once: its state changes on a single thread. */
@@ -93,6 +94,7 @@ class DeparturesThreadsTest {
   }
 
   @Test
+  @Tag("full")
   void d15_theNodeWorksOnItsOwnThreadForAllCallers() {
     WatchedLog log = new WatchedLog(logOfFive());
     Set<String> forwarding = new ConcurrentSkipListSet<>();

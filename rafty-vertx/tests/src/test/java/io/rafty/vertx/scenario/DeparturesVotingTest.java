@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Errors in the elections of the original Rafty. The number in a test's name identifies the error. */
+@Simulated
 class DeparturesVotingTest {
 
   private static final List<String> THREE = List.of("a", "b", "c");

@@ -11,6 +11,7 @@ import io.rafty.vertx.RaftEvent.FollowerLost;
 import io.rafty.vertx.RaftEvent.LeaderChanged;
 import io.rafty.vertx.RaftEvent.RoleChanged;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.json.JsonObject;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A leader reports events about itself and its followers. */
+@Simulated
 class EventsTest {
 
   private final SimCluster cluster = SimCluster.of(3);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.session.Envelope;
@@ -16,6 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A command is applied once, whoever repeats it and why (dissertation, section 6.3). */
+@Simulated
 class ExactlyOnceTest {
 
   private final SimCluster cluster = SimCluster.of(5).limits(options -> options.setSessionTimeout(60_000));

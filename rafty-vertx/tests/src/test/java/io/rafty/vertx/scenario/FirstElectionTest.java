@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -16,6 +17,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Servers that start together need round trips and syncs, but no timeout: those are very long here. */
+@Simulated
 class FirstElectionTest {
 
   private static final List<String> IDS = List.of("1", "2", "3");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.sim.SimCluster;
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An address may now belong to a server of another cluster: it rejects requests for the first one. */
+@Simulated
 class ForeignClusterTest {
 
   private final SimCluster cluster = SimCluster.of(6);

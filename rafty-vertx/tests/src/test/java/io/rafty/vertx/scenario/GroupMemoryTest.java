@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.options.HeapShare;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The groups of a server keep within one heap together. Each is a cluster of its own here, with a clock of its own. */
+@Simulated
 class GroupMemoryTest {
 
   private static final long HEAP = 16 << 20;

@@ -9,6 +9,7 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
@@ -20,6 +21,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Idle clusters send fewer heartbeats, and return to the usual pace when there is work. */
+@Simulated
 class IdleClusterTest {
 
   private static final int SLOWDOWN = 10;

@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -10,6 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
 
 /** Cluster time in a cluster that gets no commands while its leader changes. */
+@Simulated
 class IdleTimeTest {
 
   /** Answers each command with its cluster time. */

@@ -9,6 +9,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Any change of the members in one step (Raft paper, section 6; dissertation, section 4.3). */
+@Simulated
 class JointConsensusTest {
 
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};

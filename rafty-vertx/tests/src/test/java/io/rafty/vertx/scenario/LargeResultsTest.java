@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.Journal;
 import io.rafty.vertx.sim.SimCluster;
@@ -17,6 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A node pauses between commands with large results, so that they are sent before more are in memory. */
+@Simulated
 class LargeResultsTest {
 
   private static final int RESULT_BYTES = 700_000;

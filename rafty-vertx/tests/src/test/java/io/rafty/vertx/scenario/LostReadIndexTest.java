@@ -1,5 +1,6 @@
 package io.rafty.vertx.scenario;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -9,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The first entry of a leader's term can be lost, and the next leader's log may never reach its index. */
+@Simulated
 public class LostReadIndexTest extends Story {
 
   @Test

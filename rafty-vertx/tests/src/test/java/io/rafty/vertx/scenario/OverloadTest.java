@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Network;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
@@ -18,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A state machine gets more commands than it can apply. Each command says how many milliseconds it takes. */
+@Simulated
 public class OverloadTest extends Story {
 
   private SimCluster measured() {

@@ -10,6 +10,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.UnknownOutcomeException;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** A command at which the state machine fails: how the cluster behaves, and how it is repaired. */
+@Simulated
 class PoisonTest {
 
   static final String POISON = "poison";

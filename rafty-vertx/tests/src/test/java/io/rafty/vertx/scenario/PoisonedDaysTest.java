@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Some commands make every state machine fail, while servers die and are cut off. Supervisors restart stopped servers,
  * and an operator skips the entry at which a leader has failed.
  */
+@Simulated
 class PoisonedDaysTest {
 
   private static final long FROM = Long.getLong("rafty.sim.from", 0);

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The scenarios of Rafty's acceptance tests. A server that dies loses power, and its unsynced data. */
+@Simulated
 class RaftyScenariosTest {
 
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};

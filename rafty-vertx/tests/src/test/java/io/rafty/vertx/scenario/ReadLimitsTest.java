@@ -11,6 +11,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.TypedNode;
 import io.rafty.vertx.TypedStateMachine;
@@ -26,6 +27,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** How reads fail that cannot be answered, and that they wait for a busy state machine. */
+@Simulated
 class ReadLimitsTest {
 
   private static final Buffer QUERY = Buffer.buffer("?");

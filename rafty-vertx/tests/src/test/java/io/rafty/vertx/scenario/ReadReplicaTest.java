@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A read replica serves, and never votes. Its id begins with an r. */
+@Simulated
 public class ReadReplicaTest extends Story {
 
   private static final List<String> VOTERS = List.of("1", "2", "3");

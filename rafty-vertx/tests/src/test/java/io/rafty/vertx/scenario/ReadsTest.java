@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.TypedNode;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
@@ -24,6 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Reads without an entry in the log (dissertation, section 6.4), step by step. */
+@Simulated
 class ReadsTest {
 
   private static final String[] THREE = {"1", "2", "3"};

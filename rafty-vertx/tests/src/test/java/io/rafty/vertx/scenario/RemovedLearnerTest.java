@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** An operator removes a sixth server, which is a learner beside five voters: it stays removed. */
+@Simulated
 class RemovedLearnerTest {
 
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ClusterStatus;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server with a bad copy sets it aside and joins again, if the others commit without it. */
+@Simulated
 class RepairTest extends Story {
 
   private final SimCluster cluster = newCluster().repairing();

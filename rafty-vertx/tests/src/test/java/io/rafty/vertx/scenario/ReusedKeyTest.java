@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -11,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A command has the key of another one. Its first attempt is delayed until that key is forgotten. */
+@Simulated
 class ReusedKeyTest {
 
   private final SimCluster cluster = SimCluster.of(5).limits(options -> options.setSessionTimeout(10_000));

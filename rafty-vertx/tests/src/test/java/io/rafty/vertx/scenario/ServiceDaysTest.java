@@ -1,12 +1,14 @@
 package io.rafty.vertx.scenario;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Plant;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Plays seeds of {@link ServiceRun}: more with {@code -Drafty.sim.service.seeds=1000}. */
+@Simulated
 class ServiceDaysTest {
 
   static IntStream seeds() {

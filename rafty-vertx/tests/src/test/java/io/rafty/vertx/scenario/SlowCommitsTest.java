@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -10,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A commit that takes long is no overload by itself: nothing is rejected that can be answered in time. */
+@Simulated
 class SlowCommitsTest extends Story {
 
   private final SimCluster cluster = newCluster().start("1", "2", "3");

@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
@@ -11,6 +12,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** A leader hands over to a server with a better disk, if there is one. */
+@Simulated
 class SlowDisksTest {
 
   private final SimCluster cluster = SimCluster.of(3);

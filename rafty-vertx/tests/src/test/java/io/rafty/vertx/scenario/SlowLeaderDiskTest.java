@@ -2,11 +2,13 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import org.junit.jupiter.api.Test;
 
 /** Commands wait for the leader's write in progress, but not for a slow one: the followers can store them meanwhile. */
+@Simulated
 class SlowLeaderDiskTest {
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,6 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A node with a slow state machine reports every applied command, not only complete batches. */
+@Simulated
 class SlowMachineTest {
 
   private final Deque<Promise<Buffer>> work = HeldMachine.noWork();

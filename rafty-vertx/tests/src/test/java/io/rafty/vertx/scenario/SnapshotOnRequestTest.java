@@ -10,6 +10,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.kv.KeyValueStateMachine;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots on request, for backups: what they contain, when they are shared, and when they fail. */
+@Simulated
 class SnapshotOnRequestTest {
 
   private SimCluster cluster = SimCluster.of(7).machines(KeyValueStateMachine::create)

@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftEvent;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -12,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The disk of a server's snapshots stalls when the leader's snapshot is stored, but not yet restored. */
+@Simulated
 class StalledRestoreTest {
 
   private final SimCluster cluster = SimCluster.of(7)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.status.ClusterStatus;
@@ -15,6 +16,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 /** A voter whose disk stands still answers every heartbeat. It must be treated no better than a dead one. */
+@Simulated
 public class StalledVoterTest extends Story {
 
   /** Stalls the disk of the first follower, in a cluster that has nothing to write. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** When a node stops, all its open requests end. */
+@Simulated
 class StopTest {
 
   private static final Buffer QUERY = KvCommand.CODEC.encode(KvCommand.get("k"));

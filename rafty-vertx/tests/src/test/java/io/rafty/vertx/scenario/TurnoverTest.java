@@ -14,6 +14,7 @@ import io.rafty.vertx.RaftEvent.Isolated;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.Role;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.sim.Plant;
@@ -28,11 +29,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers come and go, and the leader decides who votes. {@link Turnover} checks the times and the voters. */
+@Simulated
 class TurnoverTest {
 
   private static final int SEEDS = Depth.of("rafty.sim.turnover.seeds", 3, 10);
@@ -79,6 +82,7 @@ class TurnoverTest {
   }
 
   @Test
+  @Tag("full")
   void anySubsetMayLeaveAtOnce() {
     for (int size = 1; size <= 6; size++) {
       for (long subset = 1; subset < 1 << size; subset++) {
@@ -181,6 +185,7 @@ class TurnoverTest {
   }
 
   @Test
+  @Tag("full")
   void aHundredJoinAndLeaveAtOnceAndTheirReadsCostLearnersNothing() {
     start(100);
     SimServer learner = one(Role.LEARNER);

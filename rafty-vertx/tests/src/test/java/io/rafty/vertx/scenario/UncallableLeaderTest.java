@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.transport.Host;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A firewall drops what arrives at the leader's port, while the leader's own connections work. */
+@Simulated
 class UncallableLeaderTest extends Story {
 
   private final SimCluster cluster = newCluster().overHttp(Host.Tuning.PLAIN);

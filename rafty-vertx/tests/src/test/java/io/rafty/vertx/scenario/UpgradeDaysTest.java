@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.invariant.NoAlarm;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
  * Servers restart with the old or the new version of an application at random, while clients send old commands, new
  * ones and garbage. No linearizable read may lack an acknowledged command, and all heal once all are upgraded.
  */
+@Simulated
 class UpgradeDaysTest {
 
   private static final long FROM = Long.getLong("rafty.sim.from", 0);

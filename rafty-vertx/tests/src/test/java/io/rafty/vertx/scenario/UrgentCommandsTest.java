@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.SimCluster;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * A leader whose uncommitted entries take more bytes than the limit still accepts renewals of locks. An entry takes
  * more memory than its request, so many small commands exceed this limit before that of the requests.
  */
+@Simulated
 class UrgentCommandsTest {
 
   private static final int LIMIT = 1_024;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.SimCluster;
 import io.vertx.core.Future;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The version that all members have reached, and results that differ between versions. */
+@Simulated
 class VersionsTest {
 
   private final Tallies tallies = new Tallies();

@@ -3,6 +3,7 @@ package io.rafty.vertx.scenario;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A witness that the members list as a full voter is asked to lead, and never will. */
+@Simulated
 class WitnessRestartTest {
 
   private final SimCluster cluster = SimCluster.of(7);

@@ -2,6 +2,7 @@ package io.rafty.vertx.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.sim.SpreadVotes;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Votes are spread over zones. The first letter of a server's id is its zone. */
+@Simulated
 public class ZonesTest extends Story {
 
   private static final List<String> FOUNDERS = List.of("x1", "y1", "z1");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.MembershipChange;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
 import io.vertx.core.Future;
@@ -11,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
 
 /** The cluster remembers all commands of a session from the oldest that its server still waits for. */
+@Simulated
 class LongRequestsTest {
 
   private final SimCluster cluster = SimCluster.of(3).limits(options -> options.setSessionTimeout(600_000));

@@ -1,9 +1,13 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code -Drafty.sim.extreme.seeds=N} seeds of {@link ExtremeRun}. */
+@Simulated
+@Tag("full")
 class ExtremesTest {
 
   @Test

@@ -3,12 +3,16 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code -Drafty.sim.field.seeds=N} seeds of {@link FieldRun}. */
+@Simulated
+@Tag("full")
 class FieldTest {
 
   @Test

@@ -3,12 +3,16 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code -Drafty.sim.operator.seeds=N} seeds of {@link OperatorRun}. */
+@Simulated
+@Tag("full")
 class FollowedAdviceTest {
 
   private static final List<String> EXPECTED = List.of("entries skipped", "skips repeated", "fixes deployed",

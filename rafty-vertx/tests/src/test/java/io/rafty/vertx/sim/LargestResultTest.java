@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.sim.transport.Host;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** On the production transport, a result at its limit, and one beyond it, end alike on all servers. */
+@Simulated
 class LargestResultTest {
 
   private static final int LARGEST = 3 << 20;

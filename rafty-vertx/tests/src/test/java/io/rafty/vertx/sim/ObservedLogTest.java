@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** The record of a log, on which the invariants rely, stays correct after compaction. */
+@Simulated
 class ObservedLogTest {
 
   private static final HardState STATE = new HardState(new ServerId("1", 1), "c", 2, new ServerId("1", 1));

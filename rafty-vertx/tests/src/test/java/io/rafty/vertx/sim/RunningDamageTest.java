@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * replaced. No server stops, no command is lost, and in the end all start again from their disks. Runs {@code
  * -Drafty.sim.damage.seeds=N} seeds.
  */
+@Simulated
 class RunningDamageTest {
 
   private static final int CHECK_MILLIS = 4_000;

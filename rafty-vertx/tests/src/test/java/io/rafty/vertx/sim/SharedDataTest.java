@@ -3,11 +3,15 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients in every process use all features of shared data under all faults; no guarantee may be broken. */
+@Simulated
+@Tag("full")
 class SharedDataTest {
 
   private static final long SEEDS = Depth.of("rafty.shared.seeds", 1, 5);

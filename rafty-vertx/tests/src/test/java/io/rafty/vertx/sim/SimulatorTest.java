@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -22,18 +24,19 @@ import org.junit.jupiter.api.Test;
  * seeds instead; {@code -Drafty.sim.from=S} begins with seed S. {@code -Drafty.sim.seed=S} runs a single seed, prints
  * its story and writes its page.
  */
+@Simulated
 class SimulatorTest {
 
   private static final long SECONDS = Long.getLong("rafty.sim.seconds", 0);
 
   /** A number, not a time, so that a busy machine tests as much as an idle one. */
-  private static final long FEWEST = Depth.of(22, 200);
+  private static final long FEWEST = Depth.of(0, 22, 200);
 
   /**
    * Seeds that together cover all required events; they run first. If a change alters their runs, the batch continues
    * until all events have happened, and prints the seeds to write here.
    */
-  private static final List<Long> RICHEST = List.of(1133L, 6L, 186L, 193L, 151L, 22L, 47L, 261L, 284L);
+  private static final List<Long> RICHEST = List.of(1133L, 6L, 186L, 27L, 193L, 39L, 22L, 47L, 54L, 261L);
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
@@ -110,6 +113,7 @@ class SimulatorTest {
   }
 
   @Test
+  @Tag("full")
   void theSameSeedGivesTheSameRun() {
     for (long seed = 0; seed < SOME; seed++) {
       SimRun one = new SimRun(seed, Plant.NONE).run();
@@ -119,6 +123,7 @@ class SimulatorTest {
   }
 
   @Test
+  @Tag("full")
   void leavingOutAFaultDoesNotShiftTheOthers() {
     for (long seed = 0; seed < SOME; seed++) {
       Map<Integer, Long> all = times(new SimRun(seed, Plant.NONE).run());

@@ -3,21 +3,25 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slow is not dead. {@link SlowLinks} judges the figures, in virtual time. */
+@Simulated
 class SlowLinksTest {
 
   @ParameterizedTest
   @CsvSource({"10, 0, 4, 1000000", "10, 100, 8, 500000", "20, 0, 16, 500000", "20, 100, 400, 5000",
     "100, 0, 64, 50000", "100, 100, 16, 500000", "20, 400, 100, 50000"})
+  @Tag("full")
   void commandsFillTheLink(int megabits, int roundTrip, int callers, int size) {
     double share = new SlowLinks(1, Plant.NONE).limit(megabits, roundTrip)
       .commands(callers, size, megabits < 100 ? 8 : 2);
@@ -26,6 +30,7 @@ class SlowLinksTest {
 
   @ParameterizedTest
   @CsvSource({"1, 0, 2", "10, 0, 4", "10, 100, 4", "20, 100, 6", "100, 0, 8", "100, 100, 12"})
+  @Tag("full")
   void aSnapshotFillsTheLink(int megabits, int roundTrip, int megabytes) {
     double share = SlowLinks.snapshotting(1, Plant.NONE, megabytes << 20, 64 << 20)
       .followerReturns(megabits, roundTrip).snapshot(megabytes << 20);

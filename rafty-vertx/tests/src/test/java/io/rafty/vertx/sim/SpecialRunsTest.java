@@ -1,9 +1,11 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import org.junit.jupiter.api.Test;
 
 /** Seeded runs that a cluster under random faults seldom gets into: {@code -Drafty.sim.special.seeds=N} of each. */
+@Simulated
 class SpecialRunsTest {
 
   private static final long SEEDS = Depth.of("rafty.sim.special.seeds", 4, 10);

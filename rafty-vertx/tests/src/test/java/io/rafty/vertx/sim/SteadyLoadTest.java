@@ -3,6 +3,7 @@ package io.rafty.vertx.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Small commands at a steady rate, on real disks and networks, in virtual time. */
+@Simulated
 class SteadyLoadTest {
 
   private static final int PER_SECOND = 10_000;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.rafty.vertx.Depth;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.status.ClusterStatus;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * moment of the repair. Nobody does more than to restart it, and it gets well with all commands. Runs {@code
  * -Drafty.sim.repair.seeds=N} seeds.
  */
+@Simulated
 class StoppedDamageTest {
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.sim.SimCluster;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What running nodes say about their cluster when the network, disks and state machines fail. Server a leads. */
+@Simulated
 class StatusUnderFaultsTest {
 
   private final SimCluster cluster = SimCluster.of(3).machines(() -> (index, command) -> switch (command.toString()) {

@@ -8,6 +8,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FolderReport;
 import io.rafty.vertx.log.Verifier;
@@ -35,12 +36,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * {@code rafty recover} on the simulated disk, with the power cut or the process killed at any moment: it leaves a
  * server of the old cluster, or of the new one, or one that does nothing until the command is run again.
  */
+@Simulated
 class RecoverCrashTest {
 
   private static final int SEEDS = 400;
@@ -151,6 +154,7 @@ class RecoverCrashTest {
   }
 
   @Test
+  @Tag("full")
   void aCrashLeavesTheOldClusterOrTheNewOneOrAServerThatDoesNothing() throws IOException {
     Map<Left, Integer> counts = crashes(UnaryOperator.identity());
     for (Left left : Left.values()) {

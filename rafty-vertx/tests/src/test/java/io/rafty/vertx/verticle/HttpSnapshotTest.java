@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -185,6 +186,7 @@ class HttpSnapshotTest {
   }
 
   @Test
+  @Tag("full")
   void aFollowerThatWasDownReceivesASnapshotInPieces() {
     lastServerMissesSnapshots();
     start(LAST);
@@ -198,6 +200,7 @@ class HttpSnapshotTest {
   }
 
   @Test
+  @Tag("full")
   void aPieceMayBeLargerThanCommandsAndEntries() {
     chunkBytes = 2 * MOST_IN_A_MESSAGE;
     lastServerMissesSnapshots();
@@ -217,6 +220,7 @@ class HttpSnapshotTest {
   }
 
   @Test
+  @Tag("full")
   void aRestartRestoresTheSnapshotAndAppliesOnlyLaterEntries() {
     lastServerMissesSnapshots();
     start(LAST);

@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever is wrapped around a command on its way, only the command counts for {@code maxCommandBytes}. */
+@Tag("full")
 class LargestCommandTest {
 
   private static final String MACHINE = "m".repeat(64);

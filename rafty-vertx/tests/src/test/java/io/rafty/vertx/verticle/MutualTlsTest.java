@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Servers that require a certificate on every port: the first has one port, the others also one for clients. They
  * speak only TLS 1.3 and have a revocation list. Only the last has a short handshake timeout.
  */
+@Tag("full")
 class MutualTlsTest {
 
   private static final String BINARY = "application/x-rafty";

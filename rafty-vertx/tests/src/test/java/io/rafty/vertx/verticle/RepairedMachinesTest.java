@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
@@ -35,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -190,6 +192,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aMachineThatIsNewerThanTheLeadersSnapshotGetsNoCommandTwice() {
     start(server -> verticle(server, new Journal()));
     write("", "old");
@@ -211,6 +214,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aDatabaseThatIsNewerThanTheLeadersSnapshotGetsNoCommandTwice() throws IOException {
     start(server -> verticle(server, new Journal()));
     write("", "old".repeat(1_000));
@@ -230,6 +234,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aDatabaseIsNotAskedForASnapshotAfterItsRestoreHasFailed() throws IOException {
     start(this::onDatabase);
     write("", "x");
@@ -251,6 +256,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void theRepairOfADatabaseOutlastsALossOfPower() {
     start(this::onDatabase);
     write("", "x", "y");
@@ -277,6 +283,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aServerWhoseApplyHangsGoesOnVoting() {
     start(this::onDatabase);
     write("", "x");
@@ -292,6 +299,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aMachineWithoutSnapshotsDoesNotWaitForOne() {
     start(server -> verticle(server, (index, command) -> Future.succeededFuture(command)));
     write("", "x");
@@ -299,6 +307,8 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
+  @ExpectSevere("event=StateMachineFailed")
   void aStopDuringTheCopyOfTheDatabaseUnlocksTheFolder() {
     start(this::onDatabase);
     write("", "x");
@@ -324,6 +334,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void filesThatArePutBackAreNotAppliedAgain() throws IOException {
     start(this::onDatabase);
     write("", "x", "y");
@@ -366,6 +377,7 @@ class RepairedMachinesTest {
   }
 
   @Test
+  @Tag("full")
   void aStoredStateIsKeptInItsFirstProcessToo() {
     start(server -> verticle(server, new Stored(databases.get(server))));
     write("", "x");

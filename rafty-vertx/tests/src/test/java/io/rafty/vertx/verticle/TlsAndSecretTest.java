@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.SecurityOptions;
@@ -35,6 +36,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +171,8 @@ class TlsAndSecretTest {
   }
 
   @Test
+  @Tag("full")
+  @ExpectSevere("Header size exceeded")
   void theLimitsHoldForHttp2AsWell() throws Exception {
     assertEquals(HttpVersion.HTTP_2, await(versionAt(0)));
     Future<Integer> kept = callers.ask(callers.client(http2()), cluster.ports.get(0), HttpMethod.GET, "/status",

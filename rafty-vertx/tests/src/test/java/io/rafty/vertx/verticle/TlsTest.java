@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +132,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("full")
   void aServerWithTheWrongCertificateGetsNoRequest() throws IOException {
     List<String> told = new CopyOnWriteArrayList<>();
     HttpPeers peers = peers(keys.options("server"));
@@ -196,6 +198,7 @@ class TlsTest {
   }
 
   @Test
+  @Tag("full")
   void keysAndTokenOfARunningClientAreRenewed() throws Exception {
     int port = mirror("server");
     for (HttpVersion version : List.of(HttpVersion.HTTP_1_1, HttpVersion.HTTP_2)) {

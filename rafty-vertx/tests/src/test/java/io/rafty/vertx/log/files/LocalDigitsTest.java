@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The names of files do not depend on the locale, and files that were named in local digits open. */
+@Tag("full")
 class LocalDigitsTest {
 
   /** The digits in UTF-8, for a URI: that names a file by its bytes, whatever the locale of this test is. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.fault.Selection.Background;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The minimiser leaves out all faults that are not needed, and reports if it had to stop early. */
+@Simulated
 class MinimiserTest {
 
   private static final List<Integer> FORTY = IntStream.rangeClosed(1, 40).boxed().toList();

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checker with histories of a key-value machine that are known to be linearizable or not. */
+@Simulated
 class LinearizabilityTest {
 
   private final History history = new History();

@@ -10,17 +10,12 @@ import io.rafty.vertx.sim.fault.Selection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Named;
 
 /**
  * Plants known bugs, one at a time. The expected invariant must catch each within some seeds. The seed from the
@@ -36,55 +31,29 @@ record Hunt(String table, int seeds, List<Mutation> all) {
   private static final String WORDS = System.getProperty("rafty.sim.mutation", "");
   private static final boolean RENEW = Boolean.getBoolean("rafty.sim.regenerate");
   private static final String FOLDER = "rafty-vertx/tests/src/test/resources/mutations";
-  private static final Checksums TODAY = new Checksums(SourceFile.root());
-  private static final Map<String, List<Mutation>> STALE = new ConcurrentHashMap<>();
-
-  /**
-   * The bugs that {@code verify} plants: those whose sources have changed since the table was renewed. The edits of
-   * all others were fitted to the code when they were listed.
-   */
-  Stream<Named<Mutation>> due() {
-    MutationTable known = known();
-    return (WORDS.isEmpty() ? stale().stream().filter(bug -> !known.isLong(bug)) : named())
-      .map(bug -> Named.of(bug.name(), bug));
-  }
 
   void mustCatch(Mutation bug) {
     assertCaught(List.of(hunt(bug, known())));
   }
 
-  /** Fails if the table lacks a bug. If it is only stale, the test is skipped, which the end of the build repeats. */
+  /** Fails if the table lacks a bug, or lists one that no longer exists. */
   void checkTable() {
-    MutationTable known = known();
-    known.assertComplete(all);
-    List<Mutation> stale = stale();
-    Assumptions.assumeTrue(stale.isEmpty(), () -> table + " is stale for " + stale.size() + " of " + all.size()
-      + " bugs, so each build plants " + stale.stream().filter(bug -> !known.isLong(bug)).count()
-      + " of them again. Renew it, and commit it: " + MutationTable.RENEW);
+    known().assertComplete(all);
   }
 
-  /** Plants every bug, whatever the checksums say; or, to renew the table, the stale ones. */
+  /** Plants every bug. With {@code -Drafty.sim.regenerate=true}, records the seeds that have caught them. */
   void runLong() throws IOException {
     MutationTable known = known();
-    Function<List<Mutation>, List<Finding>> hunt = bugs -> huntSideBySide(bugs, known);
+    List<Mutation> named = all.stream().filter(bug -> bug.name().contains(WORDS)).toList();
+    List<Finding> findings = huntSideBySide(named, known);
     if (RENEW) {
-      assertCaught(known.renew(all, TODAY, hunt));
-    } else {
-      known.assertComplete(all);
-      assertCaught(hunt.apply(named().toList()));
+      known.renew(all, findings);
     }
-  }
-
-  private Stream<Mutation> named() {
-    return all.stream().filter(bug -> bug.name().contains(WORDS));
+    assertCaught(findings);
   }
 
   private MutationTable known() {
     return MutationTable.read(SourceFile.root().resolve(FOLDER).resolve(table));
-  }
-
-  private List<Mutation> stale() {
-    return STALE.computeIfAbsent(table, key -> known().stale(all, TODAY));
   }
 
   private static void assertCaught(List<Finding> findings) {

@@ -14,13 +14,11 @@ import java.util.function.Supplier;
  *
  * @param name   the bug, in a sentence
  * @param source its origin: a number in the list of Rafty's departures, or a section of the paper
- * @param files  the sources that it edits, as {@link MutatedSources.Edit} names them
  * @param prepare prepares once what all runs share; the result makes the plant of each run
  * @param trial  the run that shows the bug
  * @param caught the invariants that may catch it
  */
-record Mutation(String name, String source, List<String> files, Supplier<Supplier<Plant>> prepare, Trial trial,
-                Set<String> caught) {
+record Mutation(String name, String source, Supplier<Supplier<Plant>> prepare, Trial trial, Set<String> caught) {
 
   /** Random faults, drawn from the seed. */
   static final Trial CHAOS = (seed, plant) -> new SimRun(seed, plant).run();
@@ -39,7 +37,7 @@ record Mutation(String name, String source, List<String> files, Supplier<Supplie
   static Mutation edits(String name, String source, List<MutatedSources.Edit> edits, String... caught) {
     // the edits must fit the code even if this build does not plant the bug
     MutatedSources.edited(edits);
-    return new Mutation(name, source, edits.stream().map(MutatedSources.Edit::file).toList(), () -> {
+    return new Mutation(name, source, () -> {
       Nodes nodes = MutantLoader.nodes(MutatedSources.compile(edits));
       return () -> new Plant() {
         @Override
@@ -52,7 +50,7 @@ record Mutation(String name, String source, List<String> files, Supplier<Supplie
 
   /** A bug outside the production code. */
   static Mutation plant(String name, String source, Supplier<Plant> plant, String... caught) {
-    return new Mutation(name, source, List.of(), () -> plant, CHAOS, Set.of(caught));
+    return new Mutation(name, source, () -> plant, CHAOS, Set.of(caught));
   }
 
   /** Shown by a scenario file, because random faults seldom lead there. */
@@ -62,6 +60,6 @@ record Mutation(String name, String source, List<String> files, Supplier<Supplie
 
   /** Shown by a script, because random faults seldom lead there. */
   Mutation by(Trial script) {
-    return new Mutation(name, source, files, prepare, script, caught);
+    return new Mutation(name, source, prepare, script, caught);
   }
 }

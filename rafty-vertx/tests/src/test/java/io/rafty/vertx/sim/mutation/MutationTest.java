@@ -1,5 +1,6 @@
 package io.rafty.vertx.sim.mutation;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.ExtremeRun;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
@@ -7,13 +8,11 @@ import io.rafty.vertx.sim.script.Scenario;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the simulator finds bugs: the expected invariant catches each known bug within a few seeds. */
+@Simulated
 class MutationTest {
 
   static final Hunt HUNT = new Hunt("node.md", Integer.getInteger("rafty.sim.mutation.seeds", 300),
@@ -25,28 +24,19 @@ class MutationTest {
       FieldRunMutations.all(), TransportMutations.all(), AdviceMutations.all())
       .flatMap(List::stream).toList());
 
-  static Stream<Named<Mutation>> due() {
-    return HUNT.due();
-  }
-
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("due")
-  void theExpectedInvariantCatches(Mutation bug) {
-    HUNT.mustCatch(bug);
-  }
-
   @Test
-  void theTableIsUpToDate() {
+  void theTableListsEveryBug() {
     HUNT.checkTable();
   }
 
-  /** Shows in every build that planting works, also if no bug is stale. */
+  /** Shows in every build that planting works. */
   @Test
   void theFirstBugIsCaught() {
     HUNT.mustCatch(HUNT.all().get(0));
   }
 
   @Test
+  @Tag("full")
   void theScriptsCauseNoViolation() {
     playScripts(Plant.NONE);
   }

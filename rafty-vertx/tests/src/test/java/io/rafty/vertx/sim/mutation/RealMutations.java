@@ -71,7 +71,7 @@ final class RealMutations {
   private static Mutation bug(String name, MutatedSources.Edit edit, Class<? extends Consumer<Path>> judge,
                               String invariant) {
     MutatedSources.edited(List.of(edit));
-    return new Mutation(name, "The real world", List.of(edit.file()), () -> () -> Plant.NONE, (seed, plant) -> {
+    return new Mutation(name, "The real world", () -> () -> Plant.NONE, (seed, plant) -> {
       try {
         Object mutant = new Loader(MutatedSources.compile(List.of(edit))).loadClass(judge.getName()).getConstructor()
           .newInstance();

@@ -3,6 +3,7 @@ package io.rafty.vertx.sim.mutation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.Nodes;
 import io.rafty.vertx.sim.Plant;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** An upgrade right after a skip in 590f2758, which neither records the failure nor notes that a database passes it. */
+@Simulated
 class UnrecordedSkipTest implements Plant {
 
   /** Has no state, and fails at one command. */

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.sim.Plant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs every scenario file, and compares what happened with the transcript in the file. {@code
  * -Drafty.sim.regenerate=true} writes new transcripts; the expectations of a scenario must be met even then.
  */
+@Simulated
 class ScenarioFilesTest {
 
   private static final String REGENERATE = "./mvnw -B -f rafty-vertx test -Dtest=ScenarioFilesTest"
@@ -40,6 +43,7 @@ class ScenarioFilesTest {
   /** Expectations must not depend on one seed. */
   @ParameterizedTest
   @MethodSource("names")
+  @Tag("full")
   void expectationsHoldForOtherSeeds(String name) {
     for (long seed = 2; seed < 2 + Depth.of(1, 5); seed++) {
       Scenario.named(name).play(seed, Plant.NONE);

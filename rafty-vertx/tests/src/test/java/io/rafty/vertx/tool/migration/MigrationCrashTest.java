@@ -3,6 +3,7 @@ package io.rafty.vertx.tool.migration;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.Simulated;
 import io.rafty.vertx.release.Fixtures;
 import io.rafty.vertx.tool.Program;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The files are copied after every step of a migration, and at every read while it converts, as a kill would leave
  * them. From each copy, another run reaches the same bytes as a run that was never killed.
  */
+@Simulated
+@Tag("full")
 class MigrationCrashTest {
 
   @TempDir

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Plants all bugs of the tables; with {@code -Drafty.sim.regenerate=true} the stale ones, to renew their rows. */
+/** Plants all bugs of the tables; {@code -Drafty.sim.regenerate=true} also renews the tables. */
 @Timeout(value = 1, unit = TimeUnit.DAYS)
 class MutationTrial {
 
