@@ -75,7 +75,7 @@ public final class GroupRouter {
     this.vertx = vertx;
     this.nodeId = checked.getNodeId();
     this.limits = WireLimits.ofGroups(checked);
-    this.gate = new ServerGate(security);
+    this.gate = security.serverGate();
     this.clients = SecretGate.clients(security);
   }
 
@@ -115,7 +115,7 @@ public final class GroupRouter {
 
   /** Mounts only the routes for clients and operators, including those of each group. */
   public void mountClients(Router router) {
-    gate.claim(router, ServerGate.Audience.CLIENTS);
+    gate.mountingClients(router);
     Routes.reading(router, GroupName.ROOT).handler(clients).handler(context -> {
       Context own = vertx.getOrCreateContext();
       listing.get().onComplete(list -> own.runOnContext(hop -> context.json(list)), context::fail);

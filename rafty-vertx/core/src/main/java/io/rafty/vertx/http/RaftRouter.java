@@ -99,7 +99,7 @@ public final class RaftRouter {
     this.limits = WireLimits.of(new RaftOptions(options).validate());
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
-    this.gate = new ServerGate(security);
+    this.gate = security.serverGate();
     this.survey = new SharedCall<>(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer()));
   }
 
@@ -141,7 +141,7 @@ public final class RaftRouter {
 
   /** Mounts the routes for the streams and batches of other servers. */
   static void mountExchanges(Router router, ServerGate gate, ServerExchange.Service service, WireLimits limits) {
-    gate.claim(router, ServerGate.Audience.SERVERS);
+    gate.mountingServers(router);
     BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> router.post(path).handler(context -> {
       try {
         if (!isOfServer(context.request())) {
@@ -159,7 +159,7 @@ public final class RaftRouter {
 
   /** Mounts only the routes for clients and operators. On a shared router, call {@link #mountPeers} first. */
   public void mountClients(Router router) {
-    gate.claim(router, ServerGate.Audience.CLIENTS);
+    gate.mountingClients(router);
     // before any route with a path parameter, because Vert.x parses the query there
     CHANGING.forEach(path -> router.route(path.replace(":id", "*")).handler(this::readable));
     CHANGING.forEach(path -> router.route(path).handler(BrowserGate.origins()));

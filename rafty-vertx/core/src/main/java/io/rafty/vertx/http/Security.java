@@ -46,6 +46,7 @@ public final class Security {
 
   private final Vertx vertx;
   private final SecurityOptions options;
+  private final ServerGate serverGate;
   private final List<Supplier<Future<?>>> users = new CopyOnWriteArrayList<>();
   private volatile Material material = Material.NONE;
   private volatile Optional<String> objection = Optional.empty();
@@ -53,6 +54,7 @@ public final class Security {
   private Security(Vertx vertx, SecurityOptions options) {
     this.vertx = vertx;
     this.options = new SecurityOptions(options);
+    this.serverGate = new ServerGate(this);
   }
 
   /**
@@ -207,6 +209,10 @@ public final class Security {
 
   SecurityOptions options() {
     return options;
+  }
+
+  ServerGate serverGate() {
+    return serverGate;
   }
 
   Secrets secrets() {

@@ -5,6 +5,8 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
@@ -12,6 +14,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  *
  * <p>These routes accept commands too. So if only clients or operators have secrets, certificates or a separate port
  * must protect these routes. An application's own HTTP server may provide neither, so this class checks both.
+ * All routers of a server share one instance.
  */
 final class ServerGate {
 
@@ -19,11 +22,13 @@ final class ServerGate {
   private static final String AUDIENCE = "io.rafty.vertx.audience";
 
   /** The callers for whom routes are mounted. */
-  enum Audience { SERVERS, CLIENTS }
+  private enum Audience { SERVERS, CLIENTS }
 
   private final SecretGate secret;
   private final boolean needsCertificate;
-  private final boolean needsOwnRouter;
+  private final boolean needsOwnPort;
+  /** The port in the options, and each port on which a route for clients has received a request. */
+  private final Set<Integer> clientPorts = ConcurrentHashMap.newKeySet();
   private volatile boolean sharesRouter;
 
   ServerGate(Security security) {
@@ -32,12 +37,29 @@ final class ServerGate {
       && !(options.getClientSecretPath().isEmpty() && options.getOperatorSecretPath().isEmpty());
     this.secret = SecretGate.servers(security);
     this.needsCertificate = bypassesSecrets && options.isTls() && options.isRequireCertificates();
-    this.needsOwnRouter = bypassesSecrets && !needsCertificate;
+    this.needsOwnPort = bypassesSecrets && !needsCertificate;
+    addClientPort(options.getClientPort());
   }
 
-  /** Records whose routes a router has. */
-  void claim(Router router, Audience audience) {
-    if (needsOwnRouter) {
+  /** Records that a router has routes for servers. */
+  void mountingServers(Router router) {
+    claim(router, Audience.SERVERS);
+  }
+
+  /** Records that a router has routes for clients, and learns the ports on which it receives requests. */
+  void mountingClients(Router router) {
+    claim(router, Audience.CLIENTS);
+    if (needsOwnPort) {
+      // an application may mount both kinds of routers below the same parent
+      router.route().handler(context -> {
+        addClientPort(localPort(context));
+        context.next();
+      });
+    }
+  }
+
+  private void claim(Router router, Audience audience) {
+    if (needsOwnPort) {
       Audience earlier = router.getMetadata(AUDIENCE);
       if (earlier != null && earlier != audience) {
         sharesRouter = true;
@@ -46,10 +68,20 @@ final class ServerGate {
     }
   }
 
+  private void addClientPort(int port) {
+    if (port > 0) {
+      clientPorts.add(port);
+    }
+  }
+
+  private static int localPort(RoutingContext context) {
+    return context.request().localAddress().port();
+  }
+
   /** True if the request may continue; otherwise the response has been sent. */
   boolean allows(RoutingContext context) {
-    if (sharesRouter) {
-      return refuse(context, "the routes for servers are closed, because they share a router with the routes for"
+    if (needsOwnPort && (sharesRouter || clientPorts.contains(localPort(context)))) {
+      return refuse(context, "the routes for servers are closed, because they share a port with the routes for"
         + " clients: set option 'security.secretPath', or serve them on a port that only servers can reach");
     } else if (needsCertificate && !hasCertificate(context.request())) {
       return refuse(context, "the routes for servers need a TLS client certificate: set option 'security.secretPath',"
@@ -65,7 +97,7 @@ final class ServerGate {
 
   private static boolean hasCertificate(HttpServerRequest request) {
     try {
-      return request.isSSL() && !request.connection().peerCertificates().isEmpty();
+      return request.connection().isSsl() && !request.connection().peerCertificates().isEmpty();
     } catch (SSLPeerUnverifiedException e) {
       return false;
     }

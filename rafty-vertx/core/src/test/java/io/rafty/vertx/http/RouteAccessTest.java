@@ -54,7 +54,7 @@ class RouteAccessTest {
   @TempDir
   private Path folder;
 
-  private enum Mounting { SERVERS_FIRST, CLIENTS_FIRST, CLIENTS_ONLY, SUB_ROUTER, GROUPS }
+  private enum Mounting { SERVERS_FIRST, CLIENTS_FIRST, CLIENTS_ONLY, TWO_OBJECTS, SUB_ROUTER, GROUPS }
 
   @AfterEach
   void close() {
@@ -156,9 +156,28 @@ class RouteAccessTest {
     RaftRouter routes =
       RaftRouter.create(world.vertx, node, options, await(Security.load(world.vertx, options.getSecurity())));
     routes.mountPeers(application);
-    routes.mountClients(Router.router(world.vertx));
+    Router ofClients = Router.router(world.vertx);
+    routes.mountClients(ofClients);
+    server = world.serve(ofClients);
 
+    assertEquals(200, call(HttpMethod.GET, "/status", "application/json", CLIENT_SECRET).status());
     assertTrue(await(world.peer(world.serve(application).actualPort()).requestVote(HttpWorld.vote(3))).voteGranted());
+  }
+
+  @Test
+  void theRoutesForServersCloseOnAPortThatServesClients() throws IOException {
+    RaftOptions options = new RaftOptions(world.options)
+      .setSecurity(allSecrets().setSecretPath("").setClientPort(8081));
+    RaftRouter routes =
+      RaftRouter.create(world.vertx, node, options, await(Security.load(world.vertx, options.getSecurity())));
+    Router ofServers = Router.router(world.vertx);
+    routes.mountPeers(ofServers);
+    application.route("/raft/*").subRouter(ofServers);
+    routes.mountClients(application);
+    server = world.serve(application);
+
+    assertEquals(200, call(HttpMethod.GET, "/status", "application/json", CLIENT_SECRET).status());
+    assertEquals(403, call(HttpMethod.POST, "/raft/command", WireCodec.CONTENT_TYPE, "").status());
   }
 
   @Test
@@ -211,14 +230,22 @@ class RouteAccessTest {
         routes.mountPeers(application);
       }
       case CLIENTS_ONLY -> routes.mountClients(application);
+      case TWO_OBJECTS -> {
+        routes.mountPeers(application);
+        RaftRouter.create(world.vertx, node, options, security).mountClients(application);
+      }
       case SUB_ROUTER -> application.route("/raft/*").subRouter(routes.router());
       case GROUPS -> {
         GroupRouter groups = GroupRouter.create(world.vertx, options, security);
         groups.mountPeers(application);
         groups.mountClients(application);
-        Router group = routes.router();
-        groups.mount(GROUP, node, group, group);
-        collectPaths(group, GroupName.path(GROUP));
+        Router ofServers = Router.router(world.vertx);
+        Router ofClients = Router.router(world.vertx);
+        routes.mountPeers(ofServers);
+        routes.mountClients(ofClients);
+        groups.mount(GROUP, node, ofServers, ofClients);
+        collectPaths(ofServers, GroupName.path(GROUP));
+        collectPaths(ofClients, GroupName.path(GROUP));
       }
     }
     return security;
