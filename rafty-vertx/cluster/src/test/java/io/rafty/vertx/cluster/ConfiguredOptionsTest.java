@@ -91,7 +91,7 @@ class ConfiguredOptionsTest {
   @CsvSource(delimiter = '|', value = {
     "rafty.cluster.dataFolder            | ''   | dataFolder            | switch the option off",
     "RAFTY_CLUSTER_DATA_FOLDER           | \"\" | dataFolder            | switch the option off",
-    "RAFTY_CLUSTER_PEERS                 | ,    | peers                 | switch the option off",
+    "RAFTY_CLUSTER_PEERS                 | ,    | peers                 | off, which may let the node form a separate",
     "RAFTY_CLUSTER_SECURITY_SECRET_PATH  | ''   | security.secretPath   | off, which may leave the node unprotected",
     "rafty.cluster.sharedData.maxItems   | ' '  | sharedData.maxItems   | use the default"})
   void anEmptySettingThatContradictsTheFileIsNamedAndChangesNothing(String name, String text, String option,
@@ -120,7 +120,8 @@ class ConfiguredOptionsTest {
     assertEquals("of-the-variable", read().getDataFolder());
     assertEquals(List.of("rafty.cluster.dataFolder is empty, so it counts as not set, and option 'dataFolder' keeps its"
       + " value from RAFTY_CLUSTER_DATA_FOLDER. If that is right, remove rafty.cluster.dataFolder. If you mean to"
-      + " switch the option off, start the node without RAFTY_CLUSTER_DATA_FOLDER, and with -Drafty.cluster.config"
+      + " switch the option off on all nodes, which then start without the stored shared data,"
+      + " start the node without RAFTY_CLUSTER_DATA_FOLDER, and with -Drafty.cluster.config"
       + " naming a copy of file '" + file + "' that lacks the option."), warnings);
 
     warnings.clear();

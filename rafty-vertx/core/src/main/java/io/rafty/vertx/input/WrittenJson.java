@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,8 @@ public final class WrittenJson {
    *
    * <p>Such a parser reads both {@code 600.0} and {@code 600.000}, which may mean 600000, as the same {@code Double}.
    * A number that could have been written in this way becomes the {@code BigDecimal} 600.000. Options that need a whole
-   * number reject that, and all other readers get the same value as before.
+   * number reject that. It is the same number, but has more zeros as text, so do not pass values that you read as text,
+   * such as {@code version: 2.0}.
    */
   public static JsonObject ofParsed(String name, @Nullable Object parsed) {
     if (!(withAmbiguousPoints(Objects.requireNonNullElse(parsed, Map.of())) instanceof JsonObject json)) {
@@ -97,7 +99,8 @@ public final class WrittenJson {
 
   /**
    * The object in the body of a request. An empty body has no fields. An unknown field is left out of the result. It is
-   * refused if it looks like a misspelling of a known one, or if its object has no known field.
+   * refused if it looks like a misspelling of a known one, if it asks for a dry run, or if its object has no known
+   * field that is not an empty string.
    *
    * @param example  JSON with all fields that are known, with values of their types. Its numbers stand for whole
    *                 ones, and an object in a list must have all its fields
@@ -117,7 +120,7 @@ public final class WrittenJson {
 
   private static Object fitted(String what, @Nullable Object value, Object model, Collection<String> required) {
     if (model instanceof JsonObject known && value instanceof JsonObject given) {
-      refuseMistakenFields(given.fieldNames(), known.fieldNames());
+      refuseMistakenFields(given, known.fieldNames());
       JsonObject json = new JsonObject();
       Stream.concat(given.fieldNames().stream().filter(known::containsKey), required.stream()).distinct().forEach(
         name -> json.put(name, fitted("'" + name + "'", given.getValue(name), known.getValue(name), List.of())));
@@ -135,16 +138,20 @@ public final class WrittenJson {
     throw new IllegalArgumentException(what + (value == null ? " is missing" : " has another type"));
   }
 
-  private static void refuseMistakenFields(Set<String> given, Set<String> known) {
-    List<String> unknown = given.stream().filter(name -> !known.contains(name)).toList();
+  private static void refuseMistakenFields(JsonObject given, Set<String> known) {
+    List<String> unknown = given.fieldNames().stream().filter(name -> !known.contains(name)).toList();
     for (String name : unknown) {
+      if (plain(name).equals("dryrun") && !Boolean.FALSE.equals(given.getValue(name))) {
+        throw new IllegalArgumentException("unknown field '" + name + "': this request has no dry run");
+      }
       for (String meant : known) {
-        if (isMisspelling(name, meant, given.contains(meant))) {
+        if (isMisspelling(name, meant, given.containsKey(meant))) {
           throw new IllegalArgumentException("unknown field '" + name + "': did you mean '" + meant + "'?");
         }
       }
     }
-    if (!unknown.isEmpty() && unknown.size() == given.size()) {
+    if (!unknown.isEmpty() && known.stream().allMatch(name -> !given.containsKey(name)
+      || "".equals(given.getValue(name)))) {
       throw new IllegalArgumentException("unknown field '" + unknown.get(0) + "', and no known one");
     }
   }
@@ -152,7 +159,12 @@ public final class WrittenJson {
   /** Many words are one letter away from a name as short as 'id', so these count only if that field is missing. */
   private static boolean isMisspelling(String written, String meant, boolean meantIsGiven) {
     return (meantIsGiven && meant.length() <= SHORT_NAME) ? plain(written).equals(plain(meant))
-      : Settings.nearly(plain(written), plain(meant));
+      : Settings.nearly(plain(written), plain(meant)) || isFormOf(plain(written), plain(meant));
+  }
+
+  /** True for 'added' and 'add', or 'removals' and 'remove'. */
+  private static boolean isFormOf(String written, String meant) {
+    return written.matches(Pattern.quote(meant.replaceFirst("e$", "")) + "e?(d|s|ing|als?|itions?|ids?)");
   }
 
   private static String plain(String name) {

@@ -16,6 +16,7 @@ import io.rafty.vertx.MembershipChange;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FolderDisk;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -87,6 +88,21 @@ class WrittenInputTest {
   @ValueSource(strings = {"reason", "ts", "top", "forceful", "_comment"})
   void aFieldThatIsNoMisspellingIsLeftOutOfABody(String name) {
     assertEquals(JsonObject.of("to", "2"), WrittenJson.ofBody(JsonObject.of("to", "2", name, 1).toBuffer(), BODY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{'remove':['c'],'added':[]}", "{'remove':['c'],'adding':[]}", "{'add':[],'removals':['c']}",
+    "{'add':[],'remove_ids':['c']}", "{'remove':['c'],'dryRun':true}", "{'remove':['c'],'dry-run':'All'}"})
+  void aFieldThatShouldHaveChangedTheRequestIsRefused(String body) {
+    String message = assertThrows(IllegalArgumentException.class,
+      () -> MembershipChange.fromBuffer(Buffer.buffer(body.replace('\'', '"')))).getMessage();
+    assertTrue(message.contains("unknown field"), message);
+  }
+
+  @Test
+  void anEmptyKnownFieldDoesNotExcuseAnUnknownOne() {
+    assertThrows(IllegalArgumentException.class,
+      () -> WrittenJson.ofBody(JsonObject.of("to", "", "id", "2").toBuffer(), BODY));
   }
 
   @ParameterizedTest

@@ -33,12 +33,19 @@ record EmptySetting(String source, String option, Optional<String> variable) {
       steps.add("with -D" + ConfiguredOptions.PROPERTY + ConfiguredOptions.FILE + " naming a copy of file '" + file
         + "' that lacks the option");
     }
-    boolean mayProtect = option.startsWith("security.") || option.equals(ConfiguredOptions.FILE);
     return Optional.of(source + " is empty, so it counts as not set, and option '" + option + "' keeps its value from "
       + variable.orElse("file '" + file + "'") + ". If that is right, remove " + source + ". If you mean to "
       + (isNothing(usual) ? "switch the option off" : "use the default")
-      + (mayProtect ? ", which may leave the node unprotected" : "") + ", start the node "
-      + String.join(", and ", steps) + ".");
+      + risk() + ", start the node " + String.join(", and ", steps) + ".");
+  }
+
+  private String risk() {
+    return switch (option) {
+      case "dataFolder" -> " on all nodes, which then start without the stored shared data";
+      case "dns", "peers", "clusterName" -> ", which may let the node form a separate cluster";
+      default -> option.startsWith("security.") || option.equals("host") || option.equals(ConfiguredOptions.FILE)
+        ? ", which may leave the node unprotected" : "";
+    };
   }
 
   private static boolean isNothing(@Nullable Object value) {
