@@ -447,7 +447,7 @@
         <excludedGroups/>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <argLine>-Xmx3g -XX:+UseParallelGC</argLine>
-        <simulated.tag/>
+        <simulated.tag>no-such-tag</simulated.tag>
         <simulated.phase>none</simulated.phase>
       </properties>
       <build>
@@ -486,6 +486,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <failIfNoSpecifiedTests>${lastChance}</failIfNoSpecifiedTests>
+              <failIfNoTests>${lastChance}</failIfNoTests>
             </configuration>
           </plugin>
         </plugins>

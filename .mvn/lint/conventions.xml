@@ -24,6 +24,13 @@
     <module name="MethodLength">
       <property name="max" value="60"/>
     </module>
+    <module name="LambdaBodyLength">
+      <property name="max" value="60"/>
+    </module>
+    <module name="ExecutableStatementCount">
+      <property name="tokens" value="STATIC_INIT, INSTANCE_INIT"/>
+      <property name="max" value="60"/>
+    </module>
     <module name="IllegalToken">
       <property name="tokens" value="LITERAL_SYNCHRONIZED"/>
       <message key="illegal.token" value="Do not lock: keep the state on one event loop."/>

@@ -86,7 +86,6 @@ class OperatorTest {
   }
 
   @Test
-  @Tag("full")
   void membersAreReplacedEvenThroughTheAddressOfARemovedOne() throws IOException {
     try (Servers servers = new Servers(temp, "a", "b", "c")) {
       servers.startTogether("a", "b");
@@ -187,7 +186,6 @@ class OperatorTest {
   }
 
   @Test
-  @Tag("full")
   void eachMissingCredentialIsNamedUntilTheOperatorIsLetIn() throws Exception {
     TestKeys keys = TestKeys.in(temp);
     Path client = Files.writeString(temp.resolve("clients"), "c".repeat(32));

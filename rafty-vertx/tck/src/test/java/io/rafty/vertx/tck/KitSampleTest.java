@@ -10,7 +10,7 @@ import org.junit.runner.JUnitCore;
 import org.junit.runner.Request;
 import org.junit.runner.Result;
 
-/** A few of Vert.x's tests for every build. The profile {@code trials} runs them all. */
+/** A few of Vert.x's tests for CI. The profile {@code trials} runs them all. */
 @Tag("full")
 class KitSampleTest {
 

@@ -35,6 +35,7 @@ class FleetTest {
 
   @ParameterizedTest
   @EnumSource(names = "CROWD", mode = EnumSource.Mode.EXCLUDE)
+  @Tag("full")
   void theGuaranteesHoldUnderRandomFaults(Ordeal ordeal) {
     FleetSeeds.run(ordeal.name(), 1, Depth.of(1, 2));
   }

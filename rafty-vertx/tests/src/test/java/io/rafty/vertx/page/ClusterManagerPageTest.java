@@ -59,6 +59,7 @@ class ClusterManagerPageTest {
   }
 
   @Test
+  @Tag("full")
   void aBrowserShowsNodesAndConsumersUntilTheyGo(@TempDir Path folder) throws Exception {
     Path program = Browser.program();
     RaftClusterOptions options = ManagedNodes.loopback(3).setClusterName("shop");

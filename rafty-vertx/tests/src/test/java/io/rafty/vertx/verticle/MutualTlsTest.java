@@ -41,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Servers that require a certificate on every port: the first has one port, the others also one for clients. They
  * speak only TLS 1.3 and have a revocation list. Only the last has a short handshake timeout.
  */
-@Tag("full")
 class MutualTlsTest {
 
   private static final String BINARY = "application/x-rafty";
@@ -94,6 +93,7 @@ class MutualTlsTest {
   }
 
   @Test
+  @Tag("full")
   void raftClientsNeedACertificateOnSharedPortsAndOnClientPorts() {
     for (int[] servers : List.of(new int[] {0}, new int[] {1, 2})) {
       RaftClient friend = client(callers.options("renewed"), servers);
@@ -120,6 +120,7 @@ class MutualTlsTest {
   }
 
   @Test
+  @Tag("full")
   void serversMayUseHttp2() {
     for (boolean http2 : List.of(true, false)) {
       HttpPeers peers = HttpPeers.create(cluster.vertx, new RaftOptions().setNodeId("x")
@@ -134,6 +135,7 @@ class MutualTlsTest {
   }
 
   @Test
+  @Tag("full")
   void keyStoresAreRenewedWhileTheClusterRuns() throws Exception {
     for (int number : List.of(1, 2)) {
       assertEquals(keys.serial("server"), callers.serialAt(clientPort(number)));
@@ -195,6 +197,7 @@ class MutualTlsTest {
   }
 
   @Test
+  @Tag("full")
   void aConnectionIsClosedWhenItsHandshakeTimesOut() {
     Future<Void> patient = silentAt(cluster.ports.get(0));
     Future<Void> servers = silentAt(cluster.ports.get(2));
