@@ -371,7 +371,7 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- ArchitectureTest has this rule for the library. -->
+                <!-- ArchitectureTest has this rule for the library. KeyValueExample calls a method of newer JDKs. -->
                 <id>reflection</id>
                 <goals>
                   <goal>check</goal>
@@ -379,7 +379,7 @@
                 <configuration>
                   <signaturesFiles>${lint.folder}/forbidden/reflection.txt</signaturesFiles>
                   <includes>**/examples/**,**/benchmarks/**</includes>
-                  <excludes>**/jmh_generated/**</excludes>
+                  <excludes>**/jmh_generated/**,**/KeyValueExample.class</excludes>
                 </configuration>
               </execution>
               <execution>

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -144,6 +145,7 @@ class MonitoringFilesTest {
   }
 
   @Test
+  @Tag("full")
   void theAlertsFireWhenTheyShould() throws Exception {
     promtool("", "test", "rules", ALERT_TESTS.toString());
   }

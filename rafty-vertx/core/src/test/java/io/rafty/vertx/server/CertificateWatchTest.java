@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ class CertificateWatchTest {
   }
 
   @Test
+  @Tag("full")
   void theExpiryIsNoticedWithoutAReload(Vertx vertx, @TempDir Path folder) throws Exception {
     SSLOptions tls = await(Security.load(vertx, TestKeys.in(folder).options("ending"))).server(true).orElseThrow();
     AtomicLong clock = new AtomicLong(CertificateWatch.read(vertx, tls).get(0).until());

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The page in a real browser. System property {@code rafty.chromium} is the path of the browser.
  */
+@Tag("full")
 class ClusterPageBrowserTest {
 
   private static final int TAB = 9;

@@ -348,6 +348,7 @@ class MergeTest {
   }
 
   @Test
+  @Tag("full")
   void aStrayNodeThatDiesBeforeItsDataIsCopiedDoesNotDisableACluster() {
     for (int millis = 0; millis < 400; millis += 20) {
       fleet = new Fleet(millis);

@@ -64,6 +64,7 @@ class SlowLinksTest {
   }
 
   @Test
+  @Tag("full")
   void chunksWaitForTheFollowersDisk() {
     SlowLinks.snapshotting(1, Plant.NONE, 12 << 20, 64 << 20).followerReturns(20, 100).withAHiccup().snapshot(12 << 20);
   }
