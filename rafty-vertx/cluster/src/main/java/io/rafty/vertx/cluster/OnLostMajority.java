@@ -4,8 +4,9 @@ package io.rafty.vertx.cluster;
 public enum OnLostMajority {
 
   /**
-   * Wait until the missing nodes are back, or provably gone: another process answers at their address, or DNS has not
-   * listed them for longer than a lease. Meanwhile locks, counters and maps fail, and HA verticles are undeployed. If
+   * Wait until the missing nodes are back, or gone: another process responds at their address, or an operator has
+   * {@link RaftClusterManager#declareDead declared them dead}.
+   * Meanwhile locks, counters and maps fail, and HA verticles are undeployed. If
    * they are gone, the survivors continue with their newest copy, which may lack the last writes.
    */
   WAIT,

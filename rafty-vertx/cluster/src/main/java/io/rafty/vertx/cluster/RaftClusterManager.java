@@ -4,6 +4,7 @@ import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.ConfiguredOptions;
 import io.rafty.vertx.cluster.internal.HttpHost;
+import io.rafty.vertx.cluster.internal.group.Application;
 import io.rafty.vertx.cluster.internal.group.Failures;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Self;
@@ -30,10 +31,13 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -114,7 +118,7 @@ public final class RaftClusterManager implements ClusterManager {
    * @return completes on the caller's context. Fails before the node has joined, and after it has left
    */
   public Future<ClusterOverview> overview() {
-    return ask(ClusterNode::overview);
+    return ask(node -> Future.succeededFuture(node.overview()));
   }
 
   /**
@@ -123,11 +127,27 @@ public final class RaftClusterManager implements ClusterManager {
    * @return completes and fails as {@link #overview()} does
    */
   public Future<List<ClusterOverview.Address>> addresses(String prefix) {
-    return ask(node -> node.view().addresses().startingWith(prefix));
+    return ask(node -> Future.succeededFuture(node.view().addresses().startingWith(prefix)));
   }
 
-  private <T> Future<T> ask(Function<ClusterNode, T> question) {
-    Future<T> answer = Future.future(result -> call(node -> Future.succeededFuture(question.apply(node)), result));
+  /**
+   * Lets shared data and HA continue without the nodes at these addresses, which {@link ClusterOverview#trouble()}
+   * names. Call it on one survivor. The survivors keep their newest copy, which may lack the last writes.
+   *
+   * <p><b>First make sure that these nodes have stopped, and that this node reaches all nodes that run.</b>
+   * Otherwise there are two clusters, and a lock can have two holders. Never call this method because of a timeout.
+   *
+   * @param addresses {@code host:port} each
+   * @return succeeds when the declaration is in effect; the node is ready a few seconds later. Fails as {@link
+   *     #overview()} does, or with {@link IllegalArgumentException} if an address is unknown or its node responds
+   */
+  public Future<Void> declareDead(Collection<String> addresses) {
+    Set<String> dead = new TreeSet<>(addresses);
+    return ask(node -> node.self().declareDead(dead));
+  }
+
+  private <T> Future<T> ask(Function<ClusterNode, Future<T>> question) {
+    Future<T> answer = Future.future(result -> call(question, result));
     Context caller = Vertx.currentContext();
     return caller == null ? answer : Future.fromCompletionStage(answer.toCompletionStage(), caller);
   }
@@ -148,6 +168,10 @@ public final class RaftClusterManager implements ClusterManager {
     opening = opened.future();
     opened.future().onComplete(open -> open.sidecar.call(open.node::join, (joined, failure) -> {
       hasJoined = failure == null;
+      if (hasJoined) {
+        Application.countNodes(1);
+        left.future().onComplete(closed -> Application.countNodes(-1));
+      }
       (hasJoined ? Future.succeededFuture() : Future.<Void>future(this::leave))
         .onComplete(over -> open.sidecar.answer(() -> promise.complete(null, failure)));
     }), failure -> promise.fail(VertxVersion.onClassPath().tooOld(failure).map(Throwable.class::cast).orElse(failure)));

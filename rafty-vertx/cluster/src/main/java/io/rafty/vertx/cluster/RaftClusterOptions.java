@@ -14,7 +14,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Objects;
 
-/** The options of a {@link RaftClusterManager}. By default, one program's nodes on this machine form a cluster. */
+/** The options of a {@link RaftClusterManager}. By default, the nodes on this machine form a cluster. */
 @DataObject
 public final class RaftClusterOptions {
 
@@ -152,8 +152,8 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * The name of the cluster. Nodes with another name are ignored. With the default, so are those of another DNS name;
-   * or of another program, if {@code dns}, {@code peers} and {@code port} have their defaults too.
+   * The name of the cluster. Nodes with another name are ignored. With the default, so are those of another DNS name,
+   * and those of another program on this machine that runs tests or has a data folder.
    */
   public String getClusterName() {
     return clusterName;
@@ -257,9 +257,9 @@ public final class RaftClusterOptions {
   }
 
   /**
-   * How many nodes must find each other to bootstrap. With more than half of all nodes, a cut network at the
-   * start cannot lead to two clusters. If it is set, shared data and HA start beside dead addresses after half of
-   * {@code joinTimeout}; with {@code dns}, nodes start at all only if those are fewer than this.
+   * How many nodes must find each other to bootstrap. Set it to more than half of all nodes. With 0, new nodes must
+   * outnumber the silent addresses; with 1, a node starts alone; with more and {@code dns}, the silent addresses must
+   * be fewer than this. Unless it is 0, shared data and HA start beside them after half of {@code joinTimeout}.
    */
   public int getExpectedNodes() {
     return expectedNodes;

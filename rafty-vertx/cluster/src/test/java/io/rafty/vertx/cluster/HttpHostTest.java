@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -89,6 +90,19 @@ class HttpHostTest {
     talk(listed, nodes.start(options.setPort(ports.get(1))), HERE + ":" + ports.get(1));
     assertEquals("localhost", RaftClusterManager.of(listed).getNodeInfo().host());
     assertEquals("0.0.0.0", RaftClusterManager.of(listed).clusterHost(), "others may resolve the name differently");
+  }
+
+  @Test
+  void anAddressIsLocalIfItsHostResolvesToThisMachine() throws IOException {
+    Map<String, String> names = Map.of("own", HERE, HERE, HERE, "other", "192.0.2.1", "2001:db8::1", "2001:db8::1");
+    RaftClusterOptions options = loopback(1);
+
+    List<Boolean> local = await(Future.future(done -> plain.runOnContext(begun -> HttpHost.open(plain, "id", options,
+        name -> names.containsKey(name) ? Future.succeededFuture(List.of(names.get(name))) : Future.failedFuture(name))
+      .compose(host -> Future.all(Stream.of("own:1", HERE + ":1", "other:1", "[2001:db8::1]:1", "unknown:1")
+        .map(host::isLocal).toList())).map(all -> all.<Boolean>list()).onComplete(done))));
+
+    assertEquals(List.of(true, true, false, false, false), local);
   }
 
   /** Other systems have only one address on the loopback. */

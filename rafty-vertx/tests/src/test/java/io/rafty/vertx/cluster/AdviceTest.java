@@ -1,6 +1,7 @@
 package io.rafty.vertx.cluster;
 
 import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,64 +20,31 @@ class AdviceTest {
   private final Fleet fleet = new Fleet(1);
 
   @ParameterizedTest
-  @ValueSource(strings = {"start nodes there", "take them out of DNS"})
-  void eitherAdviceOfASurvivorBringsItsDataBack(String advice) {
-    List<SimNode> three = fleet.start(3);
-    fleet.settle();
-    List<SimNode> dead = three.subList(1, 3);
-    dead.forEach(node -> fleet.data.mayLoseLastWrites(node));
-    dead.forEach(node -> fleet.list(node.address));
-    dead.forEach(fleet::kill);
-    String log = logAfterAWhile();
-    assertTrue(log.contains(advice), log);
-
-    dead.stream().map(node -> node.address).forEach(advice.startsWith("start") ? fleet::startAt : fleet::unlist);
-
-    fleet.settle();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"take them out of DNS", "remove option 'expectedNodes'"})
-  void eitherAdviceBesideDeadAddressesLetsTheNodesStart(String advice) {
-    List<String> dead = List.of("x:7700", "y:7700");
-    dead.forEach(fleet::list);
-    fleet.data.unusedUntil(Long.MAX_VALUE);
-    fleet.options.setExpectedNodes(2);
+  @ValueSource(ints = {0, 2})
+  void theAdviceBesideDeadAddressesLetsTheNodesStart(int expectedNodes) {
+    List.of("x:7700", "y:7700").forEach(fleet::list);
+    fleet.options.setExpectedNodes(expectedNodes).setJoinTimeout(RaftClusterOptions.DEFAULT_JOIN_TIMEOUT);
     List<SimNode> two = fleet.start(2);
     String log = logAfterAWhile();
-    assertTrue(log.contains(advice), log);
+    assertTrue(log.contains("set option 'expectedNodes' to 1"), log);
 
-    if (advice.contains("DNS")) {
-      dead.forEach(fleet::unlist);
-    } else {
-      fleet.options.setExpectedNodes(0);
-      two.forEach(fleet::kill);
-      two.forEach(node -> fleet.startAt(node.address));
-    }
+    fleet.options.setExpectedNodes(1);
+    two.forEach(fleet::kill);
+    fleet.startAt(two.get(0).address);
 
     fleet.settle();
   }
 
   @Test
-  void oneMoreNodeShortensTheWaitForDeadNodesThatDnsHasNeverShown() {
-    fleet.start(1);
+  void aSurvivorLogsOnceWhichNodesToDeclareDead() {
+    List<SimNode> two = fleet.start(2);
     fleet.settle();
-    Future<List<String>> cached = fleet.listing();
-    SimNode first = fleet.nodes().get(0);
-    fleet.dns(1, asker -> asker == first ? cached : fleet.listing());
-    List<SimNode> brief = fleet.start(2);
-    fleet.awaitJoins();
-    fleet.run(NODE_TIMEOUT);
-    brief.forEach(fleet.data::mayLoseLastWrites);
-    brief.forEach(fleet::kill);
-    fleet.heal();
+    fleet.kill(two.get(1));
+    fleet.run(3 * NODE_TIMEOUT);
+
     String log = logAfterAWhile();
-    assertTrue(log.contains("start one more node"), log);
 
-    fleet.start(1);
-    fleet.run(6 * NODE_TIMEOUT);
-
-    fleet.settle();
+    assertEquals(1, log.lines().filter(line -> line.contains("dead: [" + two.get(1).address + "]")).count(), log);
   }
 
   @Test
@@ -86,7 +54,7 @@ class AdviceTest {
     List<SimNode> two = fleet.start(2);
     fleet.settle();
     String log = logAfterAWhile();
-    assertTrue(log.contains("it waits for [stranger:7700]"), log);
+    assertTrue(log.contains("dead: [stranger:7700]"), log);
     assertTrue(two.get(0).manager.cluster().isEmpty());
 
     fleet.unlist("stranger:7700");

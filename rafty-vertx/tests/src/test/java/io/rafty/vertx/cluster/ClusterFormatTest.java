@@ -18,10 +18,12 @@ import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.vertx.Serialization;
 import io.rafty.vertx.release.StoredObjects;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.NodeInfo;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -38,11 +40,12 @@ class ClusterFormatTest {
   private static final List<Command> COMMANDS = List.of(new Command.Enroll("a", 2, "a.1", "host:7700"),
     new Command.Update("a", 2, 1, CHANGES), new Command.Remove("b", 5),
     new Command.Plan(DataPlan.NONE, new DataPlan("origin", true)));
-  private static final Presence PRESENCE = new Presence(new Application("shop", "shop.svc", ""), "a", "10.0.0.2", true,
-    false, false, Presence.Standing.NEW, List.of(
+  private static final Presence PRESENCE = new Presence(new Application("shop", "shop.svc", "", false), "a", "10.0.0.2",
+    true, false, false, Presence.Standing.NEW, List.of(
       new Presence.Seat(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700", 8, 9, 0, false,
         List.of("a.1")),
-      new Presence.Seat(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, 0, false, List.of())));
+      new Presence.Seat(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, 0, false, List.of())),
+    Map.of(), List.of());
 
   @Test
   void commandsSnapshotsAndRollCallsKeepTheirFormat() throws IOException {
@@ -60,6 +63,16 @@ class ClusterFormatTest {
       assertEquals(PRESENCE, Presence.of(Fields.of(golden.check("presence", PRESENCE.toJson().toBuffer()))));
       golden.check("application", Buffer.buffer(directory.application()));
     }
+  }
+
+  @Test
+  void aRollCallCarriesMissingNodesAndDeclarationsInOptionalFields() {
+    Presence waiting = new Presence(PRESENCE.application(), "a", "10.0.0.2", true, false, false, Presence.Standing.NEW,
+      PRESENCE.seats(), Map.of("b", "b:7700", "closed", ""), List.of("c:7700"));
+
+    assertEquals(PRESENCE.toJson().put("missing", JsonObject.of("b", "b:7700", "closed", ""))
+      .put("declaredDead", JsonArray.of("c:7700")), waiting.toJson());
+    assertEquals(waiting, Presence.of(Fields.of(waiting.toJson().toBuffer())));
   }
 
   private static Buffer snapshot(Directory directory) {

@@ -14,6 +14,7 @@ import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.sim.Stories;
 import io.vertx.core.Future;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How simulated nodes come back after most of them have died, and when they must not. */
@@ -49,7 +50,9 @@ class ComebackTest {
 
     kill(List.of(leader, followers.get(1), followers.get(2)));
     fleet.heal();
-    fleet.run(5 * NODE_TIMEOUT);
+    fleet.run(3 * NODE_TIMEOUT);
+    fleet.operator.declareDead(followers.get(3), List.of(leader, followers.get(1), followers.get(2))).await();
+    fleet.run(NODE_TIMEOUT);
 
     assertEquals(counted + 1, count(followers.get(3)));
   }
@@ -78,33 +81,6 @@ class ComebackTest {
   }
 
   @Test
-  void oneOfTwoIsReplacedAtANewAddressWithoutALoss() {
-    List<SimNode> two = clusterOf(2);
-    long counted = count(two.get(1));
-
-    fleet.kill(two.get(1));
-    SimNode replacement = fleet.start(1).get(0);
-    fleet.run(LEASE + 2 * NODE_TIMEOUT);
-
-    assertAllReady();
-    assertEquals(counted + 1, count(replacement));
-  }
-
-  @Test
-  void aNodeThatDiesRightAfterItsJoinIsNotWaitedForLongerThanOthers() {
-    List<SimNode> three = clusterOf(3);
-    SimNode brief = fleet.start(1).get(0);
-    fleet.awaitJoins();
-    fleet.run(NODE_TIMEOUT / 20);
-
-    kill(List.of(brief, three.get(1), three.get(2)));
-    fleet.start(1);
-    fleet.run(LEASE + 3 * NODE_TIMEOUT);
-
-    assertAllReady();
-  }
-
-  @Test
   void nodesThatCloseAsACutHealsLeaveTheirDataToTheNodeThatComesBack() {
     List<SimNode> three = clusterOf(3);
     SimNode away = three.get(0);
@@ -130,38 +106,41 @@ class ComebackTest {
     assertEquals(3, newcomer.told.size());
     fleet.nodes().forEach(node -> assertTrue(node.connected() && node.manager.cluster().isEmpty()));
     String refusal = five.get(0).await(fleet.data::count).cause().getMessage();
-    assertTrue(refusal.contains("it waits for") && refusal.contains(five.get(4).address), refusal);
+    assertTrue(refusal.contains(five.get(4).address), refusal);
 
-    five.subList(2, 5).forEach(node -> fleet.unlist(node.address));
+    fleet.operator.mayBeNeeded();
     fleet.settle();
   }
 
   @Test
-  void dnsThatFailsProvesNothing() {
+  void dnsThatFailsDoesNotKeepTheOperatorFromRestoringTheData() {
     List<SimNode> three = clusterOf(3);
+    long counted = count(three.get(0));
     fleet.dns(1, asker -> Future.failedFuture("no answer"));
     kill(three.subList(1, 3));
-    fleet.run(12 * NODE_TIMEOUT);
+    fleet.run(6 * NODE_TIMEOUT);
+    assertTrue(three.get(0).await(fleet.data::count).failed());
 
-    String refusal = three.get(0).await(fleet.data::count).cause().getMessage();
-    assertTrue(refusal.contains("until DNS lists this node"), refusal);
-    fleet.settle();
+    fleet.operator.declareDead(three.get(0), three.subList(1, 3)).await();
+    fleet.run(NODE_TIMEOUT);
+
+    assertEquals(counted + 1, count(three.get(0)));
   }
 
   @Test
-  void dnsThatFallsBackToAnEarlierAnswerProvesNothingForFiveMinutes() {
-    SimNode first = clusterOf(1).get(0);
-    Future<List<String>> early = fleet.listing();
-    SimNode holder = clusterOf(2).get(0);
-    fleet.run(2 * NODE_TIMEOUT);
+  @Tag("full")
+  void aNodeThatDnsShowsOnlyItselfNeverContinuesAlone() {
+    List<SimNode> three = clusterOf(3);
+    SimNode lone = three.get(0);
+    SimNode holder = three.get(1);
     FencedLock held = holder.await(node -> fleet.data.lock(node, 0)).await();
 
-    fleet.isolate(List.of(first));
-    fleet.dns(1, asker -> asker == first ? early : fleet.listing());
-    fleet.run(Fleet.STALE_DNS - 2 * NODE_TIMEOUT);
+    fleet.isolate(List.of(lone));
+    fleet.dns(1, asker -> Fleet.addresses(asker == lone ? List.of(lone) : three.subList(1, 3)));
+    fleet.run(120 * NODE_TIMEOUT);
 
-    assertTrue(first.await(node -> fleet.data.lock(node, 0)).failed());
-    assertTrue(held.isHeld() && first.manager.cluster().isEmpty());
+    assertTrue(lone.await(node -> fleet.data.lock(node, 0)).failed());
+    assertTrue(held.isHeld() && lone.manager.cluster().isEmpty());
     holder.run(held::release);
     fleet.settle();
   }
@@ -188,7 +167,7 @@ class ComebackTest {
 
     String refusal = early.await(fleet.data::count).cause().getMessage();
 
-    assertTrue(refusal.contains("it waits for [dead:7700]"), refusal);
+    assertTrue(refusal.contains("[dead:7700]"), refusal);
     assertEquals(30_000, fleet.now(), 1000);
   }
 
@@ -216,9 +195,9 @@ class ComebackTest {
     fleet.isolate(five.subList(0, 2));
     fleet.run(4 * NODE_TIMEOUT);
 
-    Seat shown = splinter.manager.presenceForOlderRelease("old").seat(Directory.GROUP).orElseThrow();
+    Seat shown = splinter.manager.presence("old", true).seat(Directory.GROUP).orElseThrow();
 
-    assertTrue(splinter.manager.presence("new").seat(Directory.GROUP).orElseThrow().hasLeader());
+    assertTrue(splinter.manager.presence("new", false).seat(Directory.GROUP).orElseThrow().hasLeader());
     assertEquals(List.of("", 0L), List.of(shown.leader(), shown.size()));
   }
 
@@ -227,8 +206,9 @@ class ComebackTest {
     List<SimNode> three = clusterOf(3);
     SimNode survivor = three.get(0);
     kill(three.subList(1, 3));
+    fleet.operator.declareDead(survivor, three.subList(1, 3)).await();
 
-    fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presenceForOlderRelease("old").seat(Directory.GROUP)
+    fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presence("old", true).seat(Directory.GROUP)
       .filter(seat -> seat.inDoubt() && seat.hasLeader()).isPresent());
 
     assertTrue(survivor.manager.cluster().isEmpty(), "the doubt must not have to end first");

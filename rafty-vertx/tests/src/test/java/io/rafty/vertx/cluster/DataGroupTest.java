@@ -115,7 +115,7 @@ class DataGroupTest {
       fleet.swapFolders(peers.get(0), "lost");
       SimNode empty = fleet.startAt(peers.get(0));
       fleet.run(3 * Fleet.NODE_TIMEOUT);
-      refuses(peers.get(1), empty);
+      assertTrue(!empty.joined() && empty.manager.overview().trouble().contains(peers.get(1)));
       SimNode second = fleet.startAt(peers.get(1));
       fleet.awaitJoins();
       refuses(peers.get(2), second);

@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 final class Fleet {
 
   static final long NODE_TIMEOUT = RaftClusterOptions.DEFAULT_NODE_TIMEOUT;
-  /** For so long, the manual lets DNS repeat an earlier answer before the nodes believe it. */
-  static final long STALE_DNS = 300_000;
   /** Keeps messages in order, as a connection does. */
   static final Weather CLEAR = new Weather(0, 0, 250, 250, 0);
 
@@ -45,6 +43,7 @@ final class Fleet {
   final Consumers consumers = new Consumers(this);
   final LocksAndCounters data = new LocksAndCounters(this);
   final Voters voters = new Voters(this);
+  final Operator operator = new Operator(this);
 
   /** The live nodes by address, the oldest first. */
   private final Map<String, SimNode> nodes = new LinkedHashMap<>();
@@ -55,17 +54,17 @@ final class Fleet {
   private final Set<String> denying = new HashSet<>();
   /** The different answers that each node has had from DNS while that was well. */
   private final Map<SimNode, Set<List<String>>> answered = new HashMap<>();
-  private final Map<Set<String>, Long> firstAnswers = new HashMap<>();
   private final Set<String> switchedOff = new HashSet<>();
   /** Until when connections from one address to another are refused. */
   private final Map<List<String>, Long> rejected = new HashMap<>();
   private final Map<String, Storage> folders = new HashMap<>();
   private final List<Violation> violations = new ArrayList<>();
   private Optional<Function<SimNode, Future<List<String>>>> wrongDns = Optional.empty();
+  private Optional<String> balancer = Optional.empty();
+  private Optional<String> masquerade = Optional.empty();
   private long dnsDelay = 1;
   private long delaysUntil;
   private long skipped;
-  private long lastEnd;
   private boolean shortLogs;
   private boolean gentle;
   private boolean busy;
@@ -152,7 +151,6 @@ final class Fleet {
 
   void end(SimNode node) {
     nodes.remove(node.address);
-    lastEnd = now();
     node.host.env().die();
     folder(node.address).log().close();
     folder(node.address).snapshots().close();
@@ -165,6 +163,24 @@ final class Fleet {
 
   boolean refuses(String address) {
     return !switchedOff.contains(address);
+  }
+
+  /** Spreads the connections to this address over all nodes, as a Service that is not headless does. */
+  void balance(String address) {
+    balancer = Optional.of(address);
+  }
+
+  String route(String address) {
+    return balancer.filter(address::equals).map(virtual -> any(nodes()).address).orElse(address);
+  }
+
+  /** All calls seem to come from this host, as behind a proxy or a network that masquerades. */
+  void masquerade(String host) {
+    masquerade = Optional.of(host);
+  }
+
+  String callerHost(SimNode caller) {
+    return masquerade.orElse(caller.address.split(":")[0]);
   }
 
   Storage folder(String address) {
@@ -222,8 +238,7 @@ final class Fleet {
 
   Future<List<String>> lookUp(SimNode asker) {
     return wrongDns.map(dns -> dns.apply(asker)).orElseGet(() -> listing()
-        .onSuccess(answered.computeIfAbsent(asker, first -> new LinkedHashSet<>())::add))
-      .onSuccess(addresses -> firstAnswers.putIfAbsent(Set.copyOf(addresses), now()));
+        .onSuccess(answered.computeIfAbsent(asker, first -> new LinkedHashSet<>())::add));
   }
 
   /** What a cache may still have for a node. The same number gives the same answer, until DNS is well again. */
@@ -231,11 +246,6 @@ final class Fleet {
     List<List<String>> earlier = List.copyOf(answered.getOrDefault(asker, Set.of()));
     return earlier.isEmpty() ? Future.failedFuture("no answer")
       : Future.succeededFuture(earlier.get((int) (number % earlier.size())));
-  }
-
-  /** True if a node has died since DNS first gave the answer that it gives now. */
-  boolean dnsRepeatsItself() {
-    return firstAnswers.getOrDefault(Set.copyOf(listing().result()), lastEnd) < lastEnd;
   }
 
   /** What DNS answers when it is well. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Shared data that goes on twice, because DNS drops nodes that are cut off but alive. It has a judge of its own:
+ * Shared data that goes on twice, because an operator declares running nodes dead. It has a judge of its own:
  * {@link LocksAndCounters} would rightly object that data goes on without a majority.
  */
 final class Fork {
@@ -30,7 +30,12 @@ final class Fork {
     all.stream().filter(node -> !mistaken.contains(node)).forEach(others::add);
     fleet.dns(1, asker -> Fleet.addresses(others.contains(asker) ? others : mistaken));
     fleet.isolate(others);
-    fleet.run(6 * NODE_TIMEOUT);
+    fleet.run(3 * NODE_TIMEOUT);
+    fleet.operator.declareDead(mistaken.get(0), others).await();
+    if (2 * cutOff == size) {
+      fleet.operator.declareDead(others.get(0), mistaken).await();
+    }
+    fleet.run(3 * NODE_TIMEOUT);
   }
 
   /** Starts more nodes on each side. Then each side writes. */

@@ -10,7 +10,7 @@ import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** DNS drops nodes that are cut off but alive, so the data goes on twice. No side may lose what it has acknowledged. */
+/** An operator declares running nodes dead, so the data goes on twice. No side may lose what it has acknowledged. */
 @Simulated
 class ForkTest {
 
@@ -77,7 +77,7 @@ class ForkTest {
   void aNodeOfTheLastReleaseIsShownNoForkToYieldTo() {
     Fork fork = oneOfThreeGetsTwoMore();
 
-    Seat shown = fork.mistaken.get(0).manager.presenceForOlderRelease("old").seat(DataGroup.NAME).orElseThrow();
+    Seat shown = fork.mistaken.get(0).manager.presence("old", true).seat(DataGroup.NAME).orElseThrow();
 
     assertEquals(0, shown.size());
     assertTrue(shown.hasLeader(), "an old node without a majority must still find the data");

@@ -45,7 +45,7 @@ class FoundingTest {
 
     for (SimNode node : fresh) {
       String trouble = node.manager.overview().trouble();
-      assertTrue(trouble.contains("waits for [" + old.address + "]"), trouble);
+      assertTrue(trouble.contains("dead: [" + old.address + "]"), trouble);
     }
     fleet.settle();
   }
@@ -65,8 +65,8 @@ class FoundingTest {
   }
 
   @ParameterizedTest(name = "{0} old nodes and {1} new ones, with expectedNodes {2}")
-  @CsvSource({"1, 1, 1", "2, 2, 2", "3, 7, 2"})
-  void withExpectedNodesThoseThatAreLockedOutNeverBecomeReady(int running, int added, int expectedNodes) {
+  @CsvSource({"1, 1, 0", "3, 1, 0", "2, 2, 0", "2, 2, 2", "3, 7, 2"})
+  void nodesThatAreLockedOutNeverBecomeReady(int running, int added, int expectedNodes) {
     fleet.options.setJoinTimeout(2 * DEFAULT_JOIN_TIMEOUT).setExpectedNodes(expectedNodes);
     SimNode old = fleet.start(running).get(0);
     fleet.settle();
@@ -76,14 +76,14 @@ class FoundingTest {
     fleet.run(2 * DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
 
     String trouble = fresh.get(0).manager.overview().trouble();
-    assertTrue(trouble.contains(old.address) && trouble.contains("remove option 'expectedNodes'"), trouble);
+    assertTrue(trouble.contains(old.address) && trouble.contains("set option 'expectedNodes' to 1"), trouble);
     fleet.settle();
     assertEquals(1, fleet.rosters.founded());
   }
 
   @ParameterizedTest(name = "{0} old nodes and {1} new ones")
-  @CsvSource({"1, 1", "1, 2", "2, 5"})
-  void nodesThatAreLockedOutHaveAnEventBusButNeverDataOfTheirOwn(int running, int added) {
+  @CsvSource({"1, 2", "2, 5"})
+  void nodesThatOutnumberThoseThatLockThemOutHaveAnEventBusButNeverDataOfTheirOwn(int running, int added) {
     fleet.data.neverApart();
     SimNode old = fleet.start(running).get(0);
     fleet.settle();
@@ -110,15 +110,33 @@ class FoundingTest {
     assertTrue(node.joined() && node.await(fleet.data::count).succeeded());
   }
 
+  @Test
+  void nodesWithStoredDataNeedNotOutnumberTheSilentAddresses() {
+    fleet.options.setDataFolder("data");
+    List<SimNode> three = fleet.start(3);
+    fleet.settle();
+    long counted = three.get(0).await(fleet.data::count).await();
+    three.forEach(fleet::kill);
+    three.forEach(node -> fleet.list(node.address));
+
+    for (SimNode node : three.subList(0, 2)) {
+      fleet.swapFolders(node.address, "m" + node.address);
+      fleet.startAt("m" + node.address);
+    }
+    fleet.awaitJoins();
+
+    assertEquals(counted + 1, fleet.nodes().get(0).await(fleet.data::count).await());
+  }
+
   @ParameterizedTest(name = "with expectedNodes {0}, they start: {1}")
   @CsvSource({"0, false", "2, true"})
-  void halfOfThePeersBeginDataOnlyIfNoMoreAreExpected(int expectedNodes, boolean start) {
+  void halfOfThePeersStartOnlyIfNoMoreAreExpected(int expectedNodes, boolean start) {
     fleet.options.setExpectedNodes(expectedNodes);
     List<SimNode> two = startTwoOf("a:7700", "b:7700", "c:7700", "d:7700");
 
     fleet.run(DEFAULT_JOIN_TIMEOUT - 2 * NODE_TIMEOUT);
 
-    two.forEach(node -> assertEquals(start, node.await(fleet.data::count).succeeded()));
+    two.forEach(node -> assertEquals(start, node.joined() && node.await(fleet.data::count).succeeded()));
   }
 
   @Test

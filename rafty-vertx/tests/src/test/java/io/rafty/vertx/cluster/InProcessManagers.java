@@ -143,6 +143,11 @@ public final class InProcessManagers implements AutoCloseable {
     }
 
     @Override
+    public Future<Boolean> isLocal(String address) {
+      return Future.succeededFuture(true);
+    }
+
+    @Override
     public Future<List<String>> discover() {
       return Future.succeededFuture(options.getPeers());
     }
@@ -150,7 +155,7 @@ public final class InProcessManagers implements AutoCloseable {
     @Override
     public Future<Presence> ask(String address) {
       return onContext(() -> nodes.stream().filter(node -> node.manager.self().address().equals(address)).findFirst()
-        .map(node -> Future.succeededFuture(node.manager.presence(HOST)))
+        .map(node -> Future.succeededFuture(node.manager.presence(HOST, false)))
         .orElseGet(() -> Future.failedFuture("no node is at " + address)));
     }
 

@@ -146,7 +146,7 @@ class MergeTest {
     fleet.run(12 * NODE_TIMEOUT);
 
     old.forEach(SimNode::leave);
-    fleet.run(NODE_TIMEOUT);
+    fleet.run(2 * NODE_TIMEOUT);
 
     assertEquals(8, count(young.get(0)));
   }

@@ -293,38 +293,34 @@ enum Ordeal {
     void inflict(Fleet fleet) {
       begin(fleet, fleet.random.nextInt(2, 8));
       new Storm(fleet, victim -> fleet.staying().size() > 1 && mayDie(fleet, victim)).rage(10);
-      fleet.heal();
-      // so that the survivors notice the last death
-      fleet.run(NODE_TIMEOUT);
-      runWhile(fleet, 5 * NODE_TIMEOUT, node -> node.manager.cluster().isEmpty() || !node.manager.overview().ready());
-      // Only time tells DNS that repeats an earlier answer from stale DNS.
-      if (fleet.dnsRepeatsItself()) {
-        runWhile(fleet, Fleet.STALE_DNS, node -> node.manager.cluster().isEmpty()
-          || node.manager.overview().trouble().contains("may be stale"));
-      }
     }
   },
 
-  /** Nodes join one that runs alone, and die. DNS returns to its first answer, or has never changed it. */
-  ROLLBACK {
+  /** Partitions and replacements, while DNS keeps listing the nodes that are cut off. */
+  DNS_KEEPS_ALL {
     @Override
     void inflict(Fleet fleet) {
-      fleet.data.neverApart();
-      begin(fleet, 1);
-      SimNode first = fleet.nodes().get(0);
-      Future<List<String>> cached = fleet.listing();
-      boolean lags = fleet.random.nextBoolean();
-      fleet.dns(1, asker -> lags && asker == first ? cached : fleet.listing());
-      List<SimNode> brief = fleet.start(fleet.random.nextInt(1, 4));
-      fleet.awaitJoins();
-      fleet.run(moment(fleet, 10_000));
-      brief.stream().filter(victim -> mayDie(fleet, victim)).forEach(fleet::kill);
-      fleet.heal();
-      fleet.run(Fleet.STALE_DNS);
+      new Partitions(fleet, Partitions.Dns.KEEPS_ALL).play();
     }
   },
 
-  /** DNS drops nodes that are cut off but alive. Both sides go on, and neither may lose a write when they meet. */
+  /** The same, while DNS drops the nodes that its control plane does not reach. */
+  DNS_DROPS_UNHEALTHY {
+    @Override
+    void inflict(Fleet fleet) {
+      new Partitions(fleet, Partitions.Dns.DROPS_UNHEALTHY).play();
+    }
+  },
+
+  /** The same, while the DNS of each side drops the other side. */
+  DNS_OF_EACH_HOST {
+    @Override
+    void inflict(Fleet fleet) {
+      new Partitions(fleet, Partitions.Dns.OF_EACH_HOST).play();
+    }
+  },
+
+  /** An operator declares running nodes dead. Both sides go on, and neither may lose a write when they meet. */
   FORK {
     @Override
     void inflict(Fleet fleet) {
@@ -373,7 +369,7 @@ enum Ordeal {
     }
   },
 
-  /** Most nodes stand still, and must keep their votes: for long while DNS lists them, and briefly while not. */
+  /** Most nodes stand still, and must keep their votes, whether DNS lists them or not. */
   STANDSTILL {
     @Override
     void inflict(Fleet fleet) {
@@ -383,7 +379,7 @@ enum Ordeal {
       boolean listed = fleet.random.nextBoolean();
       fleet.dns(1, asker -> listed ? fleet.listing() : Fleet.addresses(awake));
       fleet.run(fleet.random.nextInt(20_000));
-      long millis = fleet.random.nextInt(listed ? 40_000 : 10_000);
+      long millis = fleet.random.nextInt(40_000);
       fleet.nodes().stream().filter(node -> !awake.contains(node)).forEach(node -> node.freeze(millis));
       fleet.start(listed ? fleet.random.nextInt(3) : 0);
       fleet.run(millis + NODE_TIMEOUT);
@@ -397,9 +393,10 @@ enum Ordeal {
       fleet.data.unusedUntil(Long.MAX_VALUE);
       fleet.list("ghost:7700");
       fleet.startForeign("other:7700");
-      begin(fleet, fleet.random.nextInt(1, 6));
+      begin(fleet, fleet.random.nextInt(2, 6));
       new Storm(fleet, victim -> fleet.staying().size() > 1).rage(8);
       begin(fleet, 0);
+      fleet.operator.mayBeNeeded();
       fleet.unlist("ghost:7700");
       fleet.data.unusedUntil(fleet.now());
       fleet.run(moment(fleet, 5000));
@@ -416,21 +413,15 @@ enum Ordeal {
   }
 
   /** Always true. Tells the judges if this death may cost a majority. */
-  private static boolean mayDie(Fleet fleet, SimNode victim) {
+  static boolean mayDie(Fleet fleet, SimNode victim) {
     if (!fleet.voters.canSpare(victim)) {
       fleet.data.mayLoseLastWrites(victim);
+      fleet.operator.mayBeNeeded();
     }
     return true;
   }
 
-  private static void runWhile(Fleet fleet, long millis, Predicate<SimNode> waits) {
-    long end = fleet.now() + millis;
-    while (fleet.now() < end && fleet.nodes().stream().anyMatch(waits)) {
-      fleet.run(NODE_TIMEOUT / 5);
-    }
-  }
-
-  private static void begin(Fleet fleet, int nodes) {
+  static void begin(Fleet fleet, int nodes) {
     fleet.start(nodes);
     fleet.settle();
     fleet.work();

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * What must hold within a bound after any faults: one cluster of exactly the live nodes, in which everything works. A
- * person only chooses between the data of clusters that were founded apart.
+ * person only chooses between the data of clusters that were founded apart, and declares a lost majority dead.
  */
 final class Peace {
 
@@ -29,12 +29,14 @@ final class Peace {
   }
 
   void demand() {
+    fleet.operator.networkHealed();
     fleet.await(Guarantee.HEALS, PATIENCE, this::complaint);
     if (!fleet.gentle()) {
       // A message that was held up by a fault may still cause an election.
       fleet.run(Fleet.NODE_TIMEOUT / 2);
       fleet.await(Guarantee.HEALS, PATIENCE, this::complaint);
     }
+    fleet.operator.clusterHealed();
     fleet.data.everyNodeHasAll();
     for (SimNode node : fleet.some(2)) {
       SimNode other = fleet.any(fleet.nodes());
@@ -80,6 +82,7 @@ final class Peace {
 
   private Optional<String> complaint() {
     choose();
+    fleet.operator.helpIfNeeded();
     Set<SimNode> live = Set.copyOf(fleet.nodes());
     Set<String> ids = live.stream().map(node -> node.id).collect(Collectors.toCollection(TreeSet::new));
     return first(node -> complaint(node, ids))

@@ -29,9 +29,11 @@ import io.vertx.core.Promise;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -45,6 +47,7 @@ final class SimHost implements Host {
   private final long clockError;
   private final Promise<Presence> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
+  private final Set<String> watchers = new HashSet<>();
 
   SimHost(Fleet fleet, SimNode owner, Runnable afterTask) {
     RandomGenerator random = fleet.world.split();
@@ -76,6 +79,12 @@ final class SimHost implements Host {
   }
 
   @Override
+  public Future<Boolean> isLocal(String address) {
+    String host = address.split(":")[0];
+    return Future.succeededFuture(host.equals(owner.address.split(":")[0]) || host.startsWith("127."));
+  }
+
+  @Override
   public Future<List<String>> discover() {
     return !fleet.options.getPeers().isEmpty() ? Future.succeededFuture(fleet.options.getPeers())
       : Future.future(found -> env.schedule(fleet.dnsDelay(), () -> fleet.lookUp(owner).onComplete(found)));
@@ -89,16 +98,25 @@ final class SimHost implements Host {
     }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
-        () -> answer.complete(Presence.ofStranger(new Application("another", "", "")))));
+        () -> answer.complete(Presence.ofStranger(new Application("another", "", "", false)))));
     }
-    return call(address, there -> Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
+    return call(address, there -> Future.succeededFuture(presenceOf(there)));
   }
 
-  /** The real question is repeated every few seconds, which would only slow the simulation down. */
+  /** A real node responds every few seconds. More than the first response would only slow the simulation down. */
   @Override
   public Future<Presence> watch(String address, String nodeId) {
-    return call(address, there -> there.id.equals(nodeId) ? there.host.connections.future()
-      : Future.succeededFuture(there.manager.presence(owner.address.split(":")[0])));
+    return call(address, there -> !there.id.equals(nodeId) ? Future.succeededFuture(presenceOf(there))
+      : Future.future(answer -> {
+        there.host.connections.future().onFailure(answer::tryFail);
+        if (there.host.watchers.add(owner.id)) {
+          there.host.env.schedule(Fleet.NODE_TIMEOUT / 2, () -> answer.tryComplete(presenceOf(there)));
+        }
+      }));
+  }
+
+  private Presence presenceOf(SimNode there) {
+    return there.manager.presence(fleet.callerHost(owner), false);
   }
 
   /** As the operating system does when the process has ended. */
@@ -111,7 +129,8 @@ final class SimHost implements Host {
     return call(relay, there -> there.host.ask(address).onSuccess(answer -> there.manager.met(address)));
   }
 
-  private <A> Future<A> call(String address, Function<SimNode, Future<A>> handler) {
+  private <A> Future<A> call(String target, Function<SimNode, Future<A>> handler) {
+    String address = fleet.route(target);
     Promise<A> answer = Promise.promise();
     Handler<AsyncResult<A>> reply = result -> fleet.network.sendOnce(address, owner.answersAt,
       () -> env.run(() -> answer.handle(result)));

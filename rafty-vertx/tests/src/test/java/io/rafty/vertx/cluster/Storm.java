@@ -76,7 +76,7 @@ final class Storm {
 
   /**
    * Stale DNS keeps one answer for as long as it likes: any that a node has had, or a new one. Before a new one, it may
-   * omit running nodes, but for less than a lease. {@link Ordeal#FORK} plays DNS that omits them for longer.
+   * omit running nodes for some seconds. {@link Partitions} plays DNS that omits them for longer.
    */
   private void spoilDns(List<SimNode> listed) {
     if (fleet.world.seed() % 2 == 0 && fleet.random.nextBoolean()) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.page;
 
 import static io.rafty.vertx.Waiting.await;
+import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,15 +9,18 @@ import io.rafty.vertx.cluster.ManagedNodes;
 import io.rafty.vertx.cluster.RaftClusterManager;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -30,13 +34,67 @@ class ClusterManagerPageTest {
   final ManagedNodes nodes = new ManagedNodes();
 
   private static HttpServer serve(Vertx node) {
+    return serve(node, ClusterManagerPage.create(node));
+  }
+
+  private static HttpServer serve(Vertx node, ClusterManagerPage page) {
     Router router = Router.router(node);
-    ClusterManagerPage.create(node).mount(router, "/cluster");
+    page.mount(router, "/cluster");
     return await(node.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"));
   }
 
   private static void consume(Vertx node, Stream<String> addresses) {
     await(Future.all(addresses.map(each -> node.eventBus().consumer(each, message -> { }).completion()).toList()));
+  }
+
+  private static HttpResponse<Buffer> post(Vertx node, HttpServer server, Map<String, String> headers, String body) {
+    WebClient web = WebClient.create(node);
+    return await(web.post(server.actualPort(), "127.0.0.1", "/cluster/dead")
+      .putHeaders(MultiMap.caseInsensitiveMultiMap().addAll(headers)).sendBuffer(Buffer.buffer(body))
+      .onComplete(end -> web.close()));
+  }
+
+  @Test
+  void onlyAnOperatorMayDeclareNodesDeadAndOnlyWithValidJson() throws IOException {
+    RaftClusterOptions options = ManagedNodes.loopback(1);
+    Vertx node = nodes.start(options);
+    HttpServer open = serve(node, ClusterManagerPage.create(node)
+      .operators(context -> context.request().headers().contains("X-Operator")));
+    Map<String, String> operator = Map.of("X-Operator", "yes", "Content-Type", "application/json");
+    String own = "{\"addresses\": [\"127.0.0.1:" + options.getPort() + "\"]}";
+
+    assertEquals(403, post(node, serve(node), operator, own).statusCode());
+    assertEquals(403, post(node, open, Map.of("Content-Type", "application/json"), own).statusCode());
+    assertEquals(415, post(node, open, Map.of("X-Operator", "yes", "Content-Type", "text/plain"), own).statusCode());
+    assertEquals(403, post(node, open, Map.of("X-Operator", "yes", "Content-Type", "application/json", "Origin",
+      "https://other.example"), own).statusCode());
+    Map.of(own, "nodes respond", "{\"addresses\": [\"typo:7700\"]}", "that this node knows", "{\"addresses\": []}",
+      "one or more", "{\"addresses\": \"a\"}", "write the body as", "[", "write the body as").forEach((body, why) -> {
+        HttpResponse<Buffer> refusal = post(node, open, operator, body);
+        assertEquals(400, refusal.statusCode());
+        assertTrue(refusal.bodyAsString().contains(why), refusal.bodyAsString());
+      });
+  }
+
+  @Test
+  @Tag("full")
+  void anOperatorDeclaresASilentReplicaDeadAndTheSurvivorServesItsData() throws IOException {
+    RaftClusterOptions options = ManagedNodes.loopback(2).setNodeTimeout(1500);
+    Vertx survivor = nodes.start(options);
+    Vertx silent = nodes.start(options);
+    String address = "127.0.0.1:" + (options.getPort() + 1);
+    await(silent.sharedData().getAsyncMap("orders").compose(map -> map.put("key", "value")));
+    await(survivor.sharedData().getAsyncMap("orders").compose(map -> map.get("key")));
+    HttpServer server = serve(survivor, ClusterManagerPage.create(survivor).operators(context -> true));
+
+    ManagedNodes.whileFrozen(silent, () -> {
+      until("the survivor asks for a declaration", () -> ManagedNodes.overview(survivor).trouble()
+        .startsWith("make sure that these have stopped before you declare them dead: [" + address + "]"));
+      assertEquals(200, post(survivor, server, Map.of("Content-Type", "application/json"),
+        "{\"addresses\": [\"" + address + "\"]}").statusCode());
+      until("the survivor is ready", () -> ManagedNodes.overview(survivor).ready());
+      assertEquals("value", await(survivor.sharedData().getAsyncMap("orders").compose(map -> map.get("key"))));
+    });
   }
 
   @Test

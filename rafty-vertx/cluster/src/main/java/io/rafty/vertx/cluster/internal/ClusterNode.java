@@ -1,7 +1,6 @@
 package io.rafty.vertx.cluster.internal;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
@@ -41,9 +40,7 @@ import io.vertx.core.spi.cluster.RegistrationInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The cluster manager without threads and sockets. All its methods are called on the thread of its host. */
@@ -74,7 +71,9 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private long busyUntil = Long.MIN_VALUE;
   private int ticksWithoutMajority;
   private int ticksWithTwoNodes;
-  private int ticksInDoubt;
+  private Optional<String> doubt = Optional.empty();
+  private long ticksInDoubt;
+  private boolean warnedOfDoubt;
   private int isolations;
 
   public ClusterNode(String id, Host host, RaftClusterOptions options, View.Observer observer) {
@@ -131,7 +130,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (view.connected()) {
       return !data.ready() ? data.unavailable().getMessage() : certainty.doubt()
         .filter(why -> view.directory().maps().getOrDefault(Directory.HA_GROUPS, Map.of()).containsKey(self.id()))
-        .map(why -> "this node runs no HA verticles: " + why).orElse("");
+        .orElse("");
     }
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
@@ -152,6 +151,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       tick();
     });
     ticksWithoutMajority = group.hasMajority() ? 0 : ticksWithoutMajority + 1;
+    group.replica().ifPresent(own -> own.machine().closedNodes().forEach(id -> self.fates().learn(id, "")));
     group.tick();
     changed();
     lookups.tick();
@@ -164,17 +164,15 @@ public final class ClusterNode implements Group.Owner<Directory> {
     reportDoubt();
   }
 
-  /** Only after a while: most doubts end with the next roll call. */
+  /** Only if the reason stays the same for a while: most doubts end with the next roll call. */
   private void reportDoubt() {
-    long patience = options.getNodeTimeout() / self.timing().tick();
-    if (certainty.doubt().isPresent() && ++ticksInDoubt == patience) {
-      host.log(Env.Level.WARNING, "the event bus works, but this cluster begins no shared data and runs no HA"
-        + " verticles: " + certainty.doubt().get());
-    } else if (certainty.doubt().isEmpty() && view.connected()) {
-      if (ticksInDoubt >= patience) {
-        host.log(Env.Level.INFO, "no other cluster can be running, so shared data and HA verticles wait no longer");
-      }
-      ticksInDoubt = 0;
+    Optional<String> latest = certainty.doubt().or(data.group()::obstacle);
+    ticksInDoubt = latest.equals(doubt) ? ticksInDoubt + 1 : 0;
+    doubt = latest;
+    if (ticksInDoubt == options.getNodeTimeout() / self.timing().tick() && (doubt.isPresent() || warnedOfDoubt)) {
+      warnedOfDoubt = doubt.isPresent();
+      host.log(warnedOfDoubt ? Env.Level.WARNING : Env.Level.INFO,
+        doubt.orElse("no other cluster can be running, so shared data and HA verticles wait no longer"));
     }
   }
 
@@ -184,7 +182,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (ticksWithTwoNodes == options.getNodeTimeout() / self.timing().tick()
       && !self.continues() && !self.binding().onLoopback()) {
       host.log(Env.Level.WARNING, "the cluster has two nodes. If one dies, shared data and HA verticles wait until it"
-        + " is replaced. Start a third, if only as a witness: a clustered Vert.x instance without verticles");
+        + " is restarted at its address, or declared dead. Start a third, if only as a witness: a clustered"
+        + " Vert.x instance without verticles");
     }
   }
 
@@ -279,15 +278,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
   /** A node that has been listed does not wait for discovery: DNS may be on the other side of a cut. */
   @Override
   public Future<List<String>> candidates() {
-    long asked = host.env().now();
-    Future<?> discovery = host.discover().andThen((addresses, failure) -> {
-      if (failure == null) {
-        self.fates().discovered(addresses, asked);
-      } else {
-        self.fates().discoveryFailed();
-      }
-      discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage());
-    });
+    Future<?> discovery = host.discover().onSuccess(self.fates()::discovered)
+      .andThen((addresses, failure) -> discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage()));
     return (listedSince.isEmpty() ? discovery : host.atMost(self.timing().tick(), discovery))
       .map(over -> Stream.concat(Stream.concat(self.fates().listing().stream(), lastMet.stream()),
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
@@ -320,14 +312,12 @@ public final class ClusterNode implements Group.Owner<Directory> {
     founding.surveyed(roll);
     certainty.called(roll);
     if (cluster().isPresent() && data.ready()) {
-      self.fates().keepOnly(Stream.concat(group.replica().stream(), data.group().replica().stream())
-        .map(Replica::configuration));
+      self.fates().keepOnly(replicas().map(Replica::configuration));
     }
   }
 
   @Override
   public void called(RollCall roll) {
-    self.learnAddress(roll);
     view.called(roll);
     lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
     List<Presence> members = roll.answers().values().stream().filter(other -> !other.seats().isEmpty()).toList();
@@ -336,7 +326,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
         + " is '" + options.getDataFolder() + "', unlike in the cluster"));
     } else if (group.vacant() && !left) {
-      founding.obstacle(roll, listedSince.isPresent()).ifPresentOrElse(why -> obstacle = why, () -> found(roll));
+      founding.obstacle(roll, listedSince.isPresent() || data.seat().isPresent())
+        .ifPresentOrElse(why -> obstacle = why, () -> found(roll));
     }
   }
 
@@ -351,19 +342,13 @@ public final class ClusterNode implements Group.Owner<Directory> {
     group.found(sure ? cluster : cluster.inDoubt(0));
   }
 
-  public Presence presence(String callerHost) {
-    return presence(callerHost, seat -> seat);
-  }
-
-  /** The answer to a node of release 590f2758 or before. */
-  public Presence presenceForOlderRelease(String callerHost) {
-    return presence(callerHost, seat -> seat.forOlderRelease(certainty.isGathering()));
-  }
-
-  private Presence presence(String callerHost, UnaryOperator<Presence.Seat> shown) {
+  /** {@code olderRelease} is true for a caller of release 590f2758 or before. */
+  public Presence presence(String callerHost, boolean olderRelease) {
     self.fates().heardFrom(callerHost);
     return new Presence(Application.of(options), self.id(), callerHost, !left, self.durable(), data.holdsOtherData(),
-      certainty.standing(), Stream.concat(group.seat().stream(), data.seat().stream()).map(shown).toList());
+      certainty.standing(), Stream.concat(group.seat().stream(), data.seat().stream())
+      .map(seat -> olderRelease ? seat.forOlderRelease(certainty.isGathering()) : seat).toList(),
+      self.fates().lastMissing(), self.fates().declaredDead());
   }
 
   public Future<Void> addRegistration(String address, RegistrationInfo info) {
@@ -399,7 +384,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   public Future<Void> describe(NodeInfo info) {
-    Future<Void> described = enrollment.describe(info);
+    Future<Void> described = self.checkEventBus(info).compose(reachable -> enrollment.describe(info));
     return host.atMost(options.getJoinTimeout(), described)
       .compose(over -> described.isComplete() ? described : Future.failedFuture(Failures.noMajority()));
   }
@@ -443,12 +428,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
     return locks.lock(name, timeoutMillis);
   }
 
-  /** The Raft nodes of this moment, by the names of their groups. */
-  public Map<String, RaftNode> raftNodes() {
-    Map<String, RaftNode> nodes = new TreeMap<>();
-    group.replica().ifPresent(own -> nodes.put(Directory.GROUP, own.node()));
-    data.group().replica().ifPresent(own -> nodes.put(DataGroup.NAME, own.node()));
-    return nodes;
+  public Stream<Replica<?>> replicas() {
+    return Stream.concat(group.replica().stream(), data.group().replica().stream());
   }
 
   public ClusterOverview overview() {
@@ -477,7 +458,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     left = true;
     joined.tryFail(Failures.left());
     Future<Void> passedOn = data.leave(millis);
-    // The last node with shared data has an entry to write before it leaves the directory's group.
+    // The directory must record that this node has closed before the node leaves its group.
     Future<Void> written = host.atMost(millis / 3, Future.join(enrollment.leave(), passedOn));
     lookups.tick();
     return host.atMost(millis, Future.join(passedOn, written.compose(over -> group.leave(millis * 2 / 3))));

@@ -175,7 +175,7 @@ public final class HttpHost implements Host {
     MultiMap query = context.queryParams();
     Application own = Application.of(options);
     Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new Application(name,
-        Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), "")))
+        Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), ""), false))
       .filter(caller -> own.reasonToIgnore(caller).isPresent())
       .ifPresentOrElse(caller -> context.json(Presence.ofStranger(own.maskedFor(caller)).toJson()), context::next);
   }
@@ -184,8 +184,7 @@ public final class HttpHost implements Host {
     if (!context.response().closed()) {
       String caller = context.request().remoteAddress().hostAddress();
       // Only the roll calls of later releases than 590f2758 name their application.
-      context.json((context.queryParams().contains(CLUSTER_NAME) ? node.presence(caller)
-        : node.presenceForOlderRelease(caller)).toJson());
+      context.json(node.presence(caller, !context.queryParams().contains(CLUSTER_NAME)).toJson());
     }
   }
 
@@ -226,6 +225,12 @@ public final class HttpHost implements Host {
   @Override
   public int port() {
     return ports.actual();
+  }
+
+  @Override
+  public Future<Boolean> isLocal(String address) {
+    return resolver.apply(address.replaceAll("^\\[|]?:\\d+$", ""))
+      .compose(ips -> vertx.executeBlocking(() -> ips.stream().anyMatch(ip -> isFree(ip, 0)))).otherwise(false);
   }
 
   @Override

@@ -50,7 +50,7 @@ final class FleetMutations {
         "CHURN", "IN_TIME"),
       bug("a node leaves with its vote", "group/Group", "own.node().leave(millis)", "own.node().stop()", "CHURN",
         "MAJORITY"),
-      bug("a node leaves its listing behind", "directory/Enrollment", "Remove(self.id(), epoch)",
+      bug("a node leaves its listing behind", "directory/Enrollment", "Remove(self.id(), Command.Remove.CLOSED)",
         "Remove(self.id(), 0)", "CHURN", "NO_STALE_CONSUMER"),
       bug("a node that wakes up overlooks its removal", "directory/Enrollment", ".flatMap(this::listing)", "", "STORM",
         "SAME_EVENTS"));
@@ -60,7 +60,7 @@ final class FleetMutations {
     return List.of(
       bug("every new node founds", "directory/Founding", "!answer.getValue().nodeId().equals(self.id())", "false",
         "RUSH", "HEALS"),
-      bug("a refused connection is taken for no node", "group/RollCall", "LOOPBACK.matcher(address).matches()", "true",
+      bug("a refused connection is taken for no node", "group/RollCall", "Binding.isLoopback(address)", "true",
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("a node that calls is taken for dead", "ClusterNode", "self.fates().heardFrom(callerHost);", "",
         "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
@@ -86,27 +86,30 @@ final class FleetMutations {
         "true).filter(seat -> !continues && seat.cluster().origin().equals(own.cluster().origin())", "HEALS")
         .by((seed, plant) -> play(plant, InterruptedRollCall.class, seed)),
       bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "ROLLING",
-        "HEALS"),
-      bug("any node that leaves ends the data", "shared/DataGroup", "nodes -> wasLast()", "nodes -> true", "ROLLING",
-        "STAYS_READY"));
+        "HEALS"));
   }
 
   private static List<Mutation> ofComingBack() {
     return List.of(
       bug("a new life proves nothing", "group/Fates", "roll.answers().containsKey(address) || ", "", "MASSACRE",
         "HEALS"),
-      bug("an unlisted node is never gone", "group/Fates", "return life != null &&", "return false &&", "MASSACRE",
-        "HEALS"),
-      bug("stale DNS proves a death", "group/Fates", "unlisted && !mayBeStale", "unlisted", "BLIND_SPLIT",
+      bug("absence from DNS proves a death", "group/Fates", "|| isPortClosed(address, roll)",
+        "|| !listing.contains(address) && silentFor(List.of(address), 11_000)", "DNS_OF_EACH_HOST",
         "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
-      bug("an earlier answer of DNS never counts again", "group/Fates", "time - since >= STALE_DNS", "false",
-        "ROLLBACK", "HEALS"),
+      bug("a new node does not wait for the nodes that others miss", "group/Fates",
+        "there.missing().forEach(this::learn)", "there.missing()", "DNS_OF_EACH_HOST", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
+      bug("a declaration counts only on its own node", "group/Fates", "there.declaredDead().contains(address)",
+        "false", "MASSACRE", "HEALS"),
+      bug("a data folder at a new address proves nothing", "group/Fates", "there.folderId().equals(folder)", "false",
+        "MASSACRE_WITH_FOLDERS", "HEALS"),
+      bug("a node that has closed is waited for", "group/Fates", "closed.add(nodeId);", "", "FORK",
+        "LOCKS_AND_COUNTERS"),
       bug("the larger fork erases the majority's", "group/LostMajority", "return !continues && !expendable;",
         "return false;", "FORK", "LOCKS_AND_COUNTERS"),
       bug("a lock is granted at once after a gap", "shared/DataAccess", "Math.min(lease, gap", "Math.min(0, gap",
         "MASSACRE", "LOCKS_AND_COUNTERS"),
-      bug("an unknown silent address hides no cluster", "group/Fates", "awaited.addAll(unanswered(roll));", "",
-        "BLIND_SPLIT", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
+      bug("an unknown silent address hides no cluster", "group/Fates", "awaited = new TreeSet<>(listing);",
+        "awaited = new TreeSet<>();", "AUTOSCALING", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("a cluster in doubt runs HA verticles", "ClusterNode", " && !own.inDoubt())", ")", "BLIND_SPLIT",
         "ONE_CLUSTER"),
       bug("a doubt ends beside silent addresses", "directory/Certainty", "waived = outvoted ||", "waived = true ||",

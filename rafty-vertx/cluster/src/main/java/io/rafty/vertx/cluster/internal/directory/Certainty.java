@@ -25,7 +25,7 @@ public final class Certainty {
 
   private static final String MAP = "__rafty.certain";
   private static final String KEY = "cluster";
-  private static final String UNSETTLED = "it waits until all nodes have joined one cluster: retry later";
+  private static final String UNSETTLED = "shared data and HA verticles wait until all nodes are in one cluster";
 
   private final Self self;
   private final Fates fates;
@@ -33,7 +33,6 @@ public final class Certainty {
   private Optional<Replica<Directory>> replica = Optional.empty();
   /** The members of the last cluster of this node that was not in doubt. They may go on without it. */
   private Configuration former = Configuration.NONE;
-  private List<String> missing = List.of();
   private boolean accounted;
   private boolean endsInTime;
   /** The cluster in doubt that only waits for nodes which answer to join it. */
@@ -54,7 +53,6 @@ public final class Certainty {
       .ifPresent(Replica::endDoubt);
     current.filter(own -> !own.inDoubt() && own.counts()).ifPresent(own -> {
       former = own.configuration();
-      missing = List.of();
       accounted = false;
       reason = UNSETTLED;
     });
@@ -87,8 +85,7 @@ public final class Certainty {
   /** Ends the doubt, if this roll call allows it. */
   public void called(RollCall roll) {
     replica.filter(Replica::inDoubt).ifPresent(own -> {
-      missing = fates.missing(former, roll);
-      accounted = missing.isEmpty();
+      accounted = fates.missing(roll).isEmpty();
       obstacle(own, roll).ifPresentOrElse(why -> reason = why,
         () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text()))));
     });
@@ -101,12 +98,12 @@ public final class Certainty {
     others.forEach(there -> standings.add(there.standing()));
     // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
     boolean outvoted = standings.contains(Standing.MAJORITY) && !standings.contains(Standing.ACCOUNTED);
-    List<String> silent = fates.unanswered(roll);
+    Set<String> silent = fates.awaited(roll, false);
     RaftClusterOptions options = self.options();
     endsInTime = !standings.contains(Standing.MINORITY) && !silent.isEmpty()
       && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
     boolean waived = outvoted || (endsInTime && fates.silentFor(silent, options.getJoinTimeout() / 2));
-    Optional<String> hidden = fates.doubt(standing() == Standing.MINORITY ? missing : List.of(), roll);
+    Optional<String> hidden = fates.doubt(roll, false);
     gathering = Optional.of(own.cluster())
       .filter(cluster -> !standings.contains(Standing.MINORITY) && (waived || hidden.isEmpty()));
     boolean settled = !standings.contains(Standing.MINORITY) && own.hasMajority()

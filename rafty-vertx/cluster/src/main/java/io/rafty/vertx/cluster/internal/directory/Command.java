@@ -46,6 +46,9 @@ public sealed interface Command {
   /** Takes out a node with all its registrations, unless it has enrolled again after that epoch. */
   record Remove(String nodeId, long epoch) implements Command {
 
+    /** The epoch with which a closing node removes itself. */
+    static final long CLOSED = Long.MAX_VALUE;
+
     @Override
     public JsonObject toJson() {
       return JsonObject.of("do", "remove", "node", nodeId, "epoch", epoch);

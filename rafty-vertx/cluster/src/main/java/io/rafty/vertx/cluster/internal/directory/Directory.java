@@ -102,6 +102,11 @@ public final class Directory implements StateMachine {
     return Optional.ofNullable(nodes.get(id));
   }
 
+  /** The nodes that have closed lately, as opposed to those that were removed for their silence. */
+  public Stream<String> closedNodes() {
+    return removed.stream().filter(remove -> remove.epoch() == Remove.CLOSED).map(Remove::nodeId);
+  }
+
   long lastEvent() {
     return events.isEmpty() ? 0 : events.getLast().number();
   }

@@ -206,7 +206,7 @@ public final class Enrollment {
     List<Promise<Void>> waiting = List.copyOf(unconfirmed.values());
     unconfirmed.clear();
     waiting.forEach(promise -> promise.fail(Failures.left()));
-    return last.map(replica -> new Command.Remove(self.id(), epoch).sendThrough(replica))
+    return last.map(replica -> new Command.Remove(self.id(), Command.Remove.CLOSED).sendThrough(replica))
       .orElse(Future.succeededFuture());
   }
 }

@@ -39,6 +39,9 @@ public final class Founding {
       present = roll.present();
       unchangedSince = now;
     }
+    if (self.addressProblem().isPresent()) {
+      return self.addressProblem();
+    }
     if (roll.seats(Directory.GROUP).findAny().isPresent()) {
       return Optional.of("the cluster at " + roll.answers().keySet() + " has no majority: see the logs of its nodes");
     }
@@ -73,17 +76,19 @@ public final class Founding {
     founder = founder.filter(roll.answers()::containsKey);
   }
 
-  /** Who sets {@code expectedNodes} prefers no cluster to a second one, whose ready nodes let the old be stopped. */
+  /** New nodes that are locked out must not become ready: a rolling update would then stop the old nodes. */
   private Optional<String> unexpected(RollCall roll, boolean wasMember) {
     RaftClusterOptions options = self.options();
     if (present.size() < options.getExpectedNodes()) {
       return Optional.of("only the nodes at " + roll.answers().keySet() + " answer, and option 'expectedNodes' is "
         + options.getExpectedNodes());
     }
-    boolean waits = options.getExpectedNodes() > 0 && !wasMember && !self.continues()
-      && !areTooFewToMatter(options, roll.unknown().size(), present.size());
+    int silent = roll.unknown().size();
+    boolean starts = wasMember || self.continues() || areTooFewToMatter(options, silent, present.size())
+      || (options.getExpectedNodes() == 0 && silent < present.size());
     return Optional.of("it waits for " + roll.unknown() + ", where a cluster may be: check the firewall or network"
-      + " policy. If these are dead, take them out of DNS, or remove option 'expectedNodes'").filter(why -> waits);
+      + " policy, and that options 'port' and 'security' are the same there. If you are sure that all those nodes have"
+      + " stopped, set option 'expectedNodes' to 1 to start without them").filter(why -> !starts);
   }
 
   private Optional<String> silence(RollCall roll) {
@@ -97,11 +102,12 @@ public final class Founding {
   /**
    * True if the options rule out that the silent addresses are the running application, and the present nodes new ones
    * that are locked out. DNS lists any number of new nodes, so only {@code expectedNodes} tells how many an application
-   * has; a fixed list tells it by itself.
+   * has; a fixed list tells it by itself. With 1, a node is allowed to start alone.
    */
   static boolean areTooFewToMatter(RaftClusterOptions options, int silent, int present) {
     int expected = options.getExpectedNodes();
-    return present >= expected && (options.getDns().isEmpty() ? expected > 0 || silent < present : silent < expected);
+    return present >= expected
+      && (options.getDns().isEmpty() ? expected > 0 || silent < present : expected == 1 || silent < expected);
   }
 
   /** How long to wait for more nodes: with DNS, a member may not be listed yet. */

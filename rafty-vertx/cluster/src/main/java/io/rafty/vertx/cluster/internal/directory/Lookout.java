@@ -56,6 +56,8 @@ public final class Lookout {
 
   private void answered(String nodeId, AsyncResult<Presence> answer) {
     if (answer.succeeded()) {
+      view.directory().node(nodeId)
+        .ifPresent(node -> self.fates().answered(node.enrolled().address(), answer.result(), 0));
       view.setGone(nodeId, !answer.result().nodeId().equals(nodeId));
     } else if (answer.cause() instanceof ConnectException) {
       view.setGone(nodeId, true);

@@ -3,25 +3,43 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.input.WrittenText;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
  * What tells the nodes of one application from those of another. A pod may have got the address of one that has
  * stopped, and the programs on a developer's machine share its ports.
  *
- * @param program a hash of the command line, if no option tells applications apart; otherwise empty
+ * @param program a hash of the command line, if the node keeps to its own program; otherwise empty
+ * @param bare    true if this node has no option that tells applications apart. It is not sent to other nodes
  */
-public record Application(String clusterName, String dns, String program) {
+public record Application(String clusterName, String dns, String program, boolean bare) {
 
   private static final Pattern TEST_RUNNER =
     Pattern.compile("(?i)surefire|GradleWorkerMain|junit|testng|plexus\\.classworlds");
   private static final String THIS_PROGRAM =
     program(System.getProperty("sun.java.command", ""), ProcessHandle.current().pid());
+  private static final AtomicInteger JOINED_NODES = new AtomicInteger();
+  /** Tests start one cluster after another, also under a runner that is not known by its name. */
+  private static volatile boolean hasClosedAllNodes;
 
   public static Application of(RaftClusterOptions options) {
+    return of(options, THIS_PROGRAM, hasClosedAllNodes);
+  }
+
+  /** Programs on one machine form one cluster, except tests, and programs whose folders each have their own data. */
+  static Application of(RaftClusterOptions options, String program, boolean restarted) {
     boolean bare = new Binding(options).onLoopback() && options.getPort() == RaftClusterOptions.DEFAULT_PORT
       && options.getClusterName().equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME);
-    return new Application(options.getClusterName(), options.getDns(), bare ? THIS_PROGRAM : "");
+    boolean separate = bare && (isTestRun(program) || restarted || !options.getDataFolder().isEmpty());
+    return new Application(options.getClusterName(), options.getDns(), separate ? program : "", bare);
+  }
+
+  /** A node of this JVM has joined, with 1, or has closed, with -1. */
+  public static void countNodes(int change) {
+    if (JOINED_NODES.addAndGet(change) == 0) {
+      hasClosedAllNodes = true;
+    }
   }
 
   /**
@@ -31,7 +49,12 @@ public record Application(String clusterName, String dns, String program) {
   static String program(String commandLine, long pid) {
     String start = commandLine.split(" -", 2)[0];
     String words = start.replaceFirst("^.*[/\\\\](?=[^/\\\\ ]*\\.jar\\b)", "").replaceAll("\\d", "").strip();
-    return Integer.toHexString(words.hashCode()) + (TEST_RUNNER.matcher(start).find() ? "-" + pid : "");
+    boolean tests = TEST_RUNNER.matcher(start).find() && !commandLine.contains(" exec:java");
+    return Integer.toHexString(words.hashCode()) + (tests ? "-" + pid : "");
+  }
+
+  private static boolean isTestRun(String program) {
+    return program.contains("-");
   }
 
   /** Why a node of that application is ignored, if it is. */
@@ -39,9 +62,10 @@ public record Application(String clusterName, String dns, String program) {
     if (!hasNameOf(other)) {
       return Optional.of("its option 'clusterName' is not '" + clusterName + "'");
     }
-    if (!program.isEmpty() && !other.program.isEmpty() && !program.equals(other.program)) {
-      return Optional.of("it was started by another command line. To form one cluster, set the same option"
-        + " 'clusterName' on all nodes");
+    if (!other.program.isEmpty() && !other.program.equals(program.isEmpty() ? THIS_PROGRAM : program)
+      && (bare || isTestRun(other.program))) {
+      return Optional.of("it was started by another command line, and one of the two runs tests or has a data folder."
+        + " To form one cluster, set the same option 'clusterName' on all nodes");
     }
     boolean same = !WrittenText.visible(clusterName).equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME)
       || mayBeShortFor(dns, other.dns) || mayBeShortFor(other.dns, dns);
@@ -52,7 +76,7 @@ public record Application(String clusterName, String dns, String program) {
   /** For a caller of another application, who may lack the secret: shows what differs, and nothing of this one. */
   public Application maskedFor(Application caller) {
     return new Application(hasNameOf(caller) ? caller.clusterName : "not " + caller.clusterName, "?",
-      program.isEmpty() ? "" : "?");
+      caller.program.isEmpty() ? "" : "?", false);
   }
 
   private boolean hasNameOf(Application other) {

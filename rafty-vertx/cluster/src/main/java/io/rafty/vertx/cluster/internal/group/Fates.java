@@ -6,57 +6,23 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.options.Hosts;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Knows which nodes are provably gone. There are two proofs: another process answers at the node's address, or working
- * discovery has stopped listing it, and it has been silent, for longer than every lease. Silence alone proves nothing.
+ * Knows which nodes are gone. A node is gone if it has closed, if another process has its address or its data folder,
+ * or if an operator has declared it dead. Silence proves nothing, and neither does absence from DNS.
  */
 public final class Fates {
 
-  /** DNS may take this many milliseconds to show a new node: twice what Kubernetes lets its answers be cached. */
-  private static final long DNS_LAG = 60_000;
-  /**
-   * An answer that DNS gave before a node came is either stale, or true again because the node is gone. Only time can
-   * tell: after these milliseconds it counts. Kubernetes waits as long before it gives up the pods of a silent machine.
-   */
-  private static final long STALE_DNS = 300_000;
-  private static final int MOST_NODES = 2_000;
-  private static final int MOST_LISTINGS = 100;
-
-  /** One life of a node. */
-  private static final class Life {
-
-    private final String address;
-    /** The listings up to this number may be older than this life: they came before it was known, or listed. */
-    private long lastEarlier;
-    private boolean wasListed;
-    private Optional<Long> unlistedSince = Optional.empty();
-    /** The same, by listings that are newer than this life. */
-    private Optional<Long> droppedSince = Optional.empty();
-
-    private Life(String address, Set<String> listing, long listings) {
-      this.address = address;
-      this.lastEarlier = listings;
-      this.wasListed = listing.contains(address);
-    }
-
-    private void looked(boolean unlisted, boolean mayBeStale, long now) {
-      unlistedSince = unlisted ? unlistedSince.or(() -> Optional.of(now)) : Optional.empty();
-      droppedSince = unlisted && !mayBeStale ? droppedSince.or(() -> Optional.of(now)) : Optional.empty();
-    }
-
-    private boolean wasUnlistedBy(long time) {
-      return droppedSince.filter(since -> time - since >= (wasListed ? 0 : DNS_LAG)).isPresent()
-        || unlistedSince.filter(since -> time - since >= STALE_DNS).isPresent();
-    }
-  }
+  private static final int MAX_NODES = 2_000;
 
   /** The last roll call that has asked an address, and for how long roll calls have found it silent. */
   private record Call(long time, boolean silent, long silentMillis) {
@@ -66,15 +32,16 @@ public final class Fates {
   private final Host host;
   private final RaftClusterOptions options;
   private final Timing timing;
-  /** By the ids of the nodes, the oldest first. */
-  private final Map<String, Life> lives = new LinkedHashMap<>();
+  /** Addresses by node id, the oldest first: all nodes that may have had a vote since this node was last healthy. */
+  private final Map<String, String> nodes = new LinkedHashMap<>();
+  private final Set<String> closed = new HashSet<>();
+  /** By node id: its {@link Presence#folderId()}. */
+  private final Map<String, String> folders = new HashMap<>();
+  private final Set<String> declaredDead = new TreeSet<>();
+  private long declaredAt;
+  private Map<String, String> lastMissing = Map.of();
   private final Map<String, Call> calls = new HashMap<>();
   private Set<String> listing = Set.of();
-  /** The different answers of discovery, numbered in the order in which each first came. */
-  private final Map<Set<String>, Long> listings = new LinkedHashMap<>();
-  private long lastListing;
-  /** When the last lookup began, if it has succeeded. */
-  private Optional<Long> listedAt = Optional.empty();
   /** The addresses at which this node has answered itself, or is a member. */
   private final Set<String> own = new TreeSet<>();
   private long slowestAnswer;
@@ -86,7 +53,7 @@ public final class Fates {
     this.timing = Timing.of(options);
   }
 
-  /** Remembers the nodes of a group, until {@link #keepOnly}. */
+  /** Remembers the nodes of a group in memory, until {@link #keepOnly}. */
   void know(Configuration members) {
     members.everybody().forEach(member -> know(Replica.nodeId(member.id()), Replica.nodeAddress(member)));
   }
@@ -94,52 +61,48 @@ public final class Fates {
   private void know(String nodeId, String address) {
     if (nodeId.equals(ownId)) {
       own.add(address);
-    } else if (!address.isEmpty() && !lives.containsKey(nodeId)) {
-      lives.put(nodeId, new Life(address, listing, lastListing));
-      if (lives.size() > MOST_NODES) {
-        lives.remove(lives.keySet().iterator().next());
-      }
+    } else if (!address.isEmpty() && nodes.putIfAbsent(nodeId, address) == null) {
+      declaredDead.remove(address);
+      nodes.remove(nodes.size() > MAX_NODES ? nodes.keySet().iterator().next() : "");
     }
   }
 
-  /** True if DNS has yet to show one of these members. One that dies before that is waited for a minute longer. */
-  boolean hasNeverListed(Configuration members) {
-    return !options.getDns().isEmpty() && members.everybody().stream().map(member -> Replica.nodeId(member.id()))
-      .map(lives::get).anyMatch(life -> life != null && !life.wasListed);
+  /** Takes an entry of {@link #lastMissing()}. A node without an address has closed. */
+  public void learn(String nodeId, String address) {
+    know(nodeId, address);
+    if (address.isEmpty() && nodes.containsKey(nodeId)) {
+      closed.add(nodeId);
+    }
   }
 
-  /** All is well with these members, so no other node matters any more. */
+  /** This node is healthy with these members, so no other node matters. Others get time to read a declaration. */
   public void keepOnly(Stream<Configuration> groups) {
-    lives.keySet().retainAll(new TreeSet<>(groups.flatMap(members -> members.everybody().stream())
+    nodes.keySet().retainAll(new TreeSet<>(groups.flatMap(members -> members.everybody().stream())
       .map(member -> Replica.nodeId(member.id())).toList()));
+    closed.retainAll(nodes.keySet());
+    folders.keySet().retainAll(nodes.keySet());
+    declaredDead.removeIf(address -> host.env().now() - declaredAt > memory());
+    lastMissing = Map.of();
   }
 
-  /** A lookup that began at that time has succeeded. */
-  public void discovered(List<String> addresses, long asked) {
+  /** Lasts until a node responds or joins at the address, or this node is healthy again. */
+  public void declareDead(Collection<String> addresses) {
+    declaredDead.addAll(addresses);
+    declaredAt = host.env().now();
+  }
+
+  public List<String> declaredDead() {
+    return List.copyOf(declaredDead);
+  }
+
+  /** A declaration counts for all nodes that reach the node on which it was made. */
+  private boolean isDeclaredDead(String address, RollCall roll) {
+    return declaredDead.contains(address)
+      || roll.answers().values().stream().anyMatch(there -> there.declaredDead().contains(address));
+  }
+
+  public void discovered(List<String> addresses) {
     listing = Set.copyOf(addresses);
-    listedAt = Optional.of(asked);
-    listings.computeIfAbsent(listing, unseen -> ++lastListing);
-    if (listings.size() > MOST_LISTINGS) {
-      listings.remove(listings.keySet().iterator().next());
-    }
-    long now = host.env().now();
-    boolean works = discoveryWorks();
-    for (Life life : lives.values()) {
-      boolean listed = listing.contains(life.address);
-      life.lastEarlier = listed && !life.wasListed ? lastListing : life.lastEarlier;
-      life.wasListed |= listed;
-      life.looked(works && !listed, mayPredate(life), now);
-    }
-  }
-
-  /** A cache, or a second name server, may repeat an answer from before a life began. */
-  private boolean mayPredate(Life life) {
-    return !listing.contains(life.address) && listings.getOrDefault(listing, 0L) <= life.lastEarlier;
-  }
-
-  public void discoveryFailed() {
-    listedAt = Optional.empty();
-    lives.values().forEach(life -> life.looked(false, false, host.env().now()));
   }
 
   /** The last addresses that discovery has listed. */
@@ -147,36 +110,37 @@ public final class Fates {
     return listing;
   }
 
-  /** DNS that does not list this very node is out of date, or lists only the nodes that are ready. */
-  private boolean discoveryWorks() {
-    return options.getDns().isEmpty() || (own.stream().anyMatch(listing::contains)
-      && listedAt.filter(asked -> host.env().now() - asked < memory()).isPresent());
-  }
-
   private long memory() {
     return 4 * timing.nodeTimeout();
   }
 
-  /** Only silence that was observed counts: this process may have stood still between two roll calls. */
-  void called(RollCall roll) {
+  /**
+   * Only silence that was observed counts: this process may have stood still between two roll calls. A node also
+   * waits for the nodes that others miss, so that it cannot outlive them and then take their side for the cluster.
+   */
+  void called(RollCall roll, boolean askedAll) {
     long now = host.env().now();
     calls.values().removeIf(call -> now - call.time > memory());
     for (String address : roll.asked()) {
-      Presence there = roll.answers().get(address);
       Call last = calls.get(address);
-      long millis = there != null || last == null || !last.silent ? 0
-        : last.silentMillis + Math.min(now - last.time, timing.nodeTimeout());
-      calls.put(address, new Call(now, there == null, millis));
-      if (there != null && there.nodeId().equals(ownId)) {
-        own.add(address);
-      }
+      boolean silent = !roll.answers().containsKey(address);
+      calls.put(address, new Call(now, silent, !silent || last == null || !last.silent ? 0
+        : last.silentMillis + Math.min(now - last.time, timing.nodeTimeout())));
     }
+    own.addAll(roll.addressesOf(ownId));
+    if (askedAll) {
+      lastMissing = missing(roll);
+      closed.forEach(id -> lastMissing.put(id, ""));
+    }
+    roll.answers().values().forEach(there -> there.missing().forEach(this::learn));
   }
 
-  /** An answer has come after so many milliseconds, perhaps too late for its roll call. Slow is not dead. */
-  void answered(String address, long millis) {
+  /** A response has come after so many milliseconds, perhaps too late for its roll call. Slow is not dead. */
+  public void answered(String address, Presence there, long millis) {
     slowestAnswer = Math.max(slowestAnswer, millis);
     calls.computeIfPresent(address, (same, call) -> new Call(call.time, false, 0));
+    declaredDead.remove(address);
+    there.folderId().filter(id -> nodes.containsKey(there.nodeId())).ifPresent(id -> folders.put(there.nodeId(), id));
   }
 
   /** The milliseconds of the slowest answer since the last call of this method. */
@@ -205,9 +169,9 @@ public final class Fates {
   }
 
   /** Where a roll call must ask before anything is concluded from it. */
-  Set<String> addresses() {
+  public Set<String> addresses() {
     Set<String> all = new TreeSet<>(listing);
-    lives.values().forEach(life -> all.add(life.address));
+    nodes.keySet().stream().filter(id -> !closed.contains(id)).map(nodes::get).forEach(all::add);
     return all;
   }
 
@@ -217,74 +181,55 @@ public final class Fates {
   }
 
   private boolean isGone(String nodeId, String address, RollCall roll) {
-    if (nodeId.equals(ownId) || roll.present().contains(nodeId)) {
+    if (nodeId.equals(ownId) || !roll.addressesOf(nodeId).isEmpty()) {
       return false;
     }
-    return roll.answers().containsKey(address) || roll.strangers().contains(address)
-      || (roll.asked().contains(address) && silentFor(List.of(address), proof()) && isUnlisted(nodeId, address, roll));
+    Optional<String> folder = Optional.of(folders.getOrDefault(nodeId, nodeId));
+    return closed.contains(nodeId) || roll.answers().containsKey(address) || roll.strangers().contains(address)
+      || isDeclaredDead(address, roll) || isPortClosed(address, roll)
+      || roll.answers().values().stream().anyMatch(there -> there.folderId().equals(folder));
   }
 
-  private long proof() {
-    return options.getSharedData().getLeaseMillis() + timing.answer();
+  /** If all nodes are on the loopback, the operating system tells that a process has ended. */
+  private boolean isPortClosed(String address, RollCall roll) {
+    return new Binding(options).onLoopback() && roll.asked().contains(address) && !roll.unknown().contains(address)
+      && silentFor(List.of(address), options.getSharedData().getLeaseMillis() + timing.answer());
   }
 
-  /**
-   * Stale DNS lacks the nodes that have come since. So it must give a new answer, and have listed the node or had the
-   * time to; or keep to an old one for long. On one machine, discovery is the search for open ports; a list of peers
-   * need not name all nodes.
-   */
-  private boolean isUnlisted(String nodeId, String address, RollCall roll) {
-    if (options.getDns().isEmpty()) {
-      return options.getPeers().isEmpty() && !roll.silent().contains(address) && !roll.refusals().containsKey(address);
-    }
-    Life life = lives.get(nodeId);
-    return life != null && discoveryWorks() && life.wasUnlistedBy(listedAt.orElseThrow() - proof());
+  /** The addresses, by node id, of the known nodes that neither have responded nor are gone. */
+  public Map<String, String> missing(RollCall roll) {
+    Map<String, String> missing = new TreeMap<>(nodes);
+    missing.keySet().removeAll(roll.present());
+    missing.entrySet().removeIf(node -> isGone(node.getKey(), node.getValue(), roll));
+    return missing;
   }
 
-  /** The addresses of those members that neither have answered nor are gone. */
-  public List<String> missing(Configuration members, RollCall roll) {
-    Set<String> present = roll.present();
-    return members.everybody().stream().filter(member -> !Replica.nodeId(member.id()).equals(ownId)
-      && !present.contains(Replica.nodeId(member.id())) && !isGone(member, roll)).map(Replica::nodeAddress).toList();
-  }
-
-  /** The same of all nodes that this one remembers. */
-  public List<String> missing(RollCall roll) {
-    Set<String> present = roll.present();
-    return lives.entrySet().stream().filter(life -> !present.contains(life.getKey())
-      && !isGone(life.getKey(), life.getValue().address, roll)).map(life -> life.getValue().address).toList();
-  }
-
-  /** The addresses that discovery lists, and at which a node of this application may be, though none has answered. */
-  public List<String> unanswered(RollCall roll) {
-    return listing.stream().filter(address -> !own.contains(address) && (!roll.asked().contains(address)
-      || roll.silent().contains(address) || roll.refusals().containsKey(address))).sorted().toList();
+  /** The same in the last roll call of all nodes, and the closed nodes with no address; empty while healthy. */
+  public Map<String, String> lastMissing() {
+    return lastMissing;
   }
 
   /**
-   * Why a cluster may run where this node cannot see it, with advice; empty if none can. Any silent address may hide
-   * one: the nodes that this one knew may have passed their votes on before they went.
+   * The addresses at which a cluster may run: those of missing nodes, and the silent ones that discovery lists. The
+   * nodes that this one knew may have passed their votes on before they went.
    *
-   * @param missing the addresses of nodes that matter, though discovery may not list them
+   * @param listed true if the directory would list a new node at the address of a node that has closed
    */
-  public Optional<String> doubt(Collection<String> missing, RollCall roll) {
-    if (!discoveryWorks()) {
-      return Optional.of("it waits until DNS lists this node under '" + options.getDns() + "': check DNS. In"
-        + " Kubernetes, the Service must be headless, with publishNotReadyAddresses");
-    }
-    Set<String> awaited = new TreeSet<>(missing);
-    awaited.addAll(unanswered(roll));
-    return awaited.isEmpty() ? Optional.empty() : Optional.of("it waits for " + awaited + ", where a cluster may be:"
-      + " check the firewall or network policy. If these are dead, " + exit(awaited));
+  public Set<String> awaited(RollCall roll, boolean listed) {
+    Set<String> awaited = new TreeSet<>(listing);
+    awaited.removeIf(address -> own.contains(address) || isDeclaredDead(address, roll)
+      || (roll.asked().contains(address) && !roll.unknown().contains(address))
+      || (listed && closed.stream().map(nodes::get).anyMatch(address::equals)));
+    awaited.addAll(missing(roll).values());
+    return awaited;
   }
 
-  private String exit(Set<String> dead) {
-    if (options.getDns().isEmpty()) {
-      return options.getPeers().isEmpty() ? "end their processes" : "start nodes at these addresses";
-    }
-    return lives.values().stream().anyMatch(life -> dead.contains(life.address) && mayPredate(life))
-      ? "wait " + STALE_DNS / 60_000 + " minutes, or start one more node at a new address: DNS gives the same answer as"
-      + " before they started, and may be stale"
-      : "start nodes there, or take them out of DNS by deleting their pods";
+  /** Why a cluster may run where this node cannot see it, with advice; empty if none can. */
+  public Optional<String> doubt(RollCall roll, boolean listed) {
+    return Optional.of(awaited(roll, listed)).filter(addresses -> !addresses.isEmpty()).map(addresses -> "make sure"
+      + " that these have stopped before you declare them dead: " + addresses + ". Shared data and HA verticles wait,"
+      + " because a cluster may run there. If any of them runs, or any other node that this node cannot reach, leave it"
+      + " running, and repair the network, firewall or network policy. Otherwise pass the addresses to"
+      + " RaftClusterManager.declareDead on this node, or to the route /dead of its page");
   }
 }

@@ -5,7 +5,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** JSON from another node. A field that is missing or has the wrong type throws, where Vert.x would return null. */
@@ -41,6 +43,10 @@ public record Fields(JsonObject json) {
 
   public List<String> texts(String name) {
     return elements(name).map(element -> as(String.class, name, element)).toList();
+  }
+
+  Map<String, String> textsByName() {
+    return json.fieldNames().stream().collect(Collectors.toMap(name -> name, this::text));
   }
 
   public <T> List<T> list(String name, Function<Fields, T> read) {

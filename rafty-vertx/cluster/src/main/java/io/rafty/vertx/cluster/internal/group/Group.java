@@ -1,5 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftEvent;
@@ -48,6 +49,11 @@ public final class Group<M extends StateMachine> {
       return false;
     }
 
+    /** True if roll calls must ask all nodes, although the group has its majority. */
+    default boolean asksAll() {
+      return false;
+    }
+
     /** Any roll call is over. With a majority and without doubt, it has asked only the nodes that are not members. */
     default void surveyed(RollCall roll) {
     }
@@ -58,6 +64,9 @@ public final class Group<M extends StateMachine> {
     /** The replica has proved a majority, has other members, or is gone. */
     void changed();
   }
+
+  /** The name of the group of maps, counters and locks. */
+  public static final String DATA = "data";
 
   /** Beyond so many nodes, all must not keep asking all: that would cost a busy cluster its heartbeats. */
   public static final int FEW_NODES = 5;
@@ -83,7 +92,6 @@ public final class Group<M extends StateMachine> {
   private List<String> seeds = List.of();
   /** Not complete while one replica gives way to the next. */
   private Future<Void> transition = Future.succeededFuture();
-  private Future<?> lookup = Future.succeededFuture();
   private String failure = "";
   private int replicas;
   private long nextContact;
@@ -136,8 +144,8 @@ public final class Group<M extends StateMachine> {
     return sought.filter(next -> !own.established() || refounding).orElse(own.cluster());
   }
 
-  /** Why the group does not go on without its majority, with advice; may be empty. */
-  public String obstacle() {
+  /** Why the group does not go on without its majority, with advice. */
+  public Optional<String> obstacle() {
     return lostMajority.obstacle();
   }
 
@@ -178,10 +186,10 @@ public final class Group<M extends StateMachine> {
     calling = true;
     Optional<Replica<M>> caller = replica;
     Optional<List<String>> shortlist = caller.isEmpty() ? owner.shortlist() : Optional.empty();
-    boolean all = shortlist.isEmpty() && (lost || caller.filter(Replica::inDoubt).isPresent());
+    boolean all = shortlist.isEmpty() && (lost || owner.asksAll() || caller.filter(Replica::inDoubt).isPresent());
     nextSurvey = host.env().now()
       + caller.filter(Replica::inDoubt).map(this::pauseInDoubt).orElse(timing.nodeTimeout());
-    caller.ifPresent(own -> self.fates().know(own.configuration()));
+    caller.filter(own -> !durable).ifPresent(own -> self.fates().know(own.configuration()));
     Future<List<String>> candidates = shortlist.map(Future::succeededFuture).orElseGet(owner::candidates);
     // Without a replica there is nobody else to ask, however slow discovery is.
     (caller.isEmpty() ? candidates : host.atMost(timing.answer(), candidates)).transform(over -> {
@@ -192,9 +200,9 @@ public final class Group<M extends StateMachine> {
       addresses.remove("");
       return RollCall.take(self, addresses,
         presence -> caller.isEmpty() && presence.seat(name).filter(this::isOpen).isPresent());
-    }).onSuccess(roll -> {
+    }).compose(roll -> self.learnAddress(roll).map(roll)).onSuccess(roll -> {
       calling = false;
-      self.fates().called(roll);
+      self.fates().called(roll, all);
       // Slow answers show busy machines, which more questions would keep from regaining their majority.
       nextCall = host.env().now() + Math.max(Math.min(timing.answer(), PAUSE_PER_ADDRESS * roll.asked().size()),
         Math.min(timing.isolation(), 2 * self.fates().takeSlowestAnswer()));
@@ -223,7 +231,7 @@ public final class Group<M extends StateMachine> {
     Optional<Seat> best = open.stream().filter(seat -> open.stream().noneMatch(other -> other.supersedes(seat)))
       .min(lostMajority.keepsForks() ? Seat.BY_AGE : Seat.BY_RANK);
     if (vacant()) {
-      best.ifPresent(seat -> join(seat, roll));
+      best.filter(seat -> !self.address().isEmpty()).ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
       Replica<M> own = before.get();
       if (!lostMajority.keepsForks()) {
@@ -352,18 +360,11 @@ public final class Group<M extends StateMachine> {
     } else if (event instanceof RaftEvent.LeaderChanged) {
       confirm();
     } else if (event instanceof RaftEvent.ConfigurationChanged) {
-      self.fates().know(own.configuration());
-      lookUpNewMembers(own);
+      self.fates().know(durable ? Configuration.NONE : own.configuration());
       if (own.inDoubt() && own.node().state().isLeader()) {
         surveySoon();
       }
       owner.changed();
-    }
-  }
-
-  private void lookUpNewMembers(Replica<M> own) {
-    if (lookup.isComplete() && self.fates().hasNeverListed(own.configuration())) {
-      lookup = owner.candidates();
     }
   }
 

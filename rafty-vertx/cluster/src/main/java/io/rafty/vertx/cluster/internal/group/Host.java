@@ -28,6 +28,9 @@ public interface Host {
   /** The port that this node listens on. */
   int port();
 
+  /** Whether the host of an address is this machine. Never fails. */
+  Future<Boolean> isLocal(String address);
+
   /** The addresses at which other nodes may be. */
   Future<List<String>> discover();
 

@@ -3,7 +3,6 @@ package io.rafty.vertx.cluster.internal.group;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ final class LostMajority {
   private final boolean expendable;
   /** Counts from the first roll call, and not from the last contact: this process may have stood still. */
   private Optional<Long> since = Optional.empty();
-  private String obstacle = "";
+  private Optional<String> obstacle = Optional.empty();
 
   /** An {@code expendable} group has nothing that can be lost, so it waits only for a while. */
   LostMajority(Self self, String group, boolean expendable) {
@@ -38,7 +37,7 @@ final class LostMajority {
       fates.reached(own.nodeAddresses());
     }
     since = Optional.empty();
-    obstacle = "";
+    obstacle = Optional.empty();
   }
 
   /**
@@ -49,8 +48,8 @@ final class LostMajority {
     return !continues && !expendable;
   }
 
-  /** Why the group is not founded anew, with advice; may be empty. */
-  String obstacle() {
+  /** Why the group is not founded anew, with advice. */
+  Optional<String> obstacle() {
     return obstacle;
   }
 
@@ -127,9 +126,9 @@ final class LostMajority {
     }
     List<String> addresses = members.everybody().stream()
       .filter(member -> members.isVoter(member.id()) && !answers.test(member.id())).map(Replica::nodeAddress).toList();
-    Optional<String> doubt = fates.doubt(fates.missing(members, roll), roll);
+    Optional<String> doubt = fates.doubt(roll, false);
     if (doubt.isPresent() && !(lasts() && (continues || expendable && !isMerelySlow(members, answers, roll)))) {
-      advise(doubt.get());
+      obstacle = doubt.filter(why -> !continues && !expendable && lasts());
       return Optional.empty();
     }
     Seat seat = own.seat(group);
@@ -145,13 +144,6 @@ final class LostMajority {
         && !fates.silentFor(List.of(Replica.nodeAddress(member)), nodeTimeout - self.timing().answer()))
       .map(Member::id).toList();
     return Quorum.of(members, answers.or(slow::contains));
-  }
-
-  private void advise(String doubt) {
-    if (!continues && !expendable && lasts() && !doubt.equals(obstacle)) {
-      obstacle = doubt;
-      self.host().log(Env.Level.WARNING, "the shared data has no majority, and " + doubt);
-    }
   }
 
   /** The id with which the group goes on. Under {@code CONTINUE}, the other one of two may have gone on alone. */

@@ -5,6 +5,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -14,9 +15,11 @@ import java.util.Optional;
  * @param founds     whether the node would found a cluster if it finds none
  * @param durable    whether the node has a data folder
  * @param aside      whether the node keeps other shared data than its cluster, and so takes no copy of that
+ * @param missing    as {@link Fates#lastMissing()}
  */
 public record Presence(Application application, String nodeId, String callerHost, boolean founds, boolean durable,
-                       boolean aside, Standing standing, List<Seat> seats) {
+                       boolean aside, Standing standing, List<Seat> seats, Map<String, String> missing,
+                       List<String> declaredDead) {
 
   /** What a node in a cluster in doubt knows of its last cluster that was not. */
   public enum Standing {
@@ -111,7 +114,7 @@ public record Presence(Application application, String nodeId, String callerHost
 
   /** All that a node of another application is told. */
   public static Presence ofStranger(Application masked) {
-    return new Presence(masked, "", "", false, false, false, Standing.NEW, List.of());
+    return new Presence(masked, "", "", false, false, false, Standing.NEW, List.of(), Map.of(), List.of());
   }
 
   /** Why the node belongs to another application, if so. */
@@ -121,6 +124,11 @@ public record Presence(Application application, String nodeId, String callerHost
 
   public Optional<Seat> seat(String group) {
     return seats.stream().filter(seat -> seat.group().equals(group)).findFirst();
+  }
+
+  /** The id of the first node that used this node's data folder. Only one process at a time can open a folder. */
+  Optional<String> folderId() {
+    return seat(Group.DATA).filter(seat -> durable).map(seat -> Replica.nodeId(seat.memberId()));
   }
 
   public JsonObject toJson() {
@@ -133,14 +141,19 @@ public record Presence(Application application, String nodeId, String callerHost
     if (standing != Standing.NEW) {
       json.put("standing", standing.name());
     }
+    if (!missing.isEmpty() || !declaredDead.isEmpty()) {
+      json.put("missing", new JsonObject(Map.copyOf(missing))).put("declaredDead", new JsonArray(declaredDead));
+    }
     return aside ? json.put("aside", true) : json;
   }
 
   public static Presence of(Fields json) {
     Application application = new Application(json.text("clusterName"), json.text("dns"),
-      json.has("program") ? json.text("program") : "");
+      json.has("program") ? json.text("program") : "", false);
     return new Presence(application, json.text("nodeId"), json.text("callerHost"), json.flag("founds"),
       json.flag("durable"), json.has("aside") && json.flag("aside"),
-      json.has("standing") ? Standing.valueOf(json.text("standing")) : Standing.NEW, json.list("seats", Seat::of));
+      json.has("standing") ? Standing.valueOf(json.text("standing")) : Standing.NEW, json.list("seats", Seat::of),
+      json.has("missing") ? json.object("missing").textsByName() : Map.of(),
+      json.has("declaredDead") ? json.texts("declaredDead") : List.of());
   }
 }

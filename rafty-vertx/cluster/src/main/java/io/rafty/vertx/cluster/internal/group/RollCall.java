@@ -5,12 +5,12 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,8 +27,6 @@ import java.util.stream.Stream;
 public record RollCall(long begin, Set<String> asked, Map<String, Presence> answers, Set<String> strangers,
                        Map<String, String> refusals, Set<String> silent) {
 
-  private static final Pattern LOOPBACK = Pattern.compile("(127(\\.\\d+){3}|localhost|\\[::1]):\\d+");
-
   /**
    * Asks all addresses at once.
    *
@@ -43,7 +41,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, Presence> answ
       new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
-      if (failure == null || failure instanceof RejectedException || LOOPBACK.matcher(address).matches()) {
+      if (failure == null || failure instanceof RejectedException || Binding.isLoopback(address)) {
         roll.silent.remove(address);
       }
       if (failure instanceof RejectedException) {
@@ -52,7 +50,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, Presence> answ
         roll.strangers.add(address);
       } else if (failure == null) {
         roll.answers.put(address, presence);
-        self.fates().answered(address, host.env().now() - begin);
+        self.fates().answered(address, presence, host.env().now() - begin);
         if (enough.test(presence)) {
           decided.tryComplete();
         }
@@ -65,6 +63,10 @@ public record RollCall(long begin, Set<String> asked, Map<String, Presence> answ
 
   public Stream<Seat> seats(String group) {
     return answers.values().stream().flatMap(presence -> presence.seat(group).stream());
+  }
+
+  List<String> addressesOf(String nodeId) {
+    return answers.keySet().stream().filter(address -> answers.get(address).nodeId().equals(nodeId)).toList();
   }
 
   /** The addresses that are silent or deny access. A cluster of this application may be there. */

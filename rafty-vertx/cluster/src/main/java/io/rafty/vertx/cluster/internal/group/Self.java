@@ -2,9 +2,15 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.Hosts;
+import io.vertx.core.Future;
+import io.vertx.core.spi.cluster.NodeInfo;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** This node: its id, its options, and the address at which others reach it. */
 public final class Self {
@@ -15,6 +21,7 @@ public final class Self {
   private final Fates fates;
   private volatile String address;
   private boolean addressInUse;
+  private Optional<String> foreignAddress = Optional.empty();
 
   public Self(String id, Host host, RaftClusterOptions options) {
     this.id = id;
@@ -75,20 +82,60 @@ public final class Self {
 
   /**
    * Takes the discovered address at which this node has answered itself, or else the one from which another node saw
-   * the question come. The leader admits a node only after it has reached it there. A public host without a
-   * public port gets the port under which this node has answered itself there.
+   * the question come, if it is an address of this machine. A public host without a public port gets the port under
+   * which this node has answered itself there.
    */
-  public void learnAddress(RollCall roll) {
-    if (!addressInUse && !options.getPublicHost().isEmpty() && options.getPublicPort() == 0) {
-      List<String> own = roll.answers().entrySet().stream().filter(answer -> answer.getValue().nodeId().equals(id))
-        .map(Map.Entry::getKey).filter(there -> there.startsWith(address.replaceFirst("\\d+$", ""))).toList();
-      address = own.isEmpty() || own.contains(address) ? address : own.get(0);
+  Future<?> learnAddress(RollCall roll) {
+    List<String> own = roll.addressesOf(id);
+    if (addressInUse || !options.getPublicHost().isEmpty()) {
+      address = own.stream().filter(there -> !addressInUse && options.getPublicPort() == 0 && !own.contains(address)
+        && there.startsWith(address.replaceFirst("\\d+$", ""))).findFirst().orElse(address);
+      return Future.succeededFuture();
     }
-    if (address.isEmpty()) {
-      address = roll.answers().entrySet().stream().filter(answer -> answer.getValue().nodeId().equals(id))
-        .map(Map.Entry::getKey).findFirst().or(() -> roll.answers().values().stream()
-          .filter(other -> !other.seats().isEmpty()).map(other -> Hosts.address(other.callerHost(), publicPort()))
-          .findFirst()).orElse("");
+    Map<String, Future<Boolean>> candidates = new LinkedHashMap<>();
+    own.forEach(there -> candidates.put(there, host.isLocal(there)));
+    // Behind a proxy on its own machine, a node sees all callers on the loopback.
+    roll.answers().forEach((there, other) -> other.seats().stream().findAny().ifPresent(member ->
+      candidates.computeIfAbsent(Hosts.address(other.callerHost(), publicPort()),
+        seen -> host.isLocal(Binding.isLoopback(seen) ? there : seen))));
+    return Future.all(List.copyOf(candidates.values())).onSuccess(checked -> {
+      Optional<String> local = candidates.keySet().stream().filter(each -> candidates.get(each).result()).findFirst();
+      address = address.isEmpty() ? local.orElse("") : address;
+      foreignAddress = candidates.keySet().stream().findFirst().filter(any -> local.isEmpty());
+    });
+  }
+
+  /** Why this node has no address that is its alone, if so. Behind a load balancer, each node would find itself. */
+  public Optional<String> addressProblem() {
+    return foreignAddress.filter(any -> !addressInUse).map(seen -> "this node appears at " + seen + ", which is not an"
+      + " address of its machine: is the Service headless? Option 'dns' or 'peers' must give the address of each node,"
+      + " not of a load balancer. Behind NAT, set option 'publicHost'");
+  }
+
+  /** Fails if the event bus is on the loopback, and a node on another machine would have to connect to it. */
+  public Future<?> checkEventBus(NodeInfo bus) {
+    List<Future<Boolean>> local = fates.addresses().stream().filter(other -> !other.equals(address)
+      && Binding.isLoopback(Hosts.address(bus.host(), bus.port()))).map(host::isLocal).toList();
+    return Future.all(local).compose(checked -> local.stream().allMatch(Future::result) ? checked
+      : Future.failedFuture(new IllegalArgumentException("the event bus is on '" + bus.host() + "', where the nodes on"
+      + " other machines cannot reach it: remove 'host' and 'clusterPublicHost' from EventBusOptions, or set them to an"
+      + " address that those nodes reach")));
+  }
+
+  /** Declares all of these addresses dead, or none of them. Only known addresses are contacted. */
+  public Future<Void> declareDead(Set<String> dead) {
+    if (dead.isEmpty() || !fates.addresses().containsAll(dead)) {
+      return Future.failedFuture(new IllegalArgumentException("cannot declare " + dead + " dead: name one or more of"
+        + " the addresses that this node knows, " + fates.addresses()));
     }
+    return RollCall.take(this, dead, any -> false).compose(roll -> {
+      if (!roll.answers().isEmpty()) {
+        return Future.failedFuture(new IllegalArgumentException("cannot declare " + dead + " dead, because nodes"
+          + " respond at " + roll.answers().keySet() + ": name only addresses whose nodes have stopped"));
+      }
+      host.log(Env.Level.WARNING, "an operator has declared the nodes at " + dead + " dead");
+      fates.declareDead(dead);
+      return Future.succeededFuture();
+    });
   }
 }

@@ -64,12 +64,13 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     CLOSED
   }
 
-  public static final String NAME = "data";
+  public static final String NAME = Group.DATA;
 
   /** With so many voters, the data outlives any one node. */
   private static final int SAFE_VOTERS = 3;
 
   private static final int MOST_WAITING = 65_536;
+  private static final String UNAVAILABLE = "the shared data is not available: ";
 
   private record Caller(long deadline, Promise<RaftSharedData> promise) {
   }
@@ -101,7 +102,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** This node founds the group if the plan has this mark, and only once. */
   private String mark;
   private Future<?> proposal = Future.succeededFuture();
-  /** Why no node founds the group, although none has a replica; may be empty. */
+  /** Why the cluster's data is not replaced, although no node that responds has a replica; may be empty. */
   private String obstacle = "";
   private String warnedOf = "";
   /** The application has asked for the data. */
@@ -242,7 +243,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     return switch (state()) {
       case CLOSED -> Failures.left();
       case SET_ASIDE -> setAside();
-      default -> new ClusterException(Reason.NO_MAJORITY, "the shared data is not available: " + trouble()
+      default -> new ClusterException(Reason.NO_MAJORITY, trouble()
         + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
     };
   }
@@ -254,9 +255,11 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
         + " than the cluster. To keep the cluster's, move this folder away; to keep this, stop all nodes and move the"
         + " folders with the other data away");
     }
-    return new ClusterException(Reason.DATA_SET_ASIDE, "two clusters with shared data have merged, and this node keeps"
-      + " its own unused. To discard it, restart the nodes that say this; to discard the other data instead, stop the"
-      + " nodes that are ready. Let each node close, and do not kill it");
+    return new ClusterException(Reason.DATA_SET_ASIDE, !obstacle.isEmpty()
+      ? obstacle + ". Two clusters with shared data have merged, and this node keeps its own unused until then"
+      : "two clusters with shared data have merged, and this node keeps its own unused. To discard it, restart the"
+      + " nodes that say this while others are ready; to discard the other data instead, close the nodes that are"
+      + " ready, and start no new nodes");
   }
 
   private String trouble() {
@@ -264,17 +267,17 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       return certainty.doubt().get();
     }
     if (group.replica().isEmpty()) {
-      return obstacle.isEmpty() ? Failures.noMajority().getMessage() : obstacle;
+      return !obstacle.isEmpty() ? obstacle
+        : certainty.doubt().filter(why -> !durable).orElse(UNAVAILABLE + Failures.noMajority().getMessage());
     }
     Replica<SharedStateMachine> own = group.replica().get();
     Configuration members = own.configuration();
     if (own.hasMajority() || members.voters().isEmpty() || isCopying()) {
-      return "it is still being copied between the nodes; retry later";
+      return UNAVAILABLE + "it is still being copied between the nodes; retry later";
     }
-    return "this node reaches no majority of its voters, last seen at " + members.everybody().stream()
-      .filter(member -> members.isVoter(member.id())).map(Replica::nodeAddress).toList()
-      + "; " + (durable ? "check the network, and start the nodes that have their folders" : group.obstacle().isEmpty()
-      ? "retry later, and check the network and those nodes" : group.obstacle());
+    return group.obstacle().orElseGet(() -> UNAVAILABLE + "this node reaches no majority of its voters, last seen at "
+      + members.everybody().stream().filter(member -> members.isVoter(member.id())).map(Replica::nodeAddress).toList()
+      + "; check the network, and " + (durable ? "start the nodes that have their folders" : "retry later"));
   }
 
   public void tick() {
@@ -444,19 +447,34 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   @Override
   public void surveyed(RollCall roll) {
     roll.answers().values().forEach(handover::heard);
-    lookForElder(roll);
+    lookForCompetingData(roll);
     roll.answers().values().stream().filter(there -> there.aside() && !there.durable())
       .flatMap(there -> there.seat(NAME).stream()).filter(seat -> !seat.leader().isEmpty() && !accepts(seat.cluster()))
       .findFirst().filter(seat -> state() == State.SERVING && isEmpty(true))
       .ifPresent(seat -> propose(plan, new DataPlan(seat.cluster().origin(), false)));
   }
 
-  /** An elder counts for as long as any node has it, or may have it: it may only be electing a leader. */
-  private void lookForElder(RollCall roll) {
-    boolean complete = directory.get().isPresent() && certainty.doubt().isEmpty() && roll.silent().isEmpty();
+  @Override
+  public boolean asksAll() {
+    return !durable && (state() == State.SET_ASIDE || holdsFork());
+  }
+
+  /** Data that is set aside returns to service when every node that may hold the competing data is gone. */
+  private void lookForCompetingData(RollCall roll) {
     elder = roll.seats(NAME).filter(seat -> !durable && !self.continues() && seat.hasLeader()).map(Seat::cluster)
       .filter(other -> group.holder().filter(own -> other.precedes(own.cluster())).isPresent()).findFirst()
-      .or(() -> elder.filter(known -> !complete || roll.seats(NAME).anyMatch(seat -> seat.cluster().equals(known))));
+      .or(() -> elder);
+    if (!asksAll()) {
+      obstacle = group.vacant() ? obstacle : "";
+      return;
+    }
+    boolean seen = roll.seats(NAME).map(Seat::cluster).anyMatch(other -> otherData().isPresent()
+      ? other.origin().equals(plan.origin()) : elder.equals(Optional.of(other)));
+    obstacle = seen ? "" : certainty.doubt().or(() -> self.fates().doubt(roll, true)).orElse("");
+    if (!seen && obstacle.isEmpty() && directory.get().isPresent() && roll.begin() > plannedAt) {
+      elder = Optional.empty();
+      otherData().filter(origin -> group.hasMajority()).ifPresent(origin -> propose(plan, new DataPlan(origin, false)));
+    }
   }
 
   /** Begins with empty data only if every node has answered that it has none. */
@@ -470,7 +488,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     boolean recent = !plan.open() || roll.begin() > plannedAt;
     boolean nowhere = recent && group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
       && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
-    obstacle = nowhere ? certainty.doubt().orElseGet(() -> reasonNotToBegin(roll)) : "";
+    obstacle = nowhere ? certainty.doubt().orElseGet(() -> reasonNotToBegin(roll)) : asksAll() ? obstacle : "";
     if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
@@ -484,16 +502,16 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     RaftClusterOptions options = self.options();
     boolean founderAway = durable && addresses().size() < nodesAtPlan;
     if (founderAway || plan.open() && durable) {
-      return "all nodes that have it are away. If they are gone for good, stop all others and start them again";
+      return UNAVAILABLE + "all nodes that have it are away. If they are gone for good, stop all others and start them"
+        + " again";
     }
     if (plan.open() && !self.continues()) {
-      return self.fates().doubt(self.fates().missing(roll), roll)
-        .map(why -> "all nodes that have it are away, and " + why).orElse("");
+      return self.fates().doubt(roll, true).orElse("");
     }
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes()
       : Quorum.majority(options.getPeers().size());
-    return !durable || addresses().size() >= needed ? "" : "the data folders of the running nodes are empty, but those"
-      + " of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
+    return !durable || addresses().size() >= needed ? "" : UNAVAILABLE + "the data folders of the running nodes are"
+      + " empty, but those of others may not be. Start " + needed + " nodes, or lower option 'expectedNodes'";
   }
 
   @Override
@@ -552,24 +570,11 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** Releases this node's locks, then its vote. */
   public Future<Void> leave(long millis) {
-    Optional<Replica<Directory>> served = directory.get().filter(nodes -> !durable && !holdsOtherData()
-      && !handover.lacksCopies());
     boolean serving = state() == State.SERVING;
     Future<Void> released = access.map(open -> open.data().close()).filter(answer -> serving)
       .orElse(Future.succeededFuture());
     closed = true;
     failWaiting();
-    return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3))
-      .compose(gone -> served.filter(nodes -> wasLast()).map(this::endPlan).orElse(Future.succeededFuture()));
-  }
-
-  private boolean wasLast() {
-    return group.replica().filter(own -> accepts(own.cluster())
-      && own.configuration().everybody().stream().allMatch(member -> member.id().equals(own.id()))).isPresent();
-  }
-
-  /** All nodes with this data have stopped. Those that start in this moment, or hold other data, must not wait. */
-  private Future<Void> endPlan(Replica<Directory> nodes) {
-    return new Command.Plan(plan, DataPlan.NONE).sendThrough(nodes).mapEmpty();
+    return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3));
   }
 }

@@ -84,7 +84,7 @@ final class Handover {
   }
 
   /** A node that the group has removed is dead or leaving, unless it answers: then it may be on its way back. */
-  boolean lacksCopies() {
+  private boolean lacksCopies() {
     List<String> listed = directory.get().map(Replica::nodesWithAddress).orElse(List.of());
     return group.replica().filter(own -> own.counts() && own.inContact())
       .filter(own -> !Stream.concat(listed.stream(), coming.stream()).filter(id -> !aside.contains(id))

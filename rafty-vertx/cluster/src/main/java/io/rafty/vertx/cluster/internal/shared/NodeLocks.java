@@ -2,6 +2,7 @@ package io.rafty.vertx.cluster.internal.shared;
 
 import io.rafty.vertx.cluster.internal.group.Failures;
 import io.rafty.vertx.cluster.internal.group.Host;
+import io.rafty.vertx.cluster.internal.group.WrappedLock;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftSharedData;
@@ -20,7 +21,7 @@ public final class NodeLocks {
   private final Host host;
   private final Supplier<Future<RaftSharedData>> data;
   private final LongSupplier barredFor;
-  private final Set<Held> held = new HashSet<>();
+  private final Set<FencedLock> held = new HashSet<>();
   private final Promise<Void> allReleased = Promise.promise();
   private boolean closing;
 
@@ -63,19 +64,24 @@ public final class NodeLocks {
   }
 
   private FencedLock hold(String name, FencedLock lock) {
-    Held own = new Held(lock);
-    held.add(own);
+    held.add(lock);
     lock.lost().onComplete(lost -> {
       host.log(Env.Level.WARNING, "lock '" + name + "' with token " + lock.token() + " is lost, and another node may"
         + " get it: " + (closing ? "this node leaves the cluster" : "its lease has ended. Look for a pause or an"
         + " outage, or raise option 'sharedData.leaseMillis'"));
-      ended(own);
+      ended(lock);
     });
-    return own;
+    return new WrappedLock(lock, lock.lost(), () -> unlock(lock), () -> unlock(lock));
   }
 
-  private void ended(Held own) {
-    held.remove(own);
+  private Future<Void> unlock(FencedLock lock) {
+    Future<Void> unlocked = lock.unlock();
+    ended(lock);
+    return unlocked;
+  }
+
+  private void ended(FencedLock lock) {
+    held.remove(lock);
     if (closing && held.isEmpty()) {
       allReleased.tryComplete();
     }
@@ -88,41 +94,5 @@ public final class NodeLocks {
   public Future<Void> close(long millis) {
     closing = true;
     return held.isEmpty() ? Future.succeededFuture() : host.atMost(millis, allReleased.future());
-  }
-
-  private final class Held implements FencedLock {
-
-    private final FencedLock lock;
-
-    private Held(FencedLock lock) {
-      this.lock = lock;
-    }
-
-    @Override
-    public long token() {
-      return lock.token();
-    }
-
-    @Override
-    public boolean isHeld() {
-      return lock.isHeld();
-    }
-
-    @Override
-    public Future<Void> lost() {
-      return lock.lost();
-    }
-
-    @Override
-    public Future<Void> unlock() {
-      Future<Void> unlocked = lock.unlock();
-      ended(this);
-      return unlocked;
-    }
-
-    @Override
-    public void release() {
-      unlock();
-    }
   }
 }

@@ -3,12 +3,12 @@ package io.rafty.vertx.cluster.internal.vertx;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.WrappedLock;
 import io.rafty.vertx.cluster.internal.vertx.Intake.Weight;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.RaftMap;
-import io.rafty.vertx.shared.RaftSharedData;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -38,22 +38,20 @@ public final class ClusterData {
   private final Vertx application;
   private final Intake intake;
   private final ClusterNode node;
-  private final Supplier<Future<RaftSharedData>> current;
 
   /** Asks the node at each call, on Raft's thread, since the replica may be replaced. */
   public ClusterData(Vertx application, Env env, ClusterNode node) {
     this.application = application;
     this.intake = new Intake(env, WAITING_BYTES);
     this.node = node;
-    this.current = node::sharedData;
   }
 
   public <K, V> AsyncMap<K, V> map(String name) {
-    return new ClusterMap<>(new MapStore(name));
+    return new ClusterMap<>(this, name);
   }
 
   public Counter counter(String name) {
-    return new ClusterCounter(name);
+    return new ClusterCounter(this, name);
   }
 
   /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
@@ -61,7 +59,8 @@ public final class ClusterData {
     Promise<Void> lost = Env.of(application).promise();
     return onRaft(Intake.Kind.LOCK, Weight.NONE, () -> node.lock(name, timeoutMillis).map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
-      return new ClusterLock(held, lost.future());
+      return new WrappedLock(held, lost.future(), () -> onRaft(Intake.Kind.RELEASE, Weight.NONE, held::unlock),
+        () -> intake.submit(Intake.Kind.RELEASE, Weight.NONE, held::unlock, (done, failure) -> { }));
     }), Lock::release);
   }
 
@@ -96,93 +95,38 @@ public final class ClusterData {
     }
   }
 
-  private final class MapStore implements ClusterMap.Store {
-
-    private final String name;
-
-    private MapStore(String name) {
-      this.name = name;
-    }
-
-    private Future<RaftMap<Buffer, Buffer>> map() {
-      return current.get().compose(data -> data.getAsyncMap(name, BYTES, BYTES));
-    }
-
-    @Override
-    public <T> Future<T> call(Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
-      return onRaft(Intake.Kind.DATA, Weight.NONE, () -> map().compose(work));
-    }
-
-    @Override
-    public <T> Future<T> call(Buffer key, long valueBytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
-      Weight weight = new Weight(key.length() + valueBytes, () -> node.valueBytes(name, key));
-      Consumer<T> arrived = answer -> intake.unread(-bytes(answer));
-      return onRaft(Intake.Kind.DATA, weight,
-        () -> map().compose(work).onSuccess(answer -> intake.unread(bytes(answer))), arrived)
-        .onSuccess(arrived::accept);
-    }
-
-    private static long bytes(@Nullable Object answer) {
-      return answer instanceof Buffer value ? value.length() : 0;
-    }
-
-    @Override
-    public Executor caller() {
-      Env context = Env.of(application);
-      return context::execute;
-    }
+  /** Runs work on a map of bytes, on Raft's thread. The result completes on the caller's context. */
+  <T> Future<T> onMap(String name, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
+    return onRaft(Intake.Kind.DATA, Weight.NONE, () -> bytesMap(name).compose(work));
   }
 
-  private final class ClusterLock implements FencedLock {
-
-    private final FencedLock held;
-    private final Future<Void> lost;
-    private volatile boolean released;
-
-    private ClusterLock(FencedLock held, Future<Void> lost) {
-      this.held = held;
-      this.lost = lost;
-    }
-
-    @Override
-    public long token() {
-      return held.token();
-    }
-
-    @Override
-    public boolean isHeld() {
-      return !released && held.isHeld();
-    }
-
-    @Override
-    public Future<Void> lost() {
-      return lost;
-    }
-
-    @Override
-    public Future<Void> unlock() {
-      released = true;
-      return onRaft(Intake.Kind.RELEASE, Weight.NONE, held::unlock);
-    }
-
-    @Override
-    public void release() {
-      released = true;
-      intake.submit(Intake.Kind.RELEASE, Weight.NONE, held::unlock, (done, failure) -> { });
-    }
+  /** The same for work on one key, which holds values of so many bytes. */
+  <T> Future<T> onKey(String name, Buffer key, long valueBytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
+    Weight weight = new Weight(key.length() + valueBytes, () -> node.valueBytes(name, key));
+    Consumer<T> arrived = answer -> intake.unread(-bytes(answer));
+    return onRaft(Intake.Kind.DATA, weight,
+      () -> bytesMap(name).compose(work).onSuccess(answer -> intake.unread(bytes(answer))), arrived)
+      .onSuccess(arrived::accept);
   }
 
-  private final class ClusterCounter implements Counter {
+  private Future<RaftMap<Buffer, Buffer>> bytesMap(String name) {
+    return node.sharedData().compose(data -> data.getAsyncMap(name, BYTES, BYTES));
+  }
 
-    private final String name;
+  private static long bytes(@Nullable Object answer) {
+    return answer instanceof Buffer value ? value.length() : 0;
+  }
 
-    private ClusterCounter(String name) {
-      this.name = name;
-    }
+  /** The context of the present caller. */
+  Executor caller() {
+    return Env.of(application)::execute;
+  }
+
+  private record ClusterCounter(ClusterData data, String name) implements Counter {
 
     private <T> Future<T> call(Function<Counter, Future<T>> work) {
-      return onRaft(Intake.Kind.DATA, Weight.NONE,
-        () -> current.get().compose(data -> data.getCounter(name)).compose(work));
+      return data.onRaft(Intake.Kind.DATA, Weight.NONE,
+        () -> data.node.sharedData().compose(shared -> shared.getCounter(name)).compose(work));
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.shared.RaftMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,23 +18,12 @@ import java.util.function.Function;
 /** A map of objects on a map of bytes. Objects are encoded during the call, and decoded on the caller's context. */
 final class ClusterMap<K, V> implements AsyncMap<K, V> {
 
-  /** The map of bytes. */
-  interface Store {
+  private final ClusterData data;
+  private final String name;
 
-    /** Runs work on Raft's thread. The result completes on the caller's context. */
-    <T> Future<T> call(Function<RaftMap<Buffer, Buffer>, Future<T>> work);
-
-    /** The same for work on one key, which holds values of so many bytes. */
-    <T> Future<T> call(Buffer key, long valueBytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work);
-
-    /** The context of the present caller. */
-    Executor caller();
-  }
-
-  private final Store store;
-
-  ClusterMap(Store store) {
-    this.store = store;
+  ClusterMap(ClusterData data, String name) {
+    this.data = data;
+    this.name = name;
   }
 
   private <T> Future<T> withKey(K key, Function<Buffer, Future<T>> work) {
@@ -62,85 +49,87 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
    */
   private Future<Boolean> ifEqual(Buffer key, Buffer expected, Buffer tried, Function<Buffer, Future<Boolean>> write) {
     return write.apply(tried).compose(written -> written ? Future.succeededFuture(true)
-      : store.call(key, 0, map -> map.get(key))
+      : data.onKey(name, key, 0, map -> map.get(key))
         .compose(stored -> Objects.deepEquals(orNull(expected), orNull(stored))
           ? ifEqual(key, expected, stored, write) : Future.succeededFuture(false)));
   }
 
   @Override
   public Future<V> get(K key) {
-    return withKey(key, k -> store.call(k, 0, map -> map.get(k))).map(this::orNull);
+    return withKey(key, k -> data.onKey(name, k, 0, map -> map.get(k))).map(this::orNull);
   }
 
   @Override
   public Future<Void> put(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.put(k, v)));
+    return withEntry(key, value, (k, v) -> data.onKey(name, k, v.length(), map -> map.put(k, v)));
   }
 
   @Override
   public Future<Void> put(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.put(k, v, ttl)));
+    return withEntry(key, value, (k, v) -> data.onKey(name, k, v.length(), map -> map.put(k, v, ttl)));
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.putIfAbsent(k, v))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> data.onKey(name, k, v.length(), map -> map.putIfAbsent(k, v)))
+      .map(this::orNull);
   }
 
   @Override
   public Future<V> putIfAbsent(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.putIfAbsent(k, v, ttl)))
+    return withEntry(key, value, (k, v) -> data.onKey(name, k, v.length(), map -> map.putIfAbsent(k, v, ttl)))
       .map(this::orNull);
   }
 
   @Override
   public Future<V> remove(K key) {
-    return withKey(key, k -> store.call(k, 0, map -> map.remove(k))).map(this::orNull);
+    return withKey(key, k -> data.onKey(name, k, 0, map -> map.remove(k))).map(this::orNull);
   }
 
   @Override
   public Future<Boolean> removeIfPresent(K key, V value) {
     return withKey(key, k ->
-      ifEqual(k, value, old -> store.call(k, old.length(), map -> map.removeIfPresent(k, old))));
+      ifEqual(k, value, old -> data.onKey(name, k, old.length(), map -> map.removeIfPresent(k, old))));
   }
 
   @Override
   public Future<V> replace(K key, V value) {
-    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.replace(k, v))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> data.onKey(name, k, v.length(), map -> map.replace(k, v))).map(this::orNull);
   }
 
   @Override
   public Future<V> replace(K key, V value, long ttl) {
-    return withEntry(key, value, (k, v) -> store.call(k, v.length(), map -> map.replace(k, v, ttl))).map(this::orNull);
+    return withEntry(key, value, (k, v) -> data.onKey(name, k, v.length(), map -> map.replace(k, v, ttl)))
+      .map(this::orNull);
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue) {
     return withEntry(key, newValue, (k, v) -> ifEqual(k, oldValue,
-      old -> store.call(k, old.length() + v.length(), map -> map.replaceIfPresent(k, old, v))));
+      old -> data.onKey(name, k, old.length() + v.length(), map -> map.replaceIfPresent(k, old, v))));
   }
 
   @Override
   public Future<Boolean> replaceIfPresent(K key, V oldValue, V newValue, long ttl) {
     return withEntry(key, newValue, (k, v) -> ifEqual(k, oldValue,
-      old -> store.call(k, old.length() + v.length(), map -> map.replaceIfPresent(k, old, v, ttl))));
+      old -> data.onKey(name, k, old.length() + v.length(), map -> map.replaceIfPresent(k, old, v, ttl))));
   }
 
   @Override
   public Future<Void> clear() {
-    return store.call(AsyncMap::clear);
+    return data.onMap(name, AsyncMap::clear);
   }
 
   @Override
   public Future<Integer> size() {
-    return store.call(AsyncMap::size);
+    return data.onMap(name, AsyncMap::size);
   }
 
   @Override
   public Future<Set<K>> keys() {
     Set<K> keys = new HashSet<>();
-    PageRelay<Buffer> relay = new PageRelay<>(store.caller(), key -> keys.add(Serialization.decode(key)));
-    return store.call(map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
+    PageRelay<Buffer> relay = new PageRelay<>(data.caller(), key -> keys.add(Serialization.decode(key)));
+    return data.onMap(name, map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
   }
 
   @Override
@@ -157,7 +146,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private Future<Void> scan(Consumer<Map.Entry<Buffer, Buffer>> decode) {
-    PageRelay<Map.Entry<Buffer, Buffer>> relay = new PageRelay<>(store.caller(), decode);
-    return store.call(map -> map.scan(relay::pass)).compose(read -> relay.finish());
+    PageRelay<Map.Entry<Buffer, Buffer>> relay = new PageRelay<>(data.caller(), decode);
+    return data.onMap(name, map -> map.scan(relay::pass)).compose(read -> relay.finish());
   }
 }

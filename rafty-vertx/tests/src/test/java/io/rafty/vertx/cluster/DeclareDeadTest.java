@@ -1,0 +1,236 @@
+package io.rafty.vertx.cluster;
+
+import static io.rafty.vertx.cluster.Fleet.NODE_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.Simulated;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Simulated nodes wait for nodes that have vanished, until an operator declares those dead. */
+@Simulated
+class DeclareDeadTest {
+
+  private static final String ADVICE = "make sure that these have stopped";
+
+  private final Fleet fleet = new Fleet(1);
+
+  @ParameterizedTest(name = "DNS keeps the dead node: {0}")
+  @ValueSource(booleans = {false, true})
+  void oneOfTwoReplicasIsReplacedAndTheDataReturnsAfterTheDeclaration(boolean listed) {
+    List<SimNode> two = clusterOf(2);
+    SimNode survivor = two.get(0);
+    long counted = count(two.get(1));
+    fleet.kill(two.get(1));
+    if (listed) {
+      fleet.list(two.get(1).address);
+    }
+    SimNode replacement = fleet.start(1).get(0);
+    fleet.run(6 * NODE_TIMEOUT);
+
+    assertEquals(Set.of(survivor.id, replacement.id), replacement.told);
+    fleet.nodes().forEach(node -> assertWaitsFor(node, two.subList(1, 2)));
+    fleet.operator.declareDead(replacement, two.subList(1, 2)).await();
+    fleet.run(NODE_TIMEOUT);
+
+    assertAllReady();
+    assertEquals(counted + 1, count(replacement));
+  }
+
+  @Test
+  void declarationsOnDifferentNodesAndAtDifferentTimesAddUp() {
+    List<SimNode> five = clusterOf(5);
+    long counted = count(five.get(0));
+    kill(five.subList(2, 5));
+    five.subList(2, 5).forEach(dead -> fleet.list(dead.address));
+    fleet.run(3 * NODE_TIMEOUT);
+
+    fleet.operator.declareDead(five.get(0), five.subList(2, 4)).await();
+    fleet.run(6 * NODE_TIMEOUT);
+    fleet.nodes().forEach(node -> assertWaitsFor(node, five.subList(4, 5)));
+    fleet.operator.declareDead(five.get(1), five.subList(4, 5)).await();
+    fleet.run(NODE_TIMEOUT);
+
+    assertAllReady();
+    assertEquals(counted + 1, count(five.get(1)));
+  }
+
+  @Test
+  void aDeclarationDoesNotApplyToTheNextNodeAtThatAddress() {
+    List<SimNode> two = clusterOf(2);
+    SimNode survivor = two.get(0);
+    fleet.kill(two.get(1));
+    fleet.run(3 * NODE_TIMEOUT);
+    fleet.operator.declareDead(survivor, two.subList(1, 2)).await();
+    fleet.run(NODE_TIMEOUT / 2);
+    SimNode next = fleet.startAt(two.get(1).address);
+    fleet.awaitJoins();
+    fleet.run(NODE_TIMEOUT / 10);
+
+    fleet.isolate(List.of(next));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertWaitsFor(survivor, List.of(next));
+  }
+
+  @Test
+  void nothingIsDeclaredIfAnAddressIsUnknownOrItsNodeResponds() {
+    List<SimNode> three = clusterOf(3);
+    SimNode survivor = three.get(0);
+    String dead = three.get(1).address;
+    kill(three.subList(1, 3));
+    fleet.startAt(three.get(2).address);
+    fleet.run(3 * NODE_TIMEOUT);
+
+    for (Set<String> wrong : List.of(Set.<String>of(), Set.of(dead, "typo:7700"), Set.of(dead, survivor.address),
+      Set.of(dead, three.get(2).address))) {
+      assertInstanceOf(IllegalArgumentException.class,
+        survivor.await(node -> node.manager.self().declareDead(wrong)).cause());
+    }
+    fleet.run(NODE_TIMEOUT);
+
+    assertWaitsFor(survivor, three.subList(1, 2));
+  }
+
+  @Test
+  void aNodeThatHasJoinedAMinorityKeepsWaitingWhenTheMinorityHasClosed() {
+    List<SimNode> three = clusterOf(3);
+    List<SimNode> majority = three.subList(1, 3);
+    fleet.isolate(majority);
+    fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream()
+      .filter(node -> majority.contains(node) == majority.contains(asker)).toList()));
+    fleet.run(3 * NODE_TIMEOUT);
+    SimNode newcomer = fleet.start(1).get(0);
+    fleet.isolate(majority);
+    fleet.awaitJoins();
+
+    three.get(0).leave();
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertWaitsFor(newcomer, majority);
+    fleet.settle();
+  }
+
+  @ParameterizedTest(name = "{0} nodes with the data in service")
+  @ValueSource(ints = {1, 3})
+  void dataThatIsSetAsideIsServedAfterTheKilledHoldersOfTheOtherAreDeclaredDead(int holders) {
+    List<SimNode> old = separateCluster(holders, 2);
+    List<SimNode> young = separateCluster(2, 7);
+    fleet.heal();
+    fleet.run(4 * NODE_TIMEOUT);
+    kill(old);
+    fleet.run(6 * NODE_TIMEOUT);
+
+    young.forEach(node -> assertWaitsFor(node, old));
+    fleet.operator.declareDead(young.get(0), old).await();
+    fleet.run(3 * NODE_TIMEOUT);
+
+    assertAllReady();
+    assertEquals(8, count(young.get(1)));
+  }
+
+  @Test
+  void dataThatIsSetAsideIsServedWhenTheHoldersOfTheOtherCloseTogether() {
+    List<SimNode> old = separateCluster(3, 2);
+    List<SimNode> young = separateCluster(2, 7);
+    fleet.heal();
+    fleet.run(4 * NODE_TIMEOUT);
+
+    old.forEach(node -> fleet.list(node.address));
+    old.forEach(SimNode::leave);
+    fleet.run(2 * NODE_TIMEOUT);
+
+    assertEquals(8, count(young.get(0)));
+  }
+
+  @Test
+  void aForkStaysSetAsideWhileTheOtherDataIsCutOff() {
+    Fork fork = new Fork(fleet, 3, 1);
+    fork.grow(2, 0);
+    fork.heal();
+
+    fleet.isolate(fork.others);
+    fleet.dns(1, asker -> Fleet.addresses(fork.others.contains(asker) ? fork.others : fork.mistaken));
+    fleet.run(6 * NODE_TIMEOUT);
+    fork.mistaken.forEach(node -> assertWaitsFor(node, fork.others));
+    fork.others.forEach(fleet::kill);
+    fleet.operator.declareDead(fork.mistaken.get(0), fork.others).await();
+    fleet.run(3 * NODE_TIMEOUT);
+
+    fork.mistaken.forEach(fork::checkData);
+  }
+
+  @Test
+  void foldersThatReturnAtNewAddressesRestoreTheDataAndHaWithoutAnOperator() {
+    fleet.options.setDataFolder("data");
+    List<SimNode> three = clusterOf(3);
+    long counted = count(three.get(0));
+
+    // the second time, the folders are older than the processes that have died
+    for (int round = 0; round < 2; round++) {
+      List<SimNode> moved = fleet.nodes().subList(1, 3);
+      moved.forEach(fleet::kill);
+      fleet.run(3 * NODE_TIMEOUT);
+      for (SimNode node : moved) {
+        fleet.swapFolders(node.address, "m" + node.address);
+        fleet.startAt("m" + node.address);
+      }
+      fleet.run(3 * NODE_TIMEOUT);
+
+      assertAllReady();
+      assertEquals(++counted, count(three.get(0)));
+    }
+  }
+
+  private List<SimNode> clusterOf(int size) {
+    fleet.options.setJoinTimeout(6 * NODE_TIMEOUT);
+    fleet.data.neverApart();
+    List<SimNode> nodes = fleet.start(size);
+    fleet.settle();
+    return nodes;
+  }
+
+  /** DNS shows these nodes only each other. */
+  private List<SimNode> separateCluster(int size, int counted) {
+    List<SimNode> earlier = fleet.nodes();
+    List<SimNode> nodes = fleet.start(size);
+    fleet.dns(1, asker -> Fleet.addresses(earlier.contains(asker) ? earlier : nodes));
+    fleet.awaitJoins();
+    for (long next = 1; next <= counted; next++) {
+      assertEquals(next, count(nodes.get(0)));
+    }
+    fleet.run(NODE_TIMEOUT);
+    return nodes;
+  }
+
+  private void kill(List<SimNode> victims) {
+    victims.forEach(fleet.data::mayLoseLastWrites);
+    victims.forEach(fleet::kill);
+  }
+
+  private long count(SimNode node) {
+    return node.await(fleet.data::count).await();
+  }
+
+  private void assertWaitsFor(SimNode node, List<SimNode> missing) {
+    Future<Long> call = node.await(fleet.data::count);
+    String message = assertInstanceOf(ClusterException.class, call.cause()).getMessage();
+    String addresses = missing.stream().map(each -> each.address).sorted().toList().toString();
+    assertTrue(message.startsWith(ADVICE) && message.contains(addresses) && message.contains("declareDead"), message);
+    assertFalse(node.manager.overview().ready());
+  }
+
+  private void assertAllReady() {
+    for (SimNode node : fleet.nodes()) {
+      assertEquals("", node.manager.overview().trouble());
+      assertTrue(node.manager.cluster().isPresent(), node + " would run no HA verticles");
+    }
+  }
+}

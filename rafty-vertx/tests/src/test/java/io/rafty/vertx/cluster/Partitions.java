@@ -1,0 +1,161 @@
+package io.rafty.vertx.cluster;
+
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Partitions of any length with default options, during which nodes start, close, die, restart and change sides. There
+ * must be one history of the shared data, and one cluster that runs HA verticles.
+ *
+ * <p>It leaves out only what the manual lists as indistinguishable from a first start or a restart. New nodes are never
+ * left without a member on their side while DNS hides the other side, no address is reassigned while its process
+ * lives, and one address of each side stays there.
+ */
+final class Partitions {
+
+  /** What discovery does with a node that is alive, but cut off. */
+  enum Dns {
+    /** As Kubernetes with publishNotReadyAddresses. */
+    KEEPS_ALL,
+    /** As Consul, or Kubernetes without that setting. The control plane is on either side. */
+    DROPS_UNHEALTHY,
+    /** As Docker Swarm. */
+    OF_EACH_HOST
+  }
+
+  private record Response(long time, Future<List<String>> addresses) {
+  }
+
+  private static final int MAX_NODES = 8;
+
+  private final Fleet fleet;
+  private final Dns dns;
+  /** The addresses on the side of the control plane. */
+  private final Set<String> left = new HashSet<>();
+  private final Set<String> pinned = new HashSet<>();
+  private final Map<Boolean, Response> caches = new HashMap<>();
+
+  Partitions(Fleet fleet, Dns dns) {
+    this.fleet = fleet;
+    this.dns = dns;
+  }
+
+  void play() {
+    fleet.data.neverApart();
+    fleet.data.unusedUntil(fleet.random.nextInt(4) == 0 ? fleet.random.nextInt(40_000) : 0);
+    Ordeal.begin(fleet, fleet.random.nextInt(2, 7));
+    fleet.some(fleet.random.nextInt(1, fleet.nodes().size())).forEach(node -> left.add(node.address));
+    Stream.of(true, false).forEach(side -> pinned.add(fleet.any(side(side)).address));
+    long cacheMillis = dns != Dns.OF_EACH_HOST && fleet.random.nextBoolean() ? 30_000 : 0;
+    boolean probed = fleet.random.nextBoolean();
+    long noticedAt = fleet.now() + fleet.random.nextInt(8000);
+    cut();
+    fleet.dns(1, asker -> caches.compute(isLeft(asker), (side, cached) ->
+      cached != null && fleet.now() - cached.time < cacheMillis ? cached : new Response(fleet.now(),
+        fleet.now() < noticedAt ? fleet.listing() : lookUp(side, probed))).addresses);
+    for (int events = fleet.random.nextInt(8); events > 0; events--) {
+      fleet.run(Ordeal.moment(fleet, 14_000));
+      change(fleet.any(fleet.staying()));
+    }
+    fleet.run(fleet.random.nextInt(fleet.random.nextInt(40) == 0 ? 500_000 : 35_000));
+  }
+
+  private Future<List<String>> lookUp(boolean side, boolean probed) {
+    List<SimNode> healthy = side(true).stream().filter(node -> !probed || node.manager.overview().ready()).toList();
+    return switch (dns) {
+      case KEEPS_ALL -> fleet.listing();
+      case DROPS_UNHEALTHY -> healthy.isEmpty() ? Future.failedFuture("no such name") : Fleet.addresses(healthy);
+      case OF_EACH_HOST -> Fleet.addresses(side(side));
+    };
+  }
+
+  private void change(SimNode node) {
+    boolean side = isLeft(node);
+    boolean crosses = !pinned.contains(node.address) && fleet.random.nextBoolean();
+    switch (fleet.random.nextInt(7)) {
+      case 0, 1 -> start(side);
+      case 2 -> {
+        start(side);
+        fleet.run(Ordeal.moment(fleet, 14_000));
+        end(node, true);
+      }
+      case 3 -> end(node, fleet.random.nextBoolean());
+      case 4, 5 -> {
+        if (maySeeNoMember() || hasMember(side != crosses, node)) {
+          if (end(node, false)) {
+            place(node.address, side != crosses);
+            fleet.startAt(node.address);
+            cut();
+          }
+        }
+      }
+      default -> {
+        if (crosses && node.joined() && mayGo(node)) {
+          fleet.happens("changes sides", node);
+          place(node.address, !side);
+          cut();
+        }
+      }
+    }
+  }
+
+  private void start(boolean side) {
+    if (fleet.nodes().size() < MAX_NODES && (maySeeNoMember() || hasMember(side, null))) {
+      place(fleet.start(1).get(0).address, side);
+      cut();
+    }
+  }
+
+  /** Behind a cut, closing may be dying. */
+  private boolean end(SimNode node, boolean closes) {
+    if (!mayGo(node) || fleet.staying().stream().noneMatch(other -> other != node && other.joined())) {
+      return false;
+    }
+    Ordeal.mayDie(fleet, node);
+    if (closes) {
+      node.leave();
+    } else {
+      fleet.kill(node);
+    }
+    return true;
+  }
+
+  private boolean mayGo(SimNode node) {
+    return maySeeNoMember() || hasMember(isLeft(node), node)
+      || side(isLeft(node)).stream().allMatch(other -> other == node || other.leaving());
+  }
+
+  private boolean maySeeNoMember() {
+    return dns == Dns.KEEPS_ALL;
+  }
+
+  private boolean hasMember(boolean side, SimNode except) {
+    return side(side).stream().anyMatch(node -> node != except && node.joined() && !node.leaving());
+  }
+
+  private void place(String address, boolean side) {
+    if (side) {
+      left.add(address);
+    } else {
+      left.remove(address);
+    }
+  }
+
+  private void cut() {
+    fleet.network.heal();
+    fleet.isolate(side(true));
+  }
+
+  private boolean isLeft(SimNode node) {
+    return left.contains(node.address);
+  }
+
+  private List<SimNode> side(boolean side) {
+    return fleet.nodes().stream().filter(node -> isLeft(node) == side).toList();
+  }
+}
