@@ -3,7 +3,7 @@ kind: ConfigMap
 metadata:
   name: greetings
 data:
-  # expectedNodes is more than half of replicas, so that new pods which are locked out do not become ready
+  # expectedNodes is more than half of replicas, so that no number of locked-out new pods becomes ready
   # If you install this in several namespaces, give each its own clusterName: pods inherit each other's addresses.
   rafty-cluster.json: '{"clusterName": "greetings", "dns": "greetings-nodes", "expectedNodes": 2}'
 ---
@@ -15,6 +15,7 @@ spec:
   # the addresses of all pods, also before they are ready: they must find each other first
   clusterIP: None
   publishNotReadyAddresses: true
+  # every version: new pods that do not find the old ones form a second cluster
   selector: {app: greetings}
   ports:
     - {name: cluster, port: 7700}
