@@ -64,6 +64,8 @@ spec:
           env:
             - {name: HTTP_HOST, value: 0.0.0.0}
             - {name: HTTP_PORT, value: "8080"}
+            # To be able to declare nodes dead, create this Secret before an outage, and remove the comment sign:
+            # - {name: OPERATOR_TOKEN, valueFrom: {secretKeyRef: {name: greetings, key: operator-token}}}
           ports:
             - {name: http, containerPort: 8080}
             - {name: cluster, containerPort: 7700}

@@ -12,7 +12,10 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.healthchecks.HealthCheckHandler;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Locale;
 
 /** Passes {@code GET /hello/NAME} to the {@link Greeter} of any node. Also serves probes, Prometheus and the page. */
@@ -39,10 +42,17 @@ final class Frontend extends VerticleBase {
     Routes.reading(router, "/health/ready").handler(HealthCheckHandler.create(vertx)
       .register("cluster", ClusterManagerHealth.readiness(vertx)));
     ClusterManagerMeters.create(vertx, registry);
-    ClusterManagerPage.create(vertx).mount(router, "/cluster");
+    ClusterManagerPage.create(vertx).operators(this::hasOperatorToken).mount(router, "/cluster");
     // end::monitoring[]
     return listen(router, firstPort).onSuccess(server -> System.out.printf(Locale.ROOT,
       "Try http://%1$s:%2$s/hello/Ann and http://%1$s:%2$s/cluster/%n", host, server.actualPort()));
+  }
+
+  /** Without the variable, nobody may declare nodes dead. */
+  private boolean hasOperatorToken(RoutingContext request) {
+    byte[] sent = String.valueOf(request.request().getHeader("Authorization")).getBytes(StandardCharsets.UTF_8);
+    return variables.text("OPERATOR_TOKEN")
+      .filter(token -> MessageDigest.isEqual(sent, ("Bearer " + token).getBytes(StandardCharsets.UTF_8))).isPresent();
   }
 
   /** A second process on the same machine takes the next port. */

@@ -132,14 +132,15 @@ public final class RaftClusterManager implements ClusterManager {
 
   /**
    * Lets shared data and HA continue without the nodes at these addresses, which {@link ClusterOverview#trouble()}
-   * names. Call it on one survivor. The survivors keep their newest copy, which may lack the last writes.
+   * names. Call it on one survivor. The survivors keep their newest copy, which may lack the last writes. Data in
+   * folders still needs a majority of its folders.
    *
    * <p><b>First make sure that these nodes have stopped, and that this node reaches all nodes that run.</b>
    * Otherwise there are two clusters, and a lock can have two holders. Never call this method because of a timeout.
    *
    * @param addresses {@code host:port} each
-   * @return succeeds when the declaration is in effect; the node is ready a few seconds later. Fails as {@link
-   *     #overview()} does, or with {@link IllegalArgumentException} if an address is unknown or its node responds
+   * @return succeeds when the declaration is in effect. Fails as {@link #overview()} does, or with
+   *     {@link IllegalArgumentException} if an address is unknown or its node responds
    */
   public Future<Void> declareDead(Collection<String> addresses) {
     Set<String> dead = new TreeSet<>(addresses);
@@ -168,10 +169,6 @@ public final class RaftClusterManager implements ClusterManager {
     opening = opened.future();
     opened.future().onComplete(open -> open.sidecar.call(open.node::join, (joined, failure) -> {
       hasJoined = failure == null;
-      if (hasJoined) {
-        Application.countNodes(1);
-        left.future().onComplete(closed -> Application.countNodes(-1));
-      }
       (hasJoined ? Future.succeededFuture() : Future.<Void>future(this::leave))
         .onComplete(over -> open.sidecar.answer(() -> promise.complete(null, failure)));
     }), failure -> promise.fail(VertxVersion.onClassPath().tooOld(failure).map(Throwable.class::cast).orElse(failure)));
@@ -199,6 +196,8 @@ public final class RaftClusterManager implements ClusterManager {
     return HttpHost.open(sidecar.vertx(), nodeId, options, sidecar::resolve).map(host -> {
       Listeners listeners = new Listeners(sidecar, events, () -> registrationListener);
       ClusterNode node = new ClusterNode(nodeId, host, options, listeners);
+      Application.countOpenNodes(1);
+      left.future().onComplete(closed -> Application.countOpenNodes(-1));
       host.answerFor(node);
       given.map(own -> configured().sources()).filter(ignored -> !ignored.isEmpty()).ifPresent(ignored -> host.log(
         Env.Level.WARNING, ignored + " has no effect, because the program passes options to the cluster manager"));

@@ -93,6 +93,15 @@ class HttpHostTest {
   }
 
   @Test
+  void withoutDiscoveryTheUnusedPortsOfANamedHostAreNotWaitedFor() throws IOException {
+    VertxOptions named = new VertxOptions().setAddressResolverOptions(new AddressResolverOptions()
+      .setHostsValue(Buffer.buffer(HERE + " workstation")));
+    Vertx node = await(nodes.starting(loopback(3).setHost(HERE).setPublicHost("workstation"), named));
+
+    assertEquals(1, await(node.sharedData().getCounter("ids").compose(Counter::incrementAndGet)));
+  }
+
+  @Test
   void anAddressIsLocalIfItsHostResolvesToThisMachine() throws IOException {
     Map<String, String> names = Map.of("own", HERE, HERE, HERE, "other", "192.0.2.1", "2001:db8::1", "2001:db8::1");
     RaftClusterOptions options = loopback(1);
@@ -190,8 +199,8 @@ class HttpHostTest {
     int silent = await(plain.createNetServer().connectHandler(caller -> caller.pause()).listen(0, HERE)).actualPort();
     int port = FreePorts.take(1).get(0);
     String own = HERE + ":" + port;
-    nodes.start(new RaftClusterOptions().setHost(HERE).setPort(port).setNodeTimeout(2000)
-      .setPeers(List.of(own, HERE + ":" + silent)));
+    nodes.start(new RaftClusterOptions().setHost(HERE).setPort(port).setNodeTimeout(2000).setExpectedNodes(1)
+      .setJoinTimeout(600_000).setPeers(List.of(own, HERE + ":" + silent)));
     Function<String, String> leader = query -> await(http.request(HttpMethod.GET, port, HERE, "/presence" + query)
       .compose(get -> get.send().compose(answer -> answer.body()))).toJsonObject().getJsonArray("seats")
       .getJsonObject(0).getString("leader");

@@ -24,7 +24,8 @@ import java.util.function.Predicate;
  * {@link io.vertx.ext.web.handler.AuthenticationHandler} on the same path, mounted before it.
  *
  * <p>Below that path, GET {@code /state?prefix=} returns what the page shows as JSON, with the first hundred addresses
- * that begin with the prefix. POST {@code /dead} is only for {@link #operators}. Any number of event loops may serve the routes.
+ * that begin with the prefix. POST {@code /dead} is only for {@link #operators}.
+ * Any number of event loops may serve the routes.
  */
 public final class ClusterManagerPage {
 

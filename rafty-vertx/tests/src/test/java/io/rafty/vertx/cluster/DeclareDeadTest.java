@@ -20,7 +20,7 @@ class DeclareDeadTest {
 
   private static final String ADVICE = "make sure that these have stopped";
 
-  private final Fleet fleet = new Fleet(1);
+  private Fleet fleet = new Fleet(1);
 
   @ParameterizedTest(name = "DNS keeps the dead node: {0}")
   @ValueSource(booleans = {false, true})
@@ -116,6 +116,67 @@ class DeclareDeadTest {
 
     assertWaitsFor(newcomer, majority);
     fleet.settle();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void closingNodesAreNotGoneWhileTheyCanStillAdmitOthers(int seed) {
+    fleet = new Fleet(seed);
+    List<SimNode> three = clusterOf(3);
+    SimNode lone = three.get(0);
+    three.subList(1, 3).forEach(SimNode::leave);
+    fleet.runUntil(NODE_TIMEOUT, () -> lone.manager.view().directory().closedNodes().count() == 2);
+
+    fleet.start(2);
+    fleet.isolate(List.of(lone));
+    fleet.dns(1, asker -> Fleet.addresses(fleet.nodes().stream().filter(node -> (node == lone) == (asker == lone))
+      .toList()));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    assertWaitsFor(lone, three.subList(1, 3));
+  }
+
+  @Test
+  void aNodeStaysGoneAfterItsSuccessorAtTheAddressHasClosed() {
+    List<SimNode> three = clusterOf(3);
+    kill(three.subList(1, 3));
+    SimNode successor = fleet.startAt(three.get(1).address);
+    fleet.run(5 * NODE_TIMEOUT);
+
+    successor.leave();
+    fleet.run(NODE_TIMEOUT);
+    fleet.startAt(three.get(2).address);
+    fleet.run(2 * NODE_TIMEOUT);
+
+    assertAllReady();
+  }
+
+  @Test
+  void aFirstStartDoesNotWaitForANodeThatItsMajorityHasRemoved() {
+    fleet.list("slow:7700");
+    List<SimNode> four = fleet.start(4);
+    fleet.run(3 * NODE_TIMEOUT);
+    fleet.kill(four.get(3));
+    fleet.run(2 * NODE_TIMEOUT);
+
+    fleet.startAt("slow:7700");
+    fleet.run(NODE_TIMEOUT);
+
+    assertAllReady();
+  }
+
+  @Test
+  void theSidesOfAFirstStartThatIsPartitionedWaitForEachOther() {
+    fleet.data.neverApart();
+    fleet.list("slow:7700");
+    List<SimNode> two = fleet.start(2);
+    fleet.run(3 * NODE_TIMEOUT);
+
+    fleet.isolate(two.subList(0, 1));
+    fleet.dns(1, asker -> Fleet.addresses(List.of(asker)));
+    fleet.run(6 * NODE_TIMEOUT);
+
+    two.forEach(node -> assertTrue(node.connected() && node.manager.cluster().isEmpty()));
   }
 
   @ParameterizedTest(name = "{0} nodes with the data in service")

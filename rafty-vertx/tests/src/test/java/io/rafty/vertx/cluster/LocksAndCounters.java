@@ -48,9 +48,14 @@ final class LocksAndCounters {
       settledCount = counts.last();
     }
 
-    private Ledger afterGap() {
+    private Ledger withoutValues() {
       Ledger next = new Ledger();
       next.holders = holders;
+      return next;
+    }
+
+    private Ledger afterGap() {
+      Ledger next = withoutValues();
       next.keys.addAll(settledKeys);
       next.counts.add(settledCount);
       next.settle();
@@ -72,6 +77,8 @@ final class LocksAndCounters {
   private final Map<String, Long> gaps = new HashMap<>();
   /** When each gap was, by its time on the clock of the node that continued. */
   private final Map<Long, Long> gapTimes = new HashMap<>();
+  /** If all results must fit one history: the origin of its data. */
+  private String onlyOrigin = "";
   private boolean majorityDied;
   private boolean allCopiesDied;
   private long firstUse;
@@ -280,6 +287,12 @@ final class LocksAndCounters {
     }
     String history = together ? "the only one" : waits ? data.origin() : data.text();
     ledgers.computeIfAbsent(history, first -> new Ledger());
+    if (together && waits && !data.text().isEmpty() && !data.origin().equals(onlyOrigin)) {
+      if (allCopiesDied && discarded.contains(onlyOrigin)) {
+        ledgers.put(history, ledgers.get(history).withoutValues());
+      }
+      onlyOrigin = data.origin();
+    }
     data.gap().filter(gap -> gap > gaps.getOrDefault(history, 0L)).ifPresent(gap -> {
       fleet.coverage.count("continued after a gap");
       fleet.check(majorityDied || !hasValues(data.origin()), Guarantee.LOCKS_AND_COUNTERS,

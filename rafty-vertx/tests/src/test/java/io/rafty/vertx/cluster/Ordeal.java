@@ -394,7 +394,8 @@ enum Ordeal {
       fleet.list("ghost:7700");
       fleet.startForeign("other:7700");
       begin(fleet, fleet.random.nextInt(2, 6));
-      new Storm(fleet, victim -> fleet.staying().size() > 1).rage(8);
+      // A new node alone would rightly wait for that pod.
+      new Storm(fleet, victim -> fleet.staying().stream().anyMatch(node -> node != victim && node.joined())).rage(8);
       begin(fleet, 0);
       fleet.operator.mayBeNeeded();
       fleet.unlist("ghost:7700");

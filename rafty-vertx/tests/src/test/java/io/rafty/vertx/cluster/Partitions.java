@@ -39,6 +39,7 @@ final class Partitions {
   private final Set<String> left = new HashSet<>();
   private final Set<String> pinned = new HashSet<>();
   private final Map<Boolean, Response> caches = new HashMap<>();
+  private boolean ended;
 
   Partitions(Fleet fleet, Dns dns) {
     this.fleet = fleet;
@@ -54,6 +55,9 @@ final class Partitions {
     long cacheMillis = dns != Dns.OF_EACH_HOST && fleet.random.nextBoolean() ? 30_000 : 0;
     boolean probed = fleet.random.nextBoolean();
     long noticedAt = fleet.now() + fleet.random.nextInt(8000);
+    if (fleet.random.nextInt(4) == 0) {
+      closeOneSide();
+    }
     cut();
     fleet.dns(1, asker -> caches.compute(isLeft(asker), (side, cached) ->
       cached != null && fleet.now() - cached.time < cacheMillis ? cached : new Response(fleet.now(),
@@ -63,6 +67,31 @@ final class Partitions {
       change(fleet.any(fleet.staying()));
     }
     fleet.run(fleet.random.nextInt(fleet.random.nextInt(40) == 0 ? 500_000 : 35_000));
+    if (ended && fleet.staying().stream().allMatch(node -> node.manager.cluster().isEmpty())) {
+      fleet.operator.mayBeNeeded();
+    }
+  }
+
+  /** The cut comes while these nodes are closing. They may still admit new nodes behind it. */
+  private void closeOneSide() {
+    boolean side = fleet.random.nextBoolean();
+    List<SimNode> closing = side(side);
+    closing.forEach(node -> ended = Ordeal.mayDie(fleet, node));
+    // one at a time, they would leave a majority
+    fleet.data.mayLoseLastWrites(closing.get(0));
+    fleet.operator.mayBeNeeded();
+    closing.forEach(SimNode::leave);
+    long micros = fleet.world.micros() + fleet.random.nextInt(3000);
+    fleet.runUntil(3, () -> fleet.world.micros() >= micros);
+    cut();
+    fleet.run(100);
+    if (closing.stream().anyMatch(SimNode::alive)) {
+      List<SimNode> fresh = fleet.start(2);
+      fresh.forEach(node -> place(node.address, side));
+      cut();
+      fleet.run(1500);
+      fresh.stream().filter(node -> !node.connected()).forEach(fleet::kill);
+    }
   }
 
   private Future<List<String>> lookUp(boolean side, boolean probed) {
@@ -116,7 +145,7 @@ final class Partitions {
     if (!mayGo(node) || fleet.staying().stream().noneMatch(other -> other != node && other.joined())) {
       return false;
     }
-    Ordeal.mayDie(fleet, node);
+    ended = Ordeal.mayDie(fleet, node);
     if (closes) {
       node.leave();
     } else {

@@ -57,7 +57,8 @@ final class Peace {
   private void choose() {
     Set<String> ids = fleet.nodes().stream().map(node -> node.id).collect(Collectors.toSet());
     Map<Boolean, List<SimNode>> aside = fleet.nodes().stream().collect(Collectors.partitioningBy(SimNode::setAside));
-    boolean calm = !aside.get(true).isEmpty() && first(node -> complaint(node, ids)).isEmpty()
+    boolean calm = !aside.get(true).isEmpty() && !aside.get(false).isEmpty()
+      && first(node -> complaint(node, ids)).isEmpty()
       && aside.get(false).stream().allMatch(node -> node.manager.overview().ready());
     calmSince = calm ? calmSince : fleet.now();
     if (fleet.now() - calmSince > 2 * Fleet.NODE_TIMEOUT) {
@@ -69,6 +70,8 @@ final class Peace {
       aside.get(restart).forEach(SimNode::leave);
       fleet.start(restart ? aside.get(true).size() : 0);
       calmSince = fleet.now();
+      // A node that has died meanwhile may have had the other data.
+      fleet.operator.mayBeNeeded();
     }
   }
 

@@ -151,7 +151,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       tick();
     });
     ticksWithoutMajority = group.hasMajority() ? 0 : ticksWithoutMajority + 1;
-    group.replica().ifPresent(own -> own.machine().closedNodes().forEach(id -> self.fates().learn(id, "")));
+    group.replica().ifPresent(certainty::noteRemovals);
     group.tick();
     changed();
     lookups.tick();
@@ -264,11 +264,6 @@ public final class ClusterNode implements Group.Owner<Directory> {
     return new Directory();
   }
 
-  @Override
-  public boolean expendable() {
-    return true;
-  }
-
   /** Selectors must have a new consumer one round trip later, also after a burst of changes. */
   @Override
   public void tune(RaftOptions raftOptions) {
@@ -326,7 +321,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
         + " is '" + options.getDataFolder() + "', unlike in the cluster"));
     } else if (group.vacant() && !left) {
-      founding.obstacle(roll, listedSince.isPresent() || data.seat().isPresent())
+      self.addressProblem().or(() -> founding.obstacle(roll, listedSince.isPresent() || data.seat().isPresent()))
         .ifPresentOrElse(why -> obstacle = why, () -> found(roll));
     }
   }

@@ -91,8 +91,8 @@ final class FleetMutations {
 
   private static List<Mutation> ofComingBack() {
     return List.of(
-      bug("a new life proves nothing", "group/Fates", "roll.answers().containsKey(address) || ", "", "MASSACRE",
-        "HEALS"),
+      bug("another application at an address proves nothing", "group/Fates", " || roll.strangers().contains(address)",
+        "", "MASSACRE", "HEALS"),
       bug("absence from DNS proves a death", "group/Fates", "|| isPortClosed(address, roll)",
         "|| !listing.contains(address) && silentFor(List.of(address), 11_000)", "DNS_OF_EACH_HOST",
         "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
@@ -102,8 +102,10 @@ final class FleetMutations {
         "false", "MASSACRE", "HEALS"),
       bug("a data folder at a new address proves nothing", "group/Fates", "there.folderId().equals(folder)", "false",
         "MASSACRE_WITH_FOLDERS", "HEALS"),
-      bug("a node that has closed is waited for", "group/Fates", "closed.add(nodeId);", "", "FORK",
+      bug("a node that has closed is waited for", "ClusterNode", "certainty::noteRemovals", "own -> { }", "FORK",
         "LOCKS_AND_COUNTERS"),
+      bug("a closing node is gone before it is removed", "directory/Certainty", ".filter(removed::contains)", "",
+        "DNS_OF_EACH_HOST", "LOCKS_AND_COUNTERS|ONE_CLUSTER"),
       bug("the larger fork erases the majority's", "group/LostMajority", "return !continues && !expendable;",
         "return false;", "FORK", "LOCKS_AND_COUNTERS"),
       bug("a lock is granted at once after a gap", "shared/DataAccess", "Math.min(lease, gap", "Math.min(0, gap",

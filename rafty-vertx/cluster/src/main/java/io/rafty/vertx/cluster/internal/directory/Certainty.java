@@ -3,7 +3,6 @@ package io.rafty.vertx.cluster.internal.directory;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.Fates;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Presence.Standing;
 import io.rafty.vertx.cluster.internal.group.Replica;
@@ -11,6 +10,7 @@ import io.rafty.vertx.cluster.internal.group.RollCall;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,6 @@ public final class Certainty {
   private static final String UNSETTLED = "shared data and HA verticles wait until all nodes are in one cluster";
 
   private final Self self;
-  private final Fates fates;
   private final Enrollment enrollment;
   private Optional<Replica<Directory>> replica = Optional.empty();
   /** The members of the last cluster of this node that was not in doubt. They may go on without it. */
@@ -41,7 +40,6 @@ public final class Certainty {
 
   public Certainty(Self self, Enrollment enrollment) {
     this.self = self;
-    this.fates = self.fates();
     this.enrollment = enrollment;
   }
 
@@ -56,6 +54,14 @@ public final class Certainty {
       accounted = false;
       reason = UNSETTLED;
     });
+  }
+
+  /** A closing node votes and admits others until it is removed. A first start waits for no node that it removed. */
+  public void noteRemovals(Replica<Directory> own) {
+    Set<String> removed = new HashSet<>(own.nodesEver());
+    own.configuration().everybody().forEach(member -> removed.remove(Replica.nodeId(member.id())));
+    own.machine().closedNodes().filter(removed::contains).forEach(id -> self.fates().learn(id, ""));
+    removed.stream().filter(id -> former.members().isEmpty() && own.weight() == 0).forEach(self.fates()::forget);
   }
 
   /** Why another cluster may be running, with advice; empty if none can. */
@@ -84,26 +90,24 @@ public final class Certainty {
 
   /** Ends the doubt, if this roll call allows it. */
   public void called(RollCall roll) {
-    replica.filter(Replica::inDoubt).ifPresent(own -> {
-      accounted = fates.missing(roll).isEmpty();
-      obstacle(own, roll).ifPresentOrElse(why -> reason = why,
-        () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text()))));
-    });
+    replica.filter(Replica::inDoubt).ifPresent(own -> obstacle(own, roll).ifPresentOrElse(why -> reason = why,
+      () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text())))));
   }
 
   private Optional<String> obstacle(Replica<Directory> own, RollCall roll) {
+    accounted = self.fates().missing(roll).isEmpty();
     List<Presence> others = roll.answers().values().stream()
       .filter(there -> !there.nodeId().equals(self.id()) && there.durable() == self.durable()).toList();
     Set<Standing> standings = EnumSet.of(standing());
     others.forEach(there -> standings.add(there.standing()));
     // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
     boolean outvoted = standings.contains(Standing.MAJORITY) && !standings.contains(Standing.ACCOUNTED);
-    Set<String> silent = fates.awaited(roll, false);
+    Set<String> silent = self.fates().awaited(roll, false);
     RaftClusterOptions options = self.options();
     endsInTime = !standings.contains(Standing.MINORITY) && !silent.isEmpty()
       && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
-    boolean waived = outvoted || (endsInTime && fates.silentFor(silent, options.getJoinTimeout() / 2));
-    Optional<String> hidden = fates.doubt(roll, false);
+    boolean waived = outvoted || (endsInTime && self.fates().silentFor(silent, options.getJoinTimeout() / 2));
+    Optional<String> hidden = self.fates().doubt(roll, false);
     gathering = Optional.of(own.cluster())
       .filter(cluster -> !standings.contains(Standing.MINORITY) && (waived || hidden.isEmpty()));
     boolean settled = !standings.contains(Standing.MINORITY) && own.hasMajority()

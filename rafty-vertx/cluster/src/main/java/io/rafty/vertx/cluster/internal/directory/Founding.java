@@ -39,9 +39,6 @@ public final class Founding {
       present = roll.present();
       unchangedSince = now;
     }
-    if (self.addressProblem().isPresent()) {
-      return self.addressProblem();
-    }
     if (roll.seats(Directory.GROUP).findAny().isPresent()) {
       return Optional.of("the cluster at " + roll.answers().keySet() + " has no majority: see the logs of its nodes");
     }
@@ -88,7 +85,8 @@ public final class Founding {
       || (options.getExpectedNodes() == 0 && silent < present.size());
     return Optional.of("it waits for " + roll.unknown() + ", where a cluster may be: check the firewall or network"
       + " policy, and that options 'port' and 'security' are the same there. If you are sure that all those nodes have"
-      + " stopped, set option 'expectedNodes' to 1 to start without them").filter(why -> !starts);
+      + " stopped, take them out of discovery, or set option 'expectedNodes' to 1 for this start only")
+      .filter(why -> !starts);
   }
 
   private Optional<String> silence(RollCall roll) {

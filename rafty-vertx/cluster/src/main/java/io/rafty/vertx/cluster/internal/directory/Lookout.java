@@ -3,8 +3,6 @@ package io.rafty.vertx.cluster.internal.directory;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Self;
-import io.rafty.vertx.cluster.internal.group.Timing;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.net.ConnectException;
 import java.util.HashSet;
@@ -22,14 +20,12 @@ public final class Lookout {
 
   private final Self self;
   private final Host host;
-  private final Timing timing;
   private final View view;
   private final Set<String> watched = new HashSet<>();
 
   public Lookout(Self self, View view) {
     this.self = self;
     this.host = self.host();
-    this.timing = self.timing();
     this.view = view;
   }
 
@@ -42,25 +38,22 @@ public final class Lookout {
   }
 
   private void watch(String nodeId) {
-    long next = host.env().now() + Math.min(PAUSE, timing.contact());
-    view.directory().node(nodeId).ifPresentOrElse(node -> ask(nodeId, node.enrolled().address())
+    long next = host.env().now() + Math.min(PAUSE, self.timing().contact());
+    view.directory().node(nodeId).map(node -> node.enrolled().address()).ifPresentOrElse(address -> ask(nodeId, address)
       .onComplete(over -> host.env().schedule(Math.max(1, next - host.env().now()), () -> watch(nodeId))),
       () -> watched.remove(nodeId));
   }
 
   private Future<?> ask(String nodeId, String address) {
-    return view.isGone(nodeId)
-      ? host.atMost(timing.answer(), host.ask(address).andThen(answer -> answered(nodeId, answer)))
-      : host.watch(address, nodeId).andThen(answer -> answered(nodeId, answer));
-  }
-
-  private void answered(String nodeId, AsyncResult<Presence> answer) {
-    if (answer.succeeded()) {
-      view.directory().node(nodeId)
-        .ifPresent(node -> self.fates().answered(node.enrolled().address(), answer.result(), 0));
-      view.setGone(nodeId, !answer.result().nodeId().equals(nodeId));
-    } else if (answer.cause() instanceof ConnectException) {
-      view.setGone(nodeId, true);
-    }
+    boolean gone = view.isGone(nodeId);
+    Future<Presence> response = (gone ? host.ask(address) : host.watch(address, nodeId)).andThen((there, failure) -> {
+      if (failure == null) {
+        self.fates().answered(address, there, 0);
+        view.setGone(nodeId, !there.nodeId().equals(nodeId));
+      } else if (failure instanceof ConnectException) {
+        view.setGone(nodeId, true);
+      }
+    });
+    return gone ? host.atMost(self.timing().answer(), response) : response;
   }
 }

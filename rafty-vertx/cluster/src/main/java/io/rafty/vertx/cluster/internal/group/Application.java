@@ -17,28 +17,32 @@ public record Application(String clusterName, String dns, String program, boolea
 
   private static final Pattern TEST_RUNNER =
     Pattern.compile("(?i)surefire|GradleWorkerMain|junit|testng|plexus\\.classworlds");
-  private static final String THIS_PROGRAM =
-    program(System.getProperty("sun.java.command", ""), ProcessHandle.current().pid());
-  private static final AtomicInteger JOINED_NODES = new AtomicInteger();
-  /** Tests start one cluster after another, also under a runner that is not known by its name. */
-  private static volatile boolean hasClosedAllNodes;
+  /** Marks a program that runs tests, and is followed by its process id. */
+  private static final String TESTS = "-";
+  private static final long PID = ProcessHandle.current().pid();
+  private static final AtomicInteger OPEN_NODES = new AtomicInteger();
+  private static volatile boolean ranSeveralNodes;
+  private static volatile String thisProgram = program(System.getProperty("sun.java.command", ""), PID);
 
   public static Application of(RaftClusterOptions options) {
-    return of(options, THIS_PROGRAM, hasClosedAllNodes);
+    return of(options, thisProgram);
   }
 
   /** Programs on one machine form one cluster, except tests, and programs whose folders each have their own data. */
-  static Application of(RaftClusterOptions options, String program, boolean restarted) {
+  static Application of(RaftClusterOptions options, String program) {
     boolean bare = new Binding(options).onLoopback() && options.getPort() == RaftClusterOptions.DEFAULT_PORT
       && options.getClusterName().equals(RaftClusterOptions.DEFAULT_CLUSTER_NAME);
-    boolean separate = bare && (isTestRun(program) || restarted || !options.getDataFolder().isEmpty());
+    boolean separate = bare && (program.contains(TESTS) || !options.getDataFolder().isEmpty());
     return new Application(options.getClusterName(), options.getDns(), separate ? program : "", bare);
   }
 
-  /** A node of this JVM has joined, with 1, or has closed, with -1. */
-  public static void countNodes(int change) {
-    if (JOINED_NODES.addAndGet(change) == 0) {
-      hasClosedAllNodes = true;
+  /** A JVM that has run several nodes at once, and closed them all, runs tests, whatever its command line is. */
+  public static void countOpenNodes(int change) {
+    int open = OPEN_NODES.addAndGet(change);
+    if (open > 1) {
+      ranSeveralNodes = true;
+    } else if (open == 0 && ranSeveralNodes && !thisProgram.contains(TESTS)) {
+      thisProgram = TESTS + PID;
     }
   }
 
@@ -50,11 +54,7 @@ public record Application(String clusterName, String dns, String program, boolea
     String start = commandLine.split(" -", 2)[0];
     String words = start.replaceFirst("^.*[/\\\\](?=[^/\\\\ ]*\\.jar\\b)", "").replaceAll("\\d", "").strip();
     boolean tests = TEST_RUNNER.matcher(start).find() && !commandLine.contains(" exec:java");
-    return Integer.toHexString(words.hashCode()) + (tests ? "-" + pid : "");
-  }
-
-  private static boolean isTestRun(String program) {
-    return program.contains("-");
+    return Integer.toHexString(words.hashCode()) + (tests ? TESTS + pid : "");
   }
 
   /** Why a node of that application is ignored, if it is. */
@@ -62,8 +62,8 @@ public record Application(String clusterName, String dns, String program, boolea
     if (!hasNameOf(other)) {
       return Optional.of("its option 'clusterName' is not '" + clusterName + "'");
     }
-    if (!other.program.isEmpty() && !other.program.equals(program.isEmpty() ? THIS_PROGRAM : program)
-      && (bare || isTestRun(other.program))) {
+    if (!other.program.isEmpty() && !other.program.equals(program.isEmpty() ? thisProgram : program)
+      && (bare || other.program.contains(TESTS))) {
       return Optional.of("it was started by another command line, and one of the two runs tests or has a data folder."
         + " To form one cluster, set the same option 'clusterName' on all nodes");
     }

@@ -2,11 +2,10 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.Hosts;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,15 +27,25 @@ public final class Fates {
   private record Call(long time, boolean silent, long silentMillis) {
   }
 
-  private final String ownId;
-  private final Host host;
-  private final RaftClusterOptions options;
-  private final Timing timing;
-  /** Addresses by node id, the oldest first: all nodes that may have had a vote since this node was last healthy. */
-  private final Map<String, String> nodes = new LinkedHashMap<>();
-  private final Set<String> closed = new HashSet<>();
-  /** By node id: its {@link Presence#folderId()}. */
-  private final Map<String, String> folders = new HashMap<>();
+  /** A node that may have had a vote since this node was last healthy. */
+  private final class Node {
+
+    private final long knownSince = env.now();
+    private final String address;
+    /** It has closed, or was replaced at its address. */
+    private boolean ended;
+    private Optional<String> folderId = Optional.empty();
+
+    private Node(String address) {
+      this.address = address;
+    }
+  }
+
+  private final Self self;
+  private final Env env;
+  private final long retentionMillis;
+  /** By node id, the oldest first. */
+  private final Map<String, Node> nodes = new LinkedHashMap<>();
   private final Set<String> declaredDead = new TreeSet<>();
   private long declaredAt;
   private Map<String, String> lastMissing = Map.of();
@@ -46,11 +55,10 @@ public final class Fates {
   private final Set<String> own = new TreeSet<>();
   private long slowestAnswer;
 
-  Fates(String ownId, Host host, RaftClusterOptions options) {
-    this.ownId = ownId;
-    this.host = host;
-    this.options = options;
-    this.timing = Timing.of(options);
+  Fates(Self self) {
+    this.self = self;
+    this.env = self.host().env();
+    this.retentionMillis = 4 * self.options().getNodeTimeout();
   }
 
   /** Remembers the nodes of a group in memory, until {@link #keepOnly}. */
@@ -59,36 +67,39 @@ public final class Fates {
   }
 
   private void know(String nodeId, String address) {
-    if (nodeId.equals(ownId)) {
+    if (nodeId.equals(self.id())) {
       own.add(address);
-    } else if (!address.isEmpty() && nodes.putIfAbsent(nodeId, address) == null) {
+    } else if (!address.isEmpty() && nodes.putIfAbsent(nodeId, new Node(address)) == null) {
       declaredDead.remove(address);
       nodes.remove(nodes.size() > MAX_NODES ? nodes.keySet().iterator().next() : "");
     }
   }
 
-  /** Takes an entry of {@link #lastMissing()}. A node without an address has closed. */
+  /** Takes an entry of {@link #lastMissing()}. A node without an address has ended. */
   public void learn(String nodeId, String address) {
     know(nodeId, address);
     if (address.isEmpty() && nodes.containsKey(nodeId)) {
-      closed.add(nodeId);
+      nodes.get(nodeId).ended = true;
     }
+  }
+
+  public void forget(String nodeId) {
+    nodes.remove(nodeId);
   }
 
   /** This node is healthy with these members, so no other node matters. Others get time to read a declaration. */
   public void keepOnly(Stream<Configuration> groups) {
     nodes.keySet().retainAll(new TreeSet<>(groups.flatMap(members -> members.everybody().stream())
       .map(member -> Replica.nodeId(member.id())).toList()));
-    closed.retainAll(nodes.keySet());
-    folders.keySet().retainAll(nodes.keySet());
-    declaredDead.removeIf(address -> host.env().now() - declaredAt > memory());
+    declaredDead.removeIf(address -> env.now() - declaredAt > retentionMillis);
     lastMissing = Map.of();
   }
 
   /** Lasts until a node responds or joins at the address, or this node is healthy again. */
-  public void declareDead(Collection<String> addresses) {
+  void declareDead(Collection<String> addresses) {
+    self.host().log(Env.Level.WARNING, "an operator has declared the nodes at " + addresses + " dead");
     declaredDead.addAll(addresses);
-    declaredAt = host.env().now();
+    declaredAt = env.now();
   }
 
   public List<String> declaredDead() {
@@ -110,27 +121,28 @@ public final class Fates {
     return listing;
   }
 
-  private long memory() {
-    return 4 * timing.nodeTimeout();
-  }
-
   /**
    * Only silence that was observed counts: this process may have stood still between two roll calls. A node also
    * waits for the nodes that others miss, so that it cannot outlive them and then take their side for the cluster.
    */
   void called(RollCall roll, boolean askedAll) {
-    long now = host.env().now();
-    calls.values().removeIf(call -> now - call.time > memory());
+    long now = env.now();
+    calls.values().removeIf(call -> now - call.time > retentionMillis);
     for (String address : roll.asked()) {
       Call last = calls.get(address);
       boolean silent = !roll.answers().containsKey(address);
       calls.put(address, new Call(now, silent, !silent || last == null || !last.silent ? 0
-        : last.silentMillis + Math.min(now - last.time, timing.nodeTimeout())));
+        : last.silentMillis + Math.min(now - last.time, self.timing().nodeTimeout())));
     }
-    own.addAll(roll.addressesOf(ownId));
+    own.addAll(roll.addressesOf(self.id()));
     if (askedAll) {
+      new LinkedHashMap<>(nodes).forEach((id, node) -> Optional.ofNullable(roll.answers().get(node.address))
+        .filter(there -> !there.nodeId().equals(id) && node.knownSince < roll.begin()).ifPresent(successor -> {
+          node.ended = true;
+          know(successor.nodeId(), node.address);
+        }));
       lastMissing = missing(roll);
-      closed.forEach(id -> lastMissing.put(id, ""));
+      nodes.keySet().stream().filter(id -> nodes.get(id).ended).forEach(id -> lastMissing.put(id, ""));
     }
     roll.answers().values().forEach(there -> there.missing().forEach(this::learn));
   }
@@ -140,7 +152,10 @@ public final class Fates {
     slowestAnswer = Math.max(slowestAnswer, millis);
     calls.computeIfPresent(address, (same, call) -> new Call(call.time, false, 0));
     declaredDead.remove(address);
-    there.folderId().filter(id -> nodes.containsKey(there.nodeId())).ifPresent(id -> folders.put(there.nodeId(), id));
+    Optional.ofNullable(nodes.get(there.nodeId())).filter(node -> there.founds()).ifPresent(node -> {
+      node.ended = false;
+      node.folderId = there.folderId();
+    });
   }
 
   /** The milliseconds of the slowest answer since the last call of this method. */
@@ -171,7 +186,7 @@ public final class Fates {
   /** Where a roll call must ask before anything is concluded from it. */
   public Set<String> addresses() {
     Set<String> all = new TreeSet<>(listing);
-    nodes.keySet().stream().filter(id -> !closed.contains(id)).map(nodes::get).forEach(all::add);
+    nodes.values().stream().filter(node -> !node.ended).forEach(node -> all.add(node.address));
     return all;
   }
 
@@ -181,30 +196,32 @@ public final class Fates {
   }
 
   private boolean isGone(String nodeId, String address, RollCall roll) {
-    if (nodeId.equals(ownId) || !roll.addressesOf(nodeId).isEmpty()) {
+    if (nodeId.equals(self.id()) || !roll.addressesOf(nodeId).isEmpty()) {
       return false;
     }
-    Optional<String> folder = Optional.of(folders.getOrDefault(nodeId, nodeId));
-    return closed.contains(nodeId) || roll.answers().containsKey(address) || roll.strangers().contains(address)
+    Node node = nodes.getOrDefault(nodeId, new Node(address));
+    Optional<String> folder = Optional.of(node.folderId.orElse(nodeId));
+    return node.ended || roll.answers().containsKey(address) || roll.strangers().contains(address)
       || isDeclaredDead(address, roll) || isPortClosed(address, roll)
       || roll.answers().values().stream().anyMatch(there -> there.folderId().equals(folder));
   }
 
-  /** If all nodes are on the loopback, the operating system tells that a process has ended. */
+  /** If all nodes are on this machine, the operating system tells that a process has ended. */
   private boolean isPortClosed(String address, RollCall roll) {
-    return new Binding(options).onLoopback() && roll.asked().contains(address) && !roll.unknown().contains(address)
-      && silentFor(List.of(address), options.getSharedData().getLeaseMillis() + timing.answer());
+    return self.binding().onLoopback() && roll.asked().contains(address) && !roll.unknown().contains(address)
+      && silentFor(List.of(address), self.options().getSharedData().getLeaseMillis() + self.timing().answer());
   }
 
   /** The addresses, by node id, of the known nodes that neither have responded nor are gone. */
   public Map<String, String> missing(RollCall roll) {
-    Map<String, String> missing = new TreeMap<>(nodes);
+    Map<String, String> missing = new TreeMap<>();
+    nodes.forEach((id, node) -> missing.put(id, node.address));
     missing.keySet().removeAll(roll.present());
     missing.entrySet().removeIf(node -> isGone(node.getKey(), node.getValue(), roll));
     return missing;
   }
 
-  /** The same in the last roll call of all nodes, and the closed nodes with no address; empty while healthy. */
+  /** The same in the last roll call of all nodes, and the ended nodes with no address; empty while healthy. */
   public Map<String, String> lastMissing() {
     return lastMissing;
   }
@@ -219,7 +236,7 @@ public final class Fates {
     Set<String> awaited = new TreeSet<>(listing);
     awaited.removeIf(address -> own.contains(address) || isDeclaredDead(address, roll)
       || (roll.asked().contains(address) && !roll.unknown().contains(address))
-      || (listed && closed.stream().map(nodes::get).anyMatch(address::equals)));
+      || (listed && nodes.values().stream().anyMatch(node -> node.ended && node.address.equals(address))));
     awaited.addAll(missing(roll).values());
     return awaited;
   }

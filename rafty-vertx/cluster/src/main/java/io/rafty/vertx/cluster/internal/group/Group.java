@@ -44,19 +44,13 @@ public final class Group<M extends StateMachine> {
     /** Whether this node may join that cluster. */
     boolean accepts(ClusterId cluster);
 
-    /** True if the group holds nothing that can be lost. It then goes on without a majority, in doubt. */
-    default boolean expendable() {
-      return false;
-    }
-
     /** True if roll calls must ask all nodes, although the group has its majority. */
     default boolean asksAll() {
       return false;
     }
 
     /** Any roll call is over. With a majority and without doubt, it has asked only the nodes that are not members. */
-    default void surveyed(RollCall roll) {
-    }
+    void surveyed(RollCall roll);
 
     /** A full roll call without a majority is over. The owner may found a cluster; otherwise the group decides. */
     void called(RollCall roll);
@@ -108,7 +102,7 @@ public final class Group<M extends StateMachine> {
     this.timing = self.timing();
     this.durable = durable;
     this.owner = owner;
-    this.lostMajority = new LostMajority(self, name, owner.expendable());
+    this.lostMajority = new LostMajority(self, name);
     this.merger = new Merger(self, name, owner::accepts);
     this.nextContact = host.env().now();
     this.nextCall = nextContact;

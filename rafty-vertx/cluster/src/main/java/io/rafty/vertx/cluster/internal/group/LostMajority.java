@@ -15,21 +15,19 @@ final class LostMajority {
   private final Self self;
   private final Fates fates;
   private final String group;
-  private final long nodeTimeout;
   private final boolean continues;
+  /** The directory has nothing that can be lost, so it waits only for a while, and then continues in doubt. */
   private final boolean expendable;
   /** Counts from the first roll call, and not from the last contact: this process may have stood still. */
   private Optional<Long> since = Optional.empty();
   private Optional<String> obstacle = Optional.empty();
 
-  /** An {@code expendable} group has nothing that can be lost, so it waits only for a while. */
-  LostMajority(Self self, String group, boolean expendable) {
+  LostMajority(Self self, String group) {
     this.self = self;
     this.fates = self.fates();
     this.group = group;
-    this.nodeTimeout = self.options().getNodeTimeout();
     this.continues = self.continues();
-    this.expendable = expendable;
+    this.expendable = !group.equals(Group.DATA);
   }
 
   void regained(Replica<?> own) {
@@ -141,7 +139,7 @@ final class LostMajority {
   private boolean isMerelySlow(Configuration members, Predicate<String> answers, RollCall roll) {
     List<String> slow = members.everybody().stream()
       .filter(member -> roll.silent().contains(Replica.nodeAddress(member))
-        && !fates.silentFor(List.of(Replica.nodeAddress(member)), nodeTimeout - self.timing().answer()))
+        && !fates.silentFor(List.of(Replica.nodeAddress(member)), self.timing().isolationWhenBusy()))
       .map(Member::id).toList();
     return Quorum.of(members, answers.or(slow::contains));
   }
@@ -178,6 +176,6 @@ final class LostMajority {
   }
 
   private boolean lasts() {
-    return since.filter(first -> self.host().env().now() - first >= nodeTimeout).isPresent();
+    return since.filter(first -> self.host().env().now() - first >= self.timing().nodeTimeout()).isPresent();
   }
 }

@@ -10,14 +10,12 @@ import java.util.function.Predicate;
 final class Merger {
 
   private final Self self;
-  private final Host host;
   private final String group;
   private final Predicate<ClusterId> accepts;
   private String lastWarning = "";
 
   Merger(Self self, String group, Predicate<ClusterId> accepts) {
     this.self = self;
-    this.host = self.host();
     this.group = group;
     this.accepts = accepts;
   }
@@ -37,13 +35,13 @@ final class Merger {
   void invite(Replica<?> own, RollCall roll) {
     roll.answers().forEach((address, there) -> there.seat(group)
       .filter(seat -> own.hasMajority() && accepts.test(seat.cluster()) && own.seat(group).outranks(seat))
-      .ifPresent(outranked -> host.askThrough(address, self.address())));
+      .ifPresent(outranked -> self.host().askThrough(address, self.address())));
   }
 
   /** A leader admits only a node that it reaches. Without that proof, this node could end up in no cluster at all. */
   Future<Boolean> isReachedBy(String leader) {
-    Future<String> reached = host.askThrough(leader, self.address()).map(Presence::nodeId);
-    return host.atMost(self.timing().answer(), reached).map(over -> self.id().equals(reached.result()))
+    Future<String> reached = self.host().askThrough(leader, self.address()).map(Presence::nodeId);
+    return self.host().atMost(self.timing().answer(), reached).map(over -> self.id().equals(reached.result()))
       .onSuccess(proved -> {
         if (!proved) {
           warn(leader, "that node and this one at " + self.address() + " do not reach each other: check the firewall,"
@@ -55,14 +53,14 @@ final class Merger {
   /** The other members should move at once too: until then, they miss the consumers of those that have moved. */
   void takeAlong(Replica<?> own, String leader) {
     own.nodeAddresses().stream().filter(fellow -> !fellow.equals(self.address())).sorted()
-      .forEach(fellow -> host.askThrough(fellow, leader));
+      .forEach(fellow -> self.host().askThrough(fellow, leader));
   }
 
   private void warn(String address, String obstacle) {
     String warning = "there is a second cluster at " + address + ", but " + obstacle;
     if (!warning.equals(lastWarning)) {
       lastWarning = warning;
-      host.log(Env.Level.WARNING, warning);
+      self.host().log(Env.Level.WARNING, warning);
     }
   }
 }

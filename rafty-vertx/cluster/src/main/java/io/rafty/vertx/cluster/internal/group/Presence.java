@@ -128,7 +128,8 @@ public record Presence(Application application, String nodeId, String callerHost
 
   /** The id of the first node that used this node's data folder. Only one process at a time can open a folder. */
   Optional<String> folderId() {
-    return seat(Group.DATA).filter(seat -> durable).map(seat -> Replica.nodeId(seat.memberId()));
+    return seat(Group.DATA).filter(seat -> durable).map(seat -> Replica.nodeId(seat.memberId()))
+      .filter(id -> !id.isEmpty());
   }
 
   public JsonObject toJson() {

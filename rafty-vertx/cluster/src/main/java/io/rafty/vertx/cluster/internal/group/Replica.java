@@ -133,7 +133,7 @@ public final class Replica<M extends StateMachine> {
   }
 
   /** The size by which this cluster ranks among others. */
-  long weight() {
+  public long weight() {
     return inDoubt() ? cluster.doubt().orElseThrow() : configuration().members().size();
   }
 

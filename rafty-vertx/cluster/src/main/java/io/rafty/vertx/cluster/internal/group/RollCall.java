@@ -1,7 +1,6 @@
 package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.RejectedException;
-import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
  * @param strangers the addresses at which a node of another application has answered
  * @param refusals  by address: why nodes have denied access
  * @param silent    the addresses at which a node may be, but has not answered. A firewall can refuse connections, so
- *                  only on the loopback does a failure prove that no node is there
+ *                  only on this machine does a failure prove that no node is there
  */
 public record RollCall(long begin, Set<String> asked, Map<String, Presence> answers, Set<String> strangers,
                        Map<String, String> refusals, Set<String> silent) {
@@ -34,19 +33,19 @@ public record RollCall(long begin, Set<String> asked, Map<String, Presence> answ
    */
   static Future<RollCall> take(Self self, Set<String> addresses, Predicate<Presence> enough) {
     Host host = self.host();
-    RaftClusterOptions options = self.options();
     Timing timing = self.timing();
     long begin = host.env().now();
     RollCall roll = new RollCall(begin, addresses, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(),
       new TreeSet<>(addresses));
     Promise<Void> decided = Promise.promise();
     Future<?> all = Future.join(addresses.stream().map(address -> host.ask(address).andThen((presence, failure) -> {
-      if (failure == null || failure instanceof RejectedException || Binding.isLoopback(address)) {
+      if (failure == null || failure instanceof RejectedException || Binding.isLoopback(address)
+        || self.binding().onLoopback()) {
         roll.silent.remove(address);
       }
       if (failure instanceof RejectedException) {
         roll.refusals.put(address, failure.getMessage());
-      } else if (failure == null && presence.reasonToIgnore(options).isPresent()) {
+      } else if (failure == null && presence.reasonToIgnore(self.options()).isPresent()) {
         roll.strangers.add(address);
       } else if (failure == null) {
         roll.answers.put(address, presence);

@@ -2,7 +2,6 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.Hosts;
 import io.vertx.core.Future;
 import io.vertx.core.spi.cluster.NodeInfo;
@@ -27,7 +26,7 @@ public final class Self {
     this.id = id;
     this.host = host;
     this.options = options;
-    this.fates = new Fates(id, host, options);
+    this.fates = new Fates(this);
     this.address = new Binding(options).knownHost().map(name -> Hosts.address(name, publicPort())).orElse("");
   }
 
@@ -115,7 +114,7 @@ public final class Self {
   /** Fails if the event bus is on the loopback, and a node on another machine would have to connect to it. */
   public Future<?> checkEventBus(NodeInfo bus) {
     List<Future<Boolean>> local = fates.addresses().stream().filter(other -> !other.equals(address)
-      && Binding.isLoopback(Hosts.address(bus.host(), bus.port()))).map(host::isLocal).toList();
+      && !Binding.isLoopback(address) && Binding.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal).toList();
     return Future.all(local).compose(checked -> local.stream().allMatch(Future::result) ? checked
       : Future.failedFuture(new IllegalArgumentException("the event bus is on '" + bus.host() + "', where the nodes on"
       + " other machines cannot reach it: remove 'host' and 'clusterPublicHost' from EventBusOptions, or set them to an"
@@ -124,18 +123,13 @@ public final class Self {
 
   /** Declares all of these addresses dead, or none of them. Only known addresses are contacted. */
   public Future<Void> declareDead(Set<String> dead) {
+    String refusal = "cannot declare " + dead + " dead: ";
     if (dead.isEmpty() || !fates.addresses().containsAll(dead)) {
-      return Future.failedFuture(new IllegalArgumentException("cannot declare " + dead + " dead: name one or more of"
-        + " the addresses that this node knows, " + fates.addresses()));
+      return Future.failedFuture(new IllegalArgumentException(refusal + "name one or more of the addresses that this"
+        + " node knows, " + fates.addresses()));
     }
-    return RollCall.take(this, dead, any -> false).compose(roll -> {
-      if (!roll.answers().isEmpty()) {
-        return Future.failedFuture(new IllegalArgumentException("cannot declare " + dead + " dead, because nodes"
-          + " respond at " + roll.answers().keySet() + ": name only addresses whose nodes have stopped"));
-      }
-      host.log(Env.Level.WARNING, "an operator has declared the nodes at " + dead + " dead");
-      fates.declareDead(dead);
-      return Future.succeededFuture();
-    });
+    return RollCall.take(this, dead, any -> false).compose(roll -> roll.answers().isEmpty()
+      ? Future.<Void>succeededFuture().andThen(checked -> fates.declareDead(dead))
+      : Future.failedFuture(new IllegalArgumentException(refusal + "nodes respond at " + roll.answers().keySet())));
   }
 }

@@ -464,14 +464,11 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     elder = roll.seats(NAME).filter(seat -> !durable && !self.continues() && seat.hasLeader()).map(Seat::cluster)
       .filter(other -> group.holder().filter(own -> other.precedes(own.cluster())).isPresent()).findFirst()
       .or(() -> elder);
-    if (!asksAll()) {
-      obstacle = group.vacant() ? obstacle : "";
-      return;
-    }
-    boolean seen = roll.seats(NAME).map(Seat::cluster).anyMatch(other -> otherData().isPresent()
+    boolean unseen = asksAll() && roll.seats(NAME).map(Seat::cluster).noneMatch(other -> otherData().isPresent()
       ? other.origin().equals(plan.origin()) : elder.equals(Optional.of(other)));
-    obstacle = seen ? "" : certainty.doubt().or(() -> self.fates().doubt(roll, true)).orElse("");
-    if (!seen && obstacle.isEmpty() && directory.get().isPresent() && roll.begin() > plannedAt) {
+    obstacle = unseen ? certainty.doubt().or(() -> self.fates().doubt(roll, true)).orElse("")
+      : group.vacant() ? obstacle : "";
+    if (unseen && obstacle.isEmpty() && directory.get().isPresent() && roll.begin() > plannedAt) {
       elder = Optional.empty();
       otherData().filter(origin -> group.hasMajority()).ifPresent(origin -> propose(plan, new DataPlan(origin, false)));
     }

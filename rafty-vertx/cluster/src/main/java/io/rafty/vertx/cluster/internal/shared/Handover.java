@@ -6,7 +6,6 @@ import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.Self;
-import io.rafty.vertx.cluster.internal.group.Timing;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +19,6 @@ final class Handover {
 
   private final Self self;
   private final Host host;
-  private final Timing timing;
   private final Group<?> group;
   private final Supplier<Optional<Replica<Directory>>> directory;
   /** The nodes without a replica that have answered when this one began to close. */
@@ -33,7 +31,6 @@ final class Handover {
   Handover(Self self, Group<?> group, Supplier<Optional<Replica<Directory>>> directory) {
     this.self = self;
     this.host = self.host();
-    this.timing = self.timing();
     this.group = group;
     this.directory = directory;
   }
@@ -59,7 +56,7 @@ final class Handover {
     Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
     Stream<String> all = Stream.concat(self.fates().listing().stream().sorted(), directory.get().stream()
       .flatMap(nodes -> nodes.machine().nodes().stream()).map(node -> node.enrolled().address()));
-    host.atMost(timing.tick(), Future.join(all.distinct()
+    host.atMost(self.timing().tick(), Future.join(all.distinct()
       .filter(address -> !holders.isEmpty() && !holders.contains(address))
       .map(address -> host.ask(address).onSuccess(this::answered)).toList()))
       .onComplete(asked -> awaitCopies(deadline, leave));
@@ -77,7 +74,7 @@ final class Handover {
   private void awaitCopies(long deadline, Runnable leave) {
     long rest = deadline - host.env().now();
     if (rest > 0 && lacksCopies()) {
-      host.env().schedule(Math.min(rest, timing.tick() / 10), () -> awaitCopies(deadline, leave));
+      host.env().schedule(Math.min(rest, self.timing().tick() / 10), () -> awaitCopies(deadline, leave));
     } else {
       leave.run();
     }

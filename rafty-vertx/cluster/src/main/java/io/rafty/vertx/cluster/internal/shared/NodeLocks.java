@@ -71,13 +71,12 @@ public final class NodeLocks {
         + " outage, or raise option 'sharedData.leaseMillis'"));
       ended(lock);
     });
-    return new WrappedLock(lock, lock.lost(), () -> unlock(lock), () -> unlock(lock));
-  }
-
-  private Future<Void> unlock(FencedLock lock) {
-    Future<Void> unlocked = lock.unlock();
-    ended(lock);
-    return unlocked;
+    Supplier<Future<Void>> unlock = () -> {
+      Future<Void> unlocked = lock.unlock();
+      ended(lock);
+      return unlocked;
+    };
+    return new WrappedLock(lock, lock.lost(), unlock, unlock::get);
   }
 
   private void ended(FencedLock lock) {

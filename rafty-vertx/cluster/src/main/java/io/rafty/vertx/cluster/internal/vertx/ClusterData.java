@@ -17,7 +17,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.core.shareddata.Counter;
 import io.vertx.core.shareddata.Lock;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -117,9 +116,9 @@ public final class ClusterData {
     return answer instanceof Buffer value ? value.length() : 0;
   }
 
-  /** The context of the present caller. */
-  Executor caller() {
-    return Env.of(application)::execute;
+  /** Decodes pages on the context of the present caller. */
+  <T> PageRelay<T> relay(Consumer<T> decode) {
+    return new PageRelay<>(Env.of(application)::execute, decode);
   }
 
   private record ClusterCounter(ClusterData data, String name) implements Counter {

@@ -42,15 +42,6 @@ class ApplicationTest {
   }
 
   @Test
-  void aJvmThatHasClosedAllItsNodesKeepsToItsOwnProgram() {
-    RaftClusterOptions options = new RaftClusterOptions();
-    Application restarted = Application.of(options, Application.program("shop.Main", 1), true);
-
-    assertTogether(false, restarted, node(options, "bank.Main", 2));
-    assertTogether(true, restarted, Application.of(options, Application.program("shop.Main", 2), true));
-  }
-
-  @Test
   void anOptionOfDiscoveryOverridesTheCommandLineButAdmitsNoOtherTestRun() {
     Application durable = node(new RaftClusterOptions().setDataFolder("data"), "shop.Main", 1);
     for (RaftClusterOptions options : List.of(new RaftClusterOptions().setPort(7701),
@@ -74,7 +65,7 @@ class ApplicationTest {
   }
 
   private static Application node(RaftClusterOptions options, String commandLine, long pid) {
-    return Application.of(options, Application.program(commandLine, pid), false);
+    return Application.of(options, Application.program(commandLine, pid));
   }
 
   private static void assertTogether(boolean together, Application one, Application other) {
