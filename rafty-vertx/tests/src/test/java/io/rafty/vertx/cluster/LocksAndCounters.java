@@ -253,7 +253,9 @@ final class LocksAndCounters {
     if (data.gap().isPresent() && gapTimes.putIfAbsent(data.gap().get(), fleet.now()) == null && majorityDied) {
       checkNewest(node, data, state.lastIndex());
     }
-    births.computeIfAbsent(data.origin(), founded -> new Birth(directory(node), withData.contains(directory(node))));
+    // In one history, data without a value may give way when the sides of a partition meet.
+    births.computeIfAbsent(data.origin(), founded -> new Birth(directory(node),
+      withData.contains(directory(node)) && (!together || hasValues(founded))));
   }
 
   /** A gap may lose only what no survivor knows to be committed. The founder's last entry is a new one. */

@@ -31,7 +31,7 @@ final class Operator {
     onCall = false;
   }
 
-  /** Follows the manual: on one node that waits, declares the addresses dead at which no node runs. */
+  /** Follows the manual: on one node that waits, declares the addresses dead at which no process runs. */
   void helpIfNeeded() {
     if (!onCall || fleet.now() < nextCheck) {
       return;
@@ -42,7 +42,7 @@ final class Operator {
     if (!waiting.isEmpty()) {
       SimNode survivor = fleet.any(waiting);
       Set<String> dead = new TreeSet<>(survivor.manager.self().fates().addresses());
-      dead.removeIf(address -> fleet.at(address).isPresent());
+      dead.removeIf(address -> fleet.at(address).isPresent() || fleet.isForeign(address));
       fleet.happens("declares nodes dead", "the operator, on " + survivor + ", " + dead);
       survivor.run(() -> survivor.manager.self().declareDead(dead));
     }

@@ -39,6 +39,7 @@ final class Partitions {
   private final Set<String> left = new HashSet<>();
   private final Set<String> pinned = new HashSet<>();
   private final Map<Boolean, Response> caches = new HashMap<>();
+  private long cacheMillis;
   private boolean ended;
 
   Partitions(Fleet fleet, Dns dns) {
@@ -52,7 +53,7 @@ final class Partitions {
     Ordeal.begin(fleet, fleet.random.nextInt(2, 7));
     fleet.some(fleet.random.nextInt(1, fleet.nodes().size())).forEach(node -> left.add(node.address));
     Stream.of(true, false).forEach(side -> pinned.add(fleet.any(side(side)).address));
-    long cacheMillis = dns != Dns.OF_EACH_HOST && fleet.random.nextBoolean() ? 30_000 : 0;
+    cacheMillis = dns != Dns.OF_EACH_HOST && fleet.random.nextBoolean() ? 30_000 : 0;
     boolean probed = fleet.random.nextBoolean();
     long noticedAt = fleet.now() + fleet.random.nextInt(8000);
     if (fleet.random.nextInt(4) == 0) {
@@ -115,12 +116,12 @@ final class Partitions {
       }
       case 3 -> end(node, fleet.random.nextBoolean());
       case 4, 5 -> {
-        if (maySeeNoMember() || hasMember(side != crosses, node)) {
-          if (end(node, false)) {
-            place(node.address, side != crosses);
-            fleet.startAt(node.address);
-            cut();
-          }
+        // A cached response may list this address, and no member of the other side.
+        boolean next = side != (crosses && (maySeeNoMember() || cacheMillis == 0));
+        if ((maySeeNoMember() || hasMember(next, node)) && end(node, false)) {
+          place(node.address, next);
+          fleet.startAt(node.address);
+          cut();
         }
       }
       default -> {
