@@ -4,10 +4,9 @@ package io.rafty.vertx.cluster;
 public enum OnLostMajority {
 
   /**
-   * Wait until the missing nodes are back, or gone: another process responds at their address, or an operator has
-   * {@link RaftClusterManager#declareDead declared them dead}.
-   * Meanwhile locks, counters and maps fail, and HA verticles are undeployed. If
-   * they are gone, the survivors continue with their newest copy, which may lack the last writes.
+   * Wait until the missing nodes are back, replaced at their addresses, or {@link RaftClusterManager#declareDead
+   * declared dead}. Meanwhile locks, counters and maps fail, and HA verticles are undeployed. If the nodes are gone,
+   * the survivors continue with their newest copy, which may lack the last writes.
    */
   WAIT,
 

@@ -137,6 +137,27 @@ class DeclareDeadTest {
   }
 
   @Test
+  void nodesThatHaveMissedTheFirstWriteBeginNoDataWhenItsHolderReturns() {
+    fleet.data.unusedUntil(Long.MAX_VALUE);
+    List<SimNode> three = clusterOf(3);
+    SimNode holder = three.get(2);
+    fleet.isolate(three.subList(0, 1));
+    fleet.run(2 * NODE_TIMEOUT);
+    long counted = count(holder);
+    kill(three.subList(1, 2));
+    SimNode restarted = fleet.startAt(three.get(1).address);
+    fleet.heal();
+    fleet.isolate(List.of(holder));
+    fleet.start(1);
+    fleet.isolate(List.of(holder));
+    fleet.run(4 * NODE_TIMEOUT);
+
+    fleet.heal();
+
+    assertEquals(counted + 1, count(restarted));
+  }
+
+  @Test
   void aNodeStaysGoneAfterItsSuccessorAtTheAddressHasClosed() {
     List<SimNode> three = clusterOf(3);
     kill(three.subList(1, 3));

@@ -116,9 +116,8 @@ final class Partitions {
       }
       case 3 -> end(node, fleet.random.nextBoolean());
       case 4, 5 -> {
-        // A cached response may list this address, and no member of the other side.
-        boolean next = side != (crosses && (maySeeNoMember() || cacheMillis == 0));
-        if ((maySeeNoMember() || hasMember(next, node)) && end(node, false)) {
+        boolean next = side != crosses;
+        if ((maySeeNoMember() || (hasMember(next, node) && !cacheHidesMembers(next, node))) && end(node, false)) {
           place(node.address, next);
           fleet.startAt(node.address);
           cut();
@@ -158,6 +157,14 @@ final class Partitions {
   private boolean mayGo(SimNode node) {
     return maySeeNoMember() || hasMember(isLeft(node), node)
       || side(isLeft(node)).stream().allMatch(other -> other == node || other.leaving());
+  }
+
+  /** True if a new process at this node's address would find itself, and no member, in a cached response. */
+  private boolean cacheHidesMembers(boolean side, SimNode node) {
+    List<String> cached = cacheMillis == 0 || !caches.containsKey(side) ? List.of()
+      : caches.get(side).addresses.otherwise(List.of()).result();
+    return cached.contains(node.address)
+      && side(side).stream().noneMatch(other -> other != node && other.joined() && cached.contains(other.address));
   }
 
   private boolean maySeeNoMember() {

@@ -96,10 +96,9 @@ public final class Certainty {
 
   private Optional<String> obstacle(Replica<Directory> own, RollCall roll) {
     accounted = self.fates().missing(roll).isEmpty();
-    List<Presence> others = roll.answers().values().stream()
-      .filter(there -> !there.nodeId().equals(self.id()) && there.durable() == self.durable()).toList();
+    List<Presence> alike = roll.answers().values().stream().filter(there -> there.durable() == self.durable()).toList();
     Set<Standing> standings = EnumSet.of(standing());
-    others.forEach(there -> standings.add(there.standing()));
+    alike.stream().filter(there -> !there.nodeId().equals(self.id())).forEach(there -> standings.add(there.standing()));
     // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
     boolean outvoted = standings.contains(Standing.MAJORITY) && !standings.contains(Standing.ACCOUNTED);
     Set<String> silent = self.fates().awaited(roll, false);
@@ -110,10 +109,12 @@ public final class Certainty {
     Optional<String> hidden = self.fates().doubt(roll, false);
     gathering = Optional.of(own.cluster())
       .filter(cluster -> !standings.contains(Standing.MINORITY) && (waived || hidden.isEmpty()));
+    // A node that brings shared data must offer it first, or the cluster would begin other data.
+    DataPlan plan = own.machine().dataPlan();
     boolean settled = !standings.contains(Standing.MINORITY) && own.hasMajority()
       && own.nodesWithAddress().stream().allMatch(id -> id.equals(self.id()) || roll.present().contains(id))
-      && others.stream().flatMap(there -> there.seat(Directory.GROUP).stream())
-      .allMatch(seat -> seat.cluster().equals(own.cluster()));
+      && alike.stream().flatMap(there -> there.seats().stream()).allMatch(seat -> seat.group().equals(Directory.GROUP)
+      ? seat.cluster().equals(own.cluster()) : plan.open() || seat.cluster().origin().equals(plan.origin()));
     return settled ? hidden.filter(why -> !waived) : hidden.or(() -> Optional.of(UNSETTLED));
   }
 }

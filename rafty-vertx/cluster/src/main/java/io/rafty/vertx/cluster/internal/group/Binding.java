@@ -4,14 +4,16 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.options.Hosts;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** What follows from the options for the port of a node. */
 public record Binding(RaftClusterOptions options) {
 
   private static final String LOOPBACK = "127.0.0.1";
+  private static final Pattern LOOPBACK_ADDRESS = Pattern.compile("(?i)(127(\\.\\d+){3}|localhost|\\[?[0:]+:1]?):\\d+");
 
   static boolean isLoopback(String address) {
-    return address.matches("(?i)(127(\\.\\d+){3}|localhost|\\[?[0:]+:1]?):\\d+");
+    return LOOPBACK_ADDRESS.matcher(address).matches();
   }
 
   /** True if nodes are looked for on this machine only. */

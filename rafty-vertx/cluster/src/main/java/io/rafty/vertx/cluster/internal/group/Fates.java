@@ -142,7 +142,7 @@ public final class Fates {
           know(successor.nodeId(), node.address);
         }));
       lastMissing = missing(roll);
-      nodes.keySet().stream().filter(id -> nodes.get(id).ended).forEach(id -> lastMissing.put(id, ""));
+      nodes.entrySet().stream().filter(at -> at.getValue().ended).forEach(at -> lastMissing.put(at.getKey(), ""));
     }
     roll.answers().values().forEach(there -> there.missing().forEach(this::learn));
   }

@@ -31,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -294,9 +295,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     group.replica().filter(own -> !durable).ifPresent(own -> reaper.tick(own, List::of));
     group.replica().filter(own -> !durable).ifPresent(refresh::tick);
-    while (!waiting.isEmpty() && waiting.peek().deadline <= host.env().now()) {
-      waiting.remove().promise.fail(unavailable());
-    }
+    failWaiting(caller -> caller.deadline <= host.env().now());
   }
 
   @Override
@@ -310,13 +309,11 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     while (!waiting.isEmpty() && usable().isPresent()) {
       waiting.remove().promise.complete(usable().get());
     }
-    if (state() == State.SET_ASIDE) {
-      failWaiting();
-    }
+    failWaiting(caller -> state() == State.SET_ASIDE);
   }
 
-  private void failWaiting() {
-    while (!waiting.isEmpty()) {
+  private void failWaiting(Predicate<Caller> due) {
+    while (!waiting.isEmpty() && due.test(waiting.peek())) {
       waiting.remove().promise.fail(unavailable());
     }
   }
@@ -571,7 +568,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     Future<Void> released = access.map(open -> open.data().close()).filter(answer -> serving)
       .orElse(Future.succeededFuture());
     closed = true;
-    failWaiting();
+    failWaiting(caller -> true);
     return host.atMost(millis / 3, released).compose(over -> group.leave(millis * 2 / 3));
   }
 }

@@ -71,12 +71,13 @@ public final class NodeLocks {
         + " outage, or raise option 'sharedData.leaseMillis'"));
       ended(lock);
     });
-    Supplier<Future<Void>> unlock = () -> {
-      Future<Void> unlocked = lock.unlock();
-      ended(lock);
-      return unlocked;
-    };
-    return new WrappedLock(lock, lock.lost(), unlock, unlock::get);
+    return new WrappedLock(lock, lock.lost(), () -> unlock(lock), () -> unlock(lock));
+  }
+
+  private Future<Void> unlock(FencedLock lock) {
+    Future<Void> unlocked = lock.unlock();
+    ended(lock);
+    return unlocked;
   }
 
   private void ended(FencedLock lock) {
