@@ -136,8 +136,10 @@ class DeclareDeadTest {
     assertWaitsFor(lone, three.subList(1, 3));
   }
 
-  @Test
-  void nodesThatHaveMissedTheFirstWriteBeginNoDataWhenItsHolderReturns() {
+  @ParameterizedTest
+  @ValueSource(ints = {7, 11})
+  void nodesThatHaveMissedTheFirstWriteBeginNoDataWhenItsHolderReturns(int seed) {
+    fleet = new Fleet(seed);
     fleet.data.unusedUntil(Long.MAX_VALUE);
     List<SimNode> three = clusterOf(3);
     SimNode holder = three.get(2);
