@@ -11,6 +11,7 @@ import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,6 +50,17 @@ class ClusteredApplicationTest {
       try (InputStream body = URI.create(prints("Try ").split(" ")[1]).resolve(path).toURL().openStream()) {
         return new String(body.readAllBytes(), StandardCharsets.UTF_8);
       }
+    }
+
+    /** The status of a declaration that names no address. */
+    int declareDead(String token) throws IOException {
+      HttpURLConnection post = (HttpURLConnection) URI.create(prints("Try ").split(" ")[1]).resolve("/cluster/dead")
+        .toURL().openConnection();
+      post.setRequestProperty("Authorization", "Bearer " + token);
+      post.setRequestProperty("Content-Type", "application/json");
+      post.setDoOutput(true);
+      post.getOutputStream().write("{\"addresses\": []}".getBytes(StandardCharsets.UTF_8));
+      return post.getResponseCode();
     }
   }
 
@@ -127,6 +139,7 @@ class ClusteredApplicationTest {
     }
     assertTrue(second.get("/metrics").contains("\nrafty_cluster_nodes "));
     assertTrue(second.get("/cluster/state").contains("\"name\":\"greetings\""));
+    assertEquals(List.of(403, 400), List.of(second.declareDead("wrong"), second.declareDead("made-up")));
     // As in BlockedThreads, a thread counts as blocked from twenty seconds on: a busy machine may hold it up for two.
     assertEquals(List.of(), Stream.of(first, second).flatMap(pod -> pod.printed().stream())
       .filter(line -> !line.matches(".* has been blocked for 1?\\d{4} ms, time limit is 2000 ms"))
@@ -141,6 +154,7 @@ class ClusteredApplicationTest {
       .replace("/app/lib/*", System.getProperty("java.class.path"))));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("HTTP_PORT", String.valueOf(httpPort));
+    builder.environment().put("OPERATOR_TOKEN", "made-up");
     Process process = builder.start();
     started.add(process);
     // The time limit of tests cannot interrupt a read from a pipe.
