@@ -86,7 +86,7 @@ final class FleetMutations {
         "true).filter(seat -> !continues && seat.cluster().origin().equals(own.cluster().origin())", "HEALS")
         .by((seed, plant) -> play(plant, InterruptedRollCall.class, seed)),
       bug("nodes leave before a newcomer has their data", "shared/Handover", "rest > 0 &&", "false &&", "ROLLING",
-        "HEALS"));
+        "LOCKS_AND_COUNTERS"));
   }
 
   private static List<Mutation> ofComingBack() {

@@ -221,7 +221,7 @@ public final class Fates {
     return missing;
   }
 
-  /** The same in the last roll call of all nodes, and the ended nodes with no address; empty while healthy. */
+  /** For other nodes: the missing nodes, and with an empty address the ended nodes. Empty while healthy. */
   public Map<String, String> lastMissing() {
     return lastMissing;
   }
@@ -230,21 +230,21 @@ public final class Fates {
    * The addresses at which a cluster may run: those of missing nodes, and the silent ones that discovery lists. The
    * nodes that this one knew may have passed their votes on before they went.
    *
-   * @param listed true if the directory would list a new node at the address of a node that has closed
+   * @param exceptClosed skips the addresses of closed nodes; only safe while the directory would list new nodes there
    */
-  public Set<String> awaited(RollCall roll, boolean listed) {
+  public Set<String> awaited(RollCall roll, boolean exceptClosed) {
     Set<String> awaited = new TreeSet<>(listing);
     awaited.removeIf(address -> own.contains(address) || isDeclaredDead(address, roll)
       || (roll.asked().contains(address) && !roll.unknown().contains(address))
-      || (listed && nodes.values().stream().anyMatch(node -> node.ended && node.address.equals(address))));
+      || (exceptClosed && nodes.values().stream().anyMatch(node -> node.ended && node.address.equals(address))));
     awaited.addAll(missing(roll).values());
     return awaited;
   }
 
   /** Why a cluster may run where this node cannot see it, with advice; empty if none can. */
-  public Optional<String> doubt(RollCall roll, boolean listed) {
-    return Optional.of(awaited(roll, listed)).filter(addresses -> !addresses.isEmpty()).map(addresses -> "make sure"
-      + " that these have stopped before you declare them dead: " + addresses + ". Shared data and HA verticles wait,"
+  public Optional<String> doubt(RollCall roll, boolean exceptClosed) {
+    return Optional.of(awaited(roll, exceptClosed)).filter(silent -> !silent.isEmpty()).map(silent -> "make sure"
+      + " that these have stopped before you declare them dead: " + silent + ". Shared data and HA verticles wait,"
       + " because a cluster may run there. If any of them runs, or any other node that this node cannot reach, leave it"
       + " running, and repair the network, firewall or network policy. Otherwise pass the addresses to"
       + " RaftClusterManager.declareDead on this node, or to the route /dead of its page");
