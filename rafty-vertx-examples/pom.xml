@@ -79,9 +79,16 @@
       <artifactId>vertx-config-yaml</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- both for the package custom alone, which example.jar does not run -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>3.50.3.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -119,6 +126,8 @@
               <sources>
                 <source>starter/src/main/java</source>
                 <source>starter/src/test/java</source>
+                <!-- for the conformance tests: Maven cannot resolve their test jar for "compile exec:java" -->
+                <source>../rafty-vertx/core/src/fixtures/java</source>
               </sources>
             </configuration>
           </execution>

@@ -181,6 +181,7 @@
               <includes>
                 <include>io/rafty/vertx/log/LogConformance*.class</include>
                 <include>io/rafty/vertx/log/SnapshotStoreConformance*.class</include>
+                <include>io/rafty/vertx/peer/PeerConformance*.class</include>
               </includes>
             </configuration>
           </execution>
@@ -209,6 +210,7 @@
                   <excludeResources>true</excludeResources>
                   <includes>
                     <include>io/rafty/vertx/log/*Conformance.java</include>
+                    <include>io/rafty/vertx/peer/PeerConformance*.java</include>
                   </includes>
                 </configuration>
               </execution>
@@ -227,6 +229,7 @@
                   <testClassifier>javadoc</testClassifier>
                   <sourceFileIncludes>
                     <include>io/rafty/vertx/log/*Conformance.java</include>
+                    <include>io/rafty/vertx/peer/PeerConformance*.java</include>
                   </sourceFileIncludes>
                 </configuration>
               </execution>

@@ -1,5 +1,7 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.guard.PendingResponses;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -60,16 +62,17 @@ public final class InProcessPeers implements PeersProvider {
 
   @Override
   public Peer connect(String address) {
-    return new InProcessPeer(nodes, address);
+    return new InProcessPeer(nodes, address, new PendingResponses());
   }
 
-  private record InProcessPeer(Map<String, RaftRequests> nodes, String address) implements Peer {
+  private record InProcessPeer(Map<String, RaftRequests> nodes, String address, PendingResponses pending)
+    implements Peer, Trusted {
 
     private <T> Future<T> call(Function<RaftRequests, Future<T>> request) {
       RaftRequests node = nodes.get(address);
       return node == null
         ? Future.failedFuture("no node is registered under '" + address + "'")
-        : request.apply(node);
+        : pending.send(() -> request.apply(node));
     }
 
     @Override
@@ -99,6 +102,7 @@ public final class InProcessPeers implements PeersProvider {
 
     @Override
     public Future<Void> close() {
+      pending.close(new UnknownOutcomeException("the peer is closed"));
       return Future.succeededFuture();
     }
   }

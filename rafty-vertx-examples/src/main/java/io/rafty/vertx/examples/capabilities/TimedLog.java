@@ -1,11 +1,13 @@
 package io.rafty.vertx.examples.capabilities;
 
+import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** Wraps a log, and measures how many nanoseconds it takes until entries are durable. */
@@ -49,6 +51,16 @@ final class TimedLog implements Log {
   @Override
   public Future<Void> close() {
     return log.close();
+  }
+
+  @Override
+  public boolean inMemory() {
+    return log.inMemory();
+  }
+
+  @Override
+  public Future<Optional<DiskUsage>> usage() {
+    return log.usage();
   }
 }
 // end::log[]

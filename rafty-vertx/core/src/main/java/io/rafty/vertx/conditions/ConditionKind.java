@@ -29,8 +29,11 @@ public enum ConditionKind {
   PORT_FULL(Note.HEADLINE, Log.ADVICE),
   CERTIFICATE_EXPIRED(Note.ALWAYS, Log.ADVICE),
   CERTIFICATE_EXPIRING(Note.HEADLINE, Log.ADVICE),
+  TRANSPORT_FAULTY(Note.ALWAYS, Log.ADVICE),
+  SNAPSHOTS_NOT_DURABLE(Note.HEADLINE, Log.ADVICE),
   DISCOVERY_FAILING(Note.CAUSE, Log.NONE),
   CONNECTION_FAILING(Note.CAUSE, Log.WARNING),
+  PEER_FAILING(Note.CAUSE, Log.NONE),
   DIVERGED(Note.NONE, Log.ALARM),
   OTHER_CLUSTER(Note.NONE, Log.ADVICE),
   KEYS_FAILING(Note.NONE, Log.ALARM),
@@ -53,7 +56,7 @@ public enum ConditionKind {
 
   /** How the beginning of a condition is logged. The event of its end is logged as information. */
   public enum Log {
-    /** The note, or another event, says it already. */
+    /** The note, another event, or the owner of the condition says it already. */
     NONE,
     INFO,
     WARNING,
@@ -82,7 +85,7 @@ public enum ConditionKind {
   }
 
   boolean isOfServer() {
-    return List.of(PORT_FULL, KEYS_FAILING, CERTIFICATE_EXPIRED, CERTIFICATE_EXPIRING, CONNECTION_FAILING)
+    return List.of(PORT_FULL, KEYS_FAILING, CERTIFICATE_EXPIRED, CERTIFICATE_EXPIRING, CONNECTION_FAILING, PEER_FAILING)
       .contains(this);
   }
 

@@ -37,6 +37,11 @@ public final class Guard {
     }
   }
 
+  /** The same for a method that must have a result: null as the result becomes a failure, too. */
+  public static <T> Future<T> callForResult(String method, Supplier<Future<T>> call) {
+    return call(method, call).map(result -> Objects.requireNonNull(result, () -> method + " has completed with null"));
+  }
+
   /** The same without a new lambda for each command. */
   public static <A, T> Future<T> call(ForEntry<A, T> call, A argument, long index) {
     try {

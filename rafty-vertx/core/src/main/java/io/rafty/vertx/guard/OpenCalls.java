@@ -31,14 +31,14 @@ public final class OpenCalls {
     return Future.join(calls.values().stream().map(Call::answer).toList()).otherwiseEmpty();
   }
 
-  /** The method of the oldest call that began before that time, and is still open. */
+  /** The methods of the calls that began before that time and are still open, the oldest first. */
   public Optional<String> openSince(long time) {
     if (calls.isEmpty()) {
       return Optional.empty();
     }
     // a Future holds its result, which may be large
     calls.values().removeIf(call -> call.answer.isComplete());
-    return calls.values().stream().filter(call -> call.since <= time).min(Comparator.comparingLong(Call::since))
-      .map(Call::method);
+    return calls.values().stream().filter(call -> call.since <= time).sorted(Comparator.comparingLong(Call::since))
+      .map(Call::method).reduce((older, newer) -> older + " and of " + newer);
   }
 }

@@ -4,6 +4,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.link.Dialer;
 import io.rafty.vertx.http.link.Link;
@@ -47,7 +48,7 @@ import java.util.function.Supplier;
  * <p>A peer runs on the context on which it was created. Its methods may be called from any thread; calls from that
  * context are the fastest. Futures complete on that context.
  */
-public final class HttpPeer implements Peer {
+public final class HttpPeer implements Peer, Trusted {
 
   private final Link link;
   private final String group;

@@ -6,8 +6,13 @@ import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireFailure;
 import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireVersion;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.RaftRequests;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Encodes and decodes the messages between servers: the version, the {@link MessageKind}, then its fields in a fixed
@@ -29,6 +34,38 @@ public final class WireCodec {
   private WireCodec() {
   }
 
+  /**
+   * Creates a peer from a function that sends the bytes of a request to the {@link #handler} of another server, and
+   * returns the bytes of its response. The function needs no timeout. It must not send a request twice, and its Future
+   * must fail if the transport fails. See "Your own log and transport" in the manual.
+   *
+   * @param close closes the connections that {@code send} uses for this peer. The node closes a peer that stays silent,
+   *              and asks its {@link io.rafty.vertx.spi.PeersProvider} for a new peer
+   */
+  public static Peer peer(Function<Buffer, Future<Buffer>> send, Supplier<Future<Void>> close) {
+    return new BytesPeer(Objects.requireNonNull(send, "send"), Objects.requireNonNull(close, "close"));
+  }
+
+  /**
+   * The same for a transport that gives up silent connections by itself, such as the event bus. If {@code send} uses a
+   * pool of connections without timeouts, use {@link #peer(Function, Supplier)} with a pool for each peer.
+   */
+  public static Peer peer(Function<Buffer, Future<Buffer>> send) {
+    return peer(send, Future::succeededFuture);
+  }
+
+  /**
+   * Creates the receiving side of {@link #peer}: a function from the bytes of a request to the bytes of its response.
+   * Its Future never fails, since rejections and failures are responses too. It checks no secret, and whoever can call
+   * it controls the cluster, so the transport must admit only the other servers.
+   *
+   * @param node the {@link io.rafty.vertx.RaftNode#endpoint()} of this server
+   */
+  public static Function<Buffer, Future<Buffer>> handler(RaftRequests node) {
+    Objects.requireNonNull(node, "node");
+    return request -> BytesPeer.handle(node, request);
+  }
+
   /** Encodes a message in the oldest version. */
   public static <T> Buffer encode(MessageKind<T> kind, T message) {
     return kind.wire.encode(message);
@@ -37,7 +74,7 @@ public final class WireCodec {
   /**
    * The bytes of an answer that reports a failure.
    *
-   * @deprecated serve a node with {@link RaftRouter}, which encodes its failures
+   * @deprecated serve a node with {@link RaftRouter} or {@link #handler}, which encode its failures
    */
   @Deprecated
   public static Buffer encodeFailure(Throwable failure) {

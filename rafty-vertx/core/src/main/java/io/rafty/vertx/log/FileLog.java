@@ -3,6 +3,7 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.entries.Entries;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
@@ -37,7 +38,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files, except removals. Futures complete where the disk completes them.
  */
-public final class FileLog implements Log {
+public final class FileLog implements Log, Trusted {
 
   /** The minimum size of a segment, in bytes. */
   public static final int MIN_SEGMENT_BYTES = 512;

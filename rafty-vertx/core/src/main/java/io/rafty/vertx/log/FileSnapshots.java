@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.log.snapshots.SnapshotFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files. Futures complete where the disk completes them.
  */
-public final class FileSnapshots implements SnapshotStore {
+public final class FileSnapshots implements SnapshotStore, Trusted {
 
   private final Disk disk;
   private final SnapshotFolder folder;

@@ -1,5 +1,6 @@
 package io.rafty.vertx.log;
 
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
@@ -16,7 +17,7 @@ import java.util.function.Supplier;
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
-public final class InMemorySnapshots implements SnapshotStore {
+public final class InMemorySnapshots implements SnapshotStore, Trusted {
 
   /** No piece is so large that a collector would need a region of the heap for it alone. */
   private static final int PIECE_BYTES = 64 << 10;
@@ -71,6 +72,11 @@ public final class InMemorySnapshots implements SnapshotStore {
 
   private static <T> Future<T> refused(String why) {
     return Future.failedFuture(new IllegalStateException(why));
+  }
+
+  @Override
+  public boolean inMemory() {
+    return true;
   }
 
   @Override

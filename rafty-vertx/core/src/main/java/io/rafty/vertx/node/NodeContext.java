@@ -131,7 +131,7 @@ public final class NodeContext {
     turnPending = false;
   }
 
-  /** Replaces log and store, which are closed. */
+  /** Replaces log and store, which are not open. */
   public void replace(Log nextLog, SnapshotStore nextStore) {
     log = nextLog;
     store = nextStore;
@@ -194,7 +194,7 @@ public final class NodeContext {
     return OVERDUE_IN_ELECTIONS * options.getMaxElectionTimeout();
   }
 
-  /** Names the oldest call that is overdue; empty if there is none. */
+  /** Names the calls that are overdue; empty if there are none. */
   public String overdue(long now) {
     return openCalls.openSince(now - callTimeout()).map(method -> "the Future of " + method + " has not"
       + " completed for more than " + callTimeout() + " ms, and this server waits for it: if it never completes,"

@@ -6,6 +6,7 @@ import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The format of a command in the log: one byte for its kind, the cluster's time, then its identity (not for plain
@@ -42,6 +43,9 @@ public final class Envelope implements Payload {
   static final int COMMAND = 41;
   /** The highest number and index. No log has so many entries. */
   static final long LARGEST = (1L << 48) - 1;
+
+  /** U+FFFD in UTF-8. */
+  private static final int REPLACEMENT_CHARACTER = 0xEFBFBD;
 
   private static final SessionId NO_SESSION = new SessionId(0, 0);
 
@@ -113,6 +117,18 @@ public final class Envelope implements Payload {
   /** Whether a text can be an idempotency key. */
   public static boolean validKey(String key) {
     return FixedLimits.isKey(key);
+  }
+
+  /** Whether the bytes are an envelope. */
+  public static boolean isValid(Buffer data) {
+    return new EnvelopeHead().of(data).valid();
+  }
+
+  /** Whether U+FFFD begins within the time or the session. A conversion to text puts it in the place of such bytes. */
+  public static boolean hasReplacementCharacter(Buffer data) {
+    int end = data.length() > 0 && (data.getByte(0) & ~ADDRESSED) == PLAIN ? PLAIN_COMMAND : NUMBER;
+    return IntStream.range(TIME, Math.min(end, data.length() - 2))
+      .anyMatch(at -> data.getUnsignedMedium(at) == REPLACEMENT_CHARACTER);
   }
 
   /** Reads the envelope that another server has made; empty if the bytes are none. */

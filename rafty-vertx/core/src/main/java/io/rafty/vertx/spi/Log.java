@@ -19,6 +19,9 @@ import java.util.Optional;
  *
  * <p><b>A failed write or sync is final.</b> The log and its node have then failed. After a failed fsync the content of
  * the disk is uncertain, so a retry that succeeds would prove nothing.
+ *
+ * <p>To write your own, see <a href="../../../../../custom-log-and-transport.html">Your own log and transport</a>,
+ * and test it with {@code LogConformance}. The node checks its results, and stops if they break this contract.
  */
 public interface Log {
 
@@ -34,9 +37,9 @@ public interface Log {
   /**
    * Appends entries and replaces the hard state, both in one operation.
    *
-   * @param hardState the new hard state; often the same as before
-   * @param entries   contiguous, possibly none. The first index is at most one past the last index of the log. Existing
-   *                  entries from the first index on are replaced
+   * @param hardState the new hard state; often the same as before. Store all its fields, also if there are no entries
+   * @param entries   contiguous, possibly none. The first index is at most one past the last index of the log. All
+   *                  existing entries from the first index on are removed, also those beyond the new entries
    * @return completes only when hard state and entries are durable. Fails with any exception if they may not be; every
    *     later operation then fails too
    */
@@ -87,7 +90,10 @@ public interface Log {
    */
   Future<Void> close();
 
-  /** Whether the entries take up heap. Snapshots then come at a fixed interval, however large the state is. */
+  /**
+   * Whether the entries take up heap, and are lost when the process ends. Snapshots then come at a fixed interval,
+   * however large the state is, and may be in memory too.
+   */
   default boolean inMemory() {
     return false;
   }

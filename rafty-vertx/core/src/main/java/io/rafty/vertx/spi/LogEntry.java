@@ -10,7 +10,8 @@ import java.util.Objects;
  * @param index the position in the log, beginning at 1
  * @param term  the term of the leader that created the entry
  * @param type  the type of {@code data}
- * @param data  the command, the encoded configuration, or empty
+ * @param data  bytes that a log or transport must keep exactly. They are binary even if the command is text, because
+ *              the node adds a header
  */
 public record LogEntry(long index, long term, EntryType type, Buffer data) {
 

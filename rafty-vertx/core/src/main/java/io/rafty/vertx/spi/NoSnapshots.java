@@ -1,10 +1,11 @@
 package io.rafty.vertx.spi;
 
+import io.rafty.vertx.guard.Trusted;
 import io.vertx.core.Future;
 import java.util.Optional;
 
 /** The store of a server without snapshots. */
-enum NoSnapshots implements SnapshotStore {
+enum NoSnapshots implements SnapshotStore, Trusted {
 
   INSTANCE;
 

@@ -8,8 +8,13 @@ import io.vertx.core.Handler;
  * A connection to another server. {@link io.rafty.vertx.http.HttpPeer} uses HTTP, {@link InProcessPeers} stays within
  * the process.
  *
- * <p>Implementations need no timeouts: the node has its own. Futures may complete on any thread. On any transport
- * error they must fail; the node then treats the outcome as unknown.
+ * <p>To write your own, see <a href="../../../../../custom-log-and-transport.html">Your own log and transport</a>.
+ * {@link io.rafty.vertx.http.WireCodec#peer} makes a peer from a function that sends bytes, and {@code PeerConformance}
+ * tests any peer.
+ *
+ * <p>Implementations need no timeouts: the node closes a peer that stays silent, and asks its {@link PeersProvider} for
+ * a new peer. Futures may complete on any thread. On any transport error they must fail; the node then treats the
+ * outcome as unknown, as it does for an exception or a null result.
  *
  * <p>On a slow link, entries and chunks of snapshots should arrive in order, as should an empty message that names the
  * last of these entries as its previous one. Other heartbeats, and votes, should not wait behind them.

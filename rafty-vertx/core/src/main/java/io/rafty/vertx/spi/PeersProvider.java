@@ -29,8 +29,8 @@ public interface PeersProvider {
   }
 
   /**
-   * Creates the connection to a server. Called when the node first needs the server, and again when the server's
-   * address has changed.
+   * Creates the connection to a server. Called when the node first needs the server, and again after it has
+   * closed the previous peer, because that was silent or unused. Return a new peer each time.
    *
    * @param address as {@link #addresses()} returned it, or from a {@link Member}
    */

@@ -65,6 +65,14 @@ public interface SnapshotStore {
   /** Closes the store after all operations in progress. Completes even if the store had failed. */
   Future<Void> close();
 
+  /**
+   * Whether the snapshots are lost when the process ends. Unless {@link Log#inMemory()} is true as well, the node then
+   * warns, and does not compact its log: the log is the only copy that survives a restart.
+   */
+  default boolean inMemory() {
+    return false;
+  }
+
   /** Measures the space on disk for operators, without blocking. Empty if it is unknown; a failure is harmless. */
   default Future<Optional<DiskUsage>> usage() {
     return Future.succeededFuture(Optional.empty());

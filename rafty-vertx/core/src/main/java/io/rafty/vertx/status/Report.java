@@ -48,10 +48,15 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
 
   /** The detail of the member's condition of that kind, if it has one. */
   Optional<String> condition(ConditionKind kind) {
+    return conditions(kind).findFirst();
+  }
+
+  /** The details of all conditions of that kind. */
+  Stream<String> conditions(ConditionKind kind) {
     return json.getValue("conditions") instanceof JsonArray conditions ? conditions.stream().flatMap(each ->
       each instanceof JsonObject condition && kind.stableName().equals(condition.getValue("kind"))
-        && condition.getValue("detail") instanceof String detail ? Stream.of(detail) : Stream.empty()).findFirst()
-      : Optional.of(note).filter(text -> noteShows(kind));
+        && condition.getValue("detail") instanceof String detail ? Stream.of(detail) : Stream.empty())
+      : Stream.of(note).filter(text -> noteShows(kind));
   }
 
   /** A server of an older release reports no conditions, only its note. */

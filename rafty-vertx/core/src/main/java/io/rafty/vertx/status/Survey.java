@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the answers of the members prove about each server. */
 final class Survey {
@@ -160,6 +162,14 @@ final class Survey {
     return reports.containsKey(id) ? reports.get(id).note() : errors.getOrDefault(id, "");
   }
 
+  /** The note names failing peers only while the server has no leader. */
+  private String shownDetail(String id) {
+    Stream<String> failingPeers = running(id).filter(report -> !report.leader().isEmpty()).stream()
+      .flatMap(report -> report.conditions(ConditionKind.PEER_FAILING));
+    return Stream.concat(Stream.of(detail(id)), failingPeers).filter(part -> !part.isEmpty())
+      .collect(Collectors.joining("; "));
+  }
+
   List<ServerStatus> servers() {
     Configuration shown = configuration.member(own.id()).isPresent() ? configuration
       : configuration.with(new Member(own.id(), "", MemberRole.LEARNER));
@@ -167,7 +177,7 @@ final class Survey {
       String id = member.id();
       Condition condition = running(id).map(this::condition).orElseGet(() -> absence(id));
       return new ServerStatus(member, leader.filter(report -> report.id().equals(id)).isPresent(), condition,
-        summary(id, condition), detail(id), next(id, condition).replace("%s", id),
+        summary(id, condition), shownDetail(id), next(id, condition).replace("%s", id),
         Optional.ofNullable(reports.get(id)).map(Report::json));
     }).toList();
   }
@@ -276,7 +286,8 @@ final class Survey {
     return switch (condition) {
       case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> certificateExpired(id)
         ? "Renew the expired certificate that the note of %s names. Until then, restart no server: it may not return."
-        : certificateExpiring(id) ? "Renew the certificate that the note of %s names, before it expires." : "";
+        : certificateExpiring(id) ? "Renew the certificate that the note of %s names, before it expires."
+        : customPartStep(id);
       case REMOVED -> "Stop %s. To use it again, move its data folder aside and start it.";
       case BEHIND -> setBack(id) ? "Stop no server until %s has caught up. Find out whether it has an old copy"
         + " of its data folder, or a disk that loses synced data."
@@ -317,6 +328,14 @@ final class Survey {
           + " recovery or restore, stop the servers of this one. Otherwise, stop the server at that address, and bring"
           + " back the other servers of this cluster.";
     };
+  }
+
+  private String customPartStep(String id) {
+    if (reported(id, ConditionKind.TRANSPORT_FAULTY).isPresent()) {
+      return "Fix the transport of the application, as the note of %s says.";
+    }
+    return reported(id, ConditionKind.SNAPSHOTS_NOT_DURABLE).isEmpty() ? ""
+      : "Give %s a durable snapshot store: its snapshots are in memory, so its log keeps growing.";
   }
 
   /** Released enums get no new constant, so damage is shown in the texts of the milder conditions. */

@@ -13,6 +13,7 @@ import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
@@ -191,7 +192,7 @@ final class SimHost implements Host {
   }
 
   /** Passes messages as they are: other simulations cover the codec. */
-  private final class Connection implements Peer, ForwardedRequests {
+  private final class Connection implements Peer, ForwardedRequests, Trusted {
 
     private final String group;
     private final String address;

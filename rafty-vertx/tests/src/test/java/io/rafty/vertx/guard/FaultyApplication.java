@@ -23,6 +23,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,7 @@ final class FaultyApplication implements Plant, Nodes {
   private final Class<?> type;
   private final String method;
   private final Misbehaviour misbehaviour;
+  private final List<String> reports = new ArrayList<>();
   private boolean armed;
   private int calls;
 
@@ -117,10 +119,34 @@ final class FaultyApplication implements Plant, Nodes {
     if (!options.getNodeId().equals(SERVER)) {
       return PLAIN.node(env, options, log, snapshots, versioned(machine), peers);
     }
-    RaftNode node = PLAIN.node(env, options, wrapped(log), wrapped(snapshots), wrapped(versioned(machine)),
+    RaftNode node = PLAIN.node(recording(env), options, wrapped(log), wrapped(snapshots), wrapped(versioned(machine)),
       wrapped(peers)).onChange(wrapped(state -> { })).onEvent(wrapped(event -> { }));
     node.measure(wrapped(RaftMeasurements.NONE));
-    return node;
+    return node.onConditions(conditions -> conditions.forEach(condition -> reports.add(condition.detail())));
+  }
+
+  private Env recording(Env env) {
+    return Forwarders.of(Env.class, (proxy, called, arguments) -> {
+      if (called.getName().equals("log")) {
+        reports.add(arguments[1] + " " + arguments[2]);
+      }
+      try {
+        return called.invoke(env, arguments);
+      } catch (InvocationTargetException thrown) {
+        throw thrown.getCause();
+      }
+    });
+  }
+
+  /** True if one log line or condition has named both the method and what it does. */
+  boolean isNamed() {
+    String name = type.getName().substring(type.getPackageName().length() + 1).replace('$', '.') + "." + method + "()";
+    return reports.stream().anyMatch(report -> report.contains(name) && misbehaviour.isShownBy(report));
+  }
+
+  /** The log lines and conditions of the faulty server. */
+  List<String> reports() {
+    return reports;
   }
 
   @Override

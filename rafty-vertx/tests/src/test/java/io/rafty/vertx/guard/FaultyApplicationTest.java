@@ -11,6 +11,8 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.rafty.vertx.status.ClusterStatus;
 import io.vertx.core.Future;
@@ -27,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Each method that an application implements misbehaves in each way, on one server of five. The others must go on, that
- * server must keep up or say why it does not, all its calls must end, and a corrected version must heal it.
+ * server must keep up or say why it does not, all its calls must end, and a corrected version must heal it. If a part
+ * of the storage or the transport has any effect, the server must name the method and the cause.
  */
 @Simulated
 class FaultyApplicationTest {
@@ -35,6 +38,8 @@ class FaultyApplicationTest {
   /** A node calls these only through another method, or only for an application that calls them itself. */
   private static final Set<String> UNCALLED = Set.of("DiskStateMachine.open", "ChunkSource.forEach",
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode");
+  /** Hints, whose failure changes nothing. */
+  private static final Set<String> HARMLESS = Set.of("Peer.warmUp", "Peer.heardFrom", "Peer.onFailing");
   private static final long ENOUGH_MILLIS = 25_000;
 
   private FaultyApplication application;
@@ -44,7 +49,7 @@ class FaultyApplicationTest {
   private int written;
   private boolean waitsRightly;
 
-  /** The long search tries all faults, and every build a sample. */
+  /** The long search tries all faults, CI those of the storage and the transport, and every build a sample. */
   static Stream<Arguments> faults() {
     List<Arguments> faults = new ArrayList<>();
     for (Class<?> type : FaultyApplication.TYPES.stream().filter(each -> each != BatchStateMachine.class).toList()) {
@@ -55,7 +60,13 @@ class FaultyApplicationTest {
         }
       }
     }
-    return IntStream.range(0, faults.size()).filter(i -> i % Depth.of(67, 13, 1) == 0).mapToObj(faults::get);
+    return IntStream.range(0, faults.size())
+      .filter(i -> i % (isStorageOrTransport((Class<?>) faults.get(i).get()[0]) ? Depth.of(67, 1, 1)
+        : Depth.of(67, 13, 1)) == 0).mapToObj(faults::get);
+  }
+
+  private static boolean isStorageOrTransport(Class<?> type) {
+    return type.getPackage() == Log.class.getPackage() && type != RaftMeasurements.class;
   }
 
   @ParameterizedTest(name = "{1} of {0} {2}")
@@ -82,6 +93,9 @@ class FaultyApplicationTest {
     returnsAndNeedsASnapshot();
     assertKeepsUpOrSaysWhy();
     stop();
+    if (isStorageOrTransport(type) && !HARMLESS.contains(type.getSimpleName() + "." + method)) {
+      assertTrue(application.isNamed(), () -> String.join("\n", application.reports()));
+    }
     application.arm(false);
     faulty.start();
 

@@ -23,6 +23,15 @@ enum Misbehaviour {
     };
   }
 
+  /** True if a text names this cause. */
+  boolean isShownBy(String text) {
+    return switch (this) {
+      case THROWS_A_CHECKED_EXCEPTION, THROWS_AN_ERROR, FAILS -> text.contains("planted");
+      case RETURNS_NULL, SUCCEEDS_WITH_NULL -> text.contains(" null");
+      case NEVER_ENDS -> text.contains("has not completed") || text.contains("no response");
+    };
+  }
+
   Object play() throws IOException {
     return switch (this) {
       case THROWS_A_CHECKED_EXCEPTION -> throw new IOException("planted");

@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.NodeState;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
@@ -14,7 +15,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** A peer over the simulated network. Messages pass through the production codec. */
-final class SimPeer implements Peer, ForwardedRequests {
+final class SimPeer implements Peer, ForwardedRequests, Trusted {
 
   private final SimCluster cluster;
   private final SimServer from;

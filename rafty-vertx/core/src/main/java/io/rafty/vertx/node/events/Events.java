@@ -123,6 +123,13 @@ public final class Events implements Feature {
     context.wake();
   }
 
+  /** The log may be durable, and the snapshots are not. */
+  public void snapshotsNotDurable() {
+    conditions.set(ConditionKind.SNAPSHOTS_NOT_DURABLE, "the snapshots are in memory, but the log may be durable, so"
+      + " this server keeps all entries and its log grows without limit: use a durable SnapshotStore such as"
+      + " FileSnapshots. Only if the log is lost with the process too, let Log.inMemory() return true");
+  }
+
   /** The members whose state differs, each with the first entry after which that is known. */
   public void diverged(Map<String, Long> members) {
     conditions.subjects(ConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))

@@ -23,6 +23,8 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.checks.CheckedLog;
+import io.rafty.vertx.node.checks.CheckedStore;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
@@ -114,8 +116,9 @@ public final class LocalNode implements RaftNode {
     this.lines = new LogLines(env, id, group(), hosting.quiet());
     this.life = new MachineLife(machines, options, env, lines);
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
+    context.replace(CheckedLog.of(context, log), CheckedStore.of(context, snapshots));
     this.announcer = new Announcer(id, lines);
-    this.peerCache = new PeerCache(peers, (address, why) -> tell(ConditionKind.CONNECTION_FAILING, address, why));
+    this.peerCache = new PeerCache(context, peers, this::tell);
     this.instrumentation = new Instrumentation(env, lines, id, group());
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
     this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),

@@ -207,7 +207,7 @@ final class NodeLoop {
   }
 
   Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
-    peers.calledByLeader(request.clusterId(), request.to());
+    peers.calledByLeader(request);
     Future<AppendEntriesResponse> answer = replies.append(request);
     events.heard(request);
     return answer;

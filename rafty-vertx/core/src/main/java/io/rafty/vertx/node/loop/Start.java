@@ -13,6 +13,7 @@ import io.rafty.vertx.input.internal.SnapshotFit;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.checks.CheckedLog;
 import io.rafty.vertx.node.peers.ClusterCheck;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.Permitted;
@@ -78,7 +79,8 @@ final class Start {
   }
 
   private Future<Beginning> open() {
-    return openLog().compose(recovered -> repair.readStage().map(recovered))
+    return openLog().compose(recovered -> CheckedLog.verify(context.log(), recovered).map(recovered))
+      .compose(recovered -> repair.readStage().map(recovered))
       .compose(recovered -> repair.intactSnapshot(recovered,
         () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
           checkTogether(recovered, snapshot);
@@ -104,8 +106,10 @@ final class Start {
 
   private Future<RecoveredLog> openLog() {
     return step("Log.open()", () -> {
-      provider.check(context.options().getAddress());
-      return context.log().open();
+      Optional<Throwable> refusal = Guard.run(() -> provider.check(context.options().getAddress()));
+      refusal.filter(thrown -> !(thrown instanceof IllegalArgumentException))
+        .ifPresent(thrown -> context.lines().trouble("PeersProvider.check() has failed", thrown));
+      return refusal.isPresent() ? Future.failedFuture(refusal.get()) : context.log().open();
     }).compose(this::ifOwn,
       cause -> Future.failedFuture(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
   }

@@ -2,6 +2,8 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.PeersProvider;
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
 final class Discovery {
 
   private static final int SELDOM = 20;
+  private static final String ADDRESSES = "PeersProvider.addresses()";
 
   private final NodeContext context;
   private final PeersProvider provider;
@@ -23,6 +26,8 @@ final class Discovery {
   private long patience;
   private long asked;
   private long answered;
+  /** The last question that was answered or has failed. */
+  private long ended;
 
   Discovery(NodeContext context, PeersProvider provider, Conditions conditions, Consumer<List<String>> found) {
     this.context = context;
@@ -40,8 +45,12 @@ final class Discovery {
     long timeout = context.options().getMaxElectionTimeout();
     patience = Beat.of(context.options()).atOrBefore(now + timeout * SELDOM, timeout);
     next = often.getAsBoolean() ? now + timeout : patience;
+    if (asked > ended) {
+      fail(ADDRESSES + " has not completed within " + timeout * (SELDOM - 1) + " ms");
+    }
     long question = ++asked;
-    context.ask(() -> provider.addresses().map(List::copyOf), addresses -> {
+    context.ask(() -> Guard.callForResult(ADDRESSES, provider::addresses).map(List::copyOf), addresses -> {
+      ended = Math.max(ended, question);
       if (question > answered) {
         answered = question;
         patience = next;
@@ -49,12 +58,17 @@ final class Discovery {
         found.accept(addresses);
       }
     }, failure -> {
+      ended = Math.max(ended, question);
       patience = next;
       if (question > answered) {
-        conditions.set(ConditionKind.DISCOVERY_FAILING,
-          "discovery fails: " + Objects.requireNonNullElse(failure.getMessage(), failure));
+        fail(Objects.requireNonNullElse(failure.getMessage(), failure)
+          + (provider instanceof Trusted ? "" : " (in " + ADDRESSES + ")"));
       }
     });
+  }
+
+  private void fail(String why) {
+    conditions.set(ConditionKind.DISCOVERY_FAILING, "discovery fails: " + why);
   }
 
   /** The cluster has come into question: does not wait for the next rare occasion. */

@@ -2,15 +2,18 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /** The connections to other servers, by address: opened when first needed, closed when unused for long. */
 public final class PeerCache {
@@ -30,36 +33,66 @@ public final class PeerCache {
     }
   }
 
+  /** Sets a condition of the node, or ends it if the detail is empty. May be called from any thread. */
+  public interface Reporter {
+    void tell(ConditionKind kind, String address, String detail);
+  }
+
+  private final NodeContext context;
   private final PeersProvider provider;
-  private final BiConsumer<String, String> failing;
+  private final Reporter reporter;
   private final Map<String, Connection> connections = new TreeMap<>();
   private long nextCheck = Long.MIN_VALUE;
+  private boolean customTransport;
 
-  /**
-   * Creates an empty cache.
-   *
-   * @param failing called on any thread with an address and the reason why it cannot be reached, as in {@link
-   *                Peer#onFailing}
-   */
-  public PeerCache(PeersProvider provider, BiConsumer<String, String> failing) {
+  /** Creates an empty cache. */
+  public PeerCache(NodeContext context, PeersProvider provider, Reporter reporter) {
+    this.context = context;
     this.provider = provider;
-    this.failing = failing;
+    this.reporter = reporter;
   }
 
   PeersProvider provider() {
     return provider;
   }
 
-  /** The peer at an address. Exceptions of the provider are passed on. */
+  /** The peer at an address. If the provider cannot create it, its calls fail. */
   public Peer at(String address, long now) {
     Connection known = connections.get(address);
-    Connection connection = known != null ? known : connections.computeIfAbsent(address, key -> {
-      Connection made = new Connection(provider.connect(key));
-      made.peer.onFailing(why -> failing.accept(key, why));
-      return made;
-    });
+    Connection connection = known != null ? known
+      : connections.computeIfAbsent(address, key -> new Connection(open(key)));
     connection.lastUsed = now;
     return connection.peer;
+  }
+
+  /** The peers of this library have their own timeouts, and report their own failures. */
+  private Peer open(String address) {
+    Optional<Peer> first = Guard.value(() -> Optional.of(connect(address)), Optional.empty());
+    if (first.isPresent() && first.get() instanceof Trusted) {
+      return first.get();
+    }
+    customTransport |= first.isPresent();
+    return new WatchedPeer(context, first, () -> connect(address),
+      new PeerFailures(context, address, detail -> reporter.tell(ConditionKind.PEER_FAILING, address, detail)));
+  }
+
+  private Peer connect(String address) {
+    Peer peer = Objects.requireNonNull(provider.connect(address), "PeersProvider.connect() has returned null");
+    Guard.run(() -> peer.onFailing(why -> reporter.tell(ConditionKind.CONNECTION_FAILING, address, why)));
+    return peer;
+  }
+
+  /** True if the node has used a peer of the application. */
+  boolean hasCustomTransport() {
+    return customTransport;
+  }
+
+  private void closeSilent(long now) {
+    for (Connection connection : List.copyOf(connections.values())) {
+      if (connection.peer instanceof WatchedPeer watched) {
+        watched.tick(now);
+      }
+    }
   }
 
   boolean isClosed(String address) {
@@ -78,10 +111,14 @@ public final class PeerCache {
     unused.forEach(Connection::close);
   }
 
-  /** Closes connections to servers that are not members, or no longer, once no call on them can be open. */
-  void closeStrangers(long now, Configuration configuration, RaftOptions options) {
+  /**
+   * Closes peers of the application that are silent. Closes connections to servers that are not members, or no longer,
+   * once no call on them can be open.
+   */
+  void tick(long now, Configuration configuration, RaftOptions options) {
     if (now >= nextCheck) {
       nextCheck = now + options.getMaxElectionTimeout();
+      closeSilent(now);
       long time = now - options.getRequestTimeout() - options.getMaxElectionTimeout();
       Map<String, Connection> unused = new TreeMap<>(connections);
       unused.values().removeIf(connection -> connection.lastUsed >= time);

@@ -10,6 +10,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
@@ -53,6 +54,7 @@ public final class Peers implements Feature {
   private final Calls commands;
   private final Optional<BooleanSupplier> idleLeaders;
   private final ClusterWatch watch;
+  private final TransportCheck transportCheck;
   private final Discovery discovery;
   private final BooleanSupplier often;
   private List<NodeCondition> knownConditions = List.of();
@@ -79,6 +81,7 @@ public final class Peers implements Feature {
     this.commands = new Calls(options.getRequestTimeout());
     this.idleLeaders = idleLeaders;
     this.watch = new ClusterWatch(context, core, conditions, idleLeaders.isPresent());
+    this.transportCheck = new TransportCheck(context, conditions);
     this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
     this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {
       core.seeds(env.now(), addresses);
@@ -106,11 +109,13 @@ public final class Peers implements Feature {
     }
   }
 
-  /** A leader has sent entries, or a heartbeat. */
-  public void calledByLeader(String clusterId, ServerId to) {
-    if (!clusterId.equals(core.clusterId())) {
-      watch.calledByLeaderOf(clusterId);
-      called(clusterId, to);
+  /** A leader has sent entries, or a heartbeat. Throws if a transport has visibly changed the entries. */
+  public void calledByLeader(AppendEntries request) {
+    if (!request.clusterId().equals(core.clusterId())) {
+      watch.calledByLeaderOf(request.clusterId());
+      called(request.clusterId(), request.to());
+    } else if (peerCache.hasCustomTransport()) {
+      transportCheck.received(request);
     }
   }
 
@@ -121,6 +126,9 @@ public final class Peers implements Feature {
 
   /** A server introduces itself. Throws if it gets no answer. {@code join} is called if this one should join it. */
   public void introduced(JoinRequest request, Consumer<SecondClusterException> join) {
+    if (request.clusterId().equals(core.clusterId())) {
+      transportCheck.received(request);
+    }
     peerCache.heardFrom(request.address());
     watch.invited(request, join);
     watch.introduced(request);
@@ -327,7 +335,7 @@ public final class Peers implements Feature {
     discovery.tick(now, often);
     messages.expire(now);
     commands.expire(now);
-    peerCache.closeStrangers(now, core.state().configuration(), options);
+    peerCache.tick(now, core.state().configuration(), options);
     conditions.forget(ConditionKind.CONNECTION_FAILING, peerCache::isClosed);
   }
 

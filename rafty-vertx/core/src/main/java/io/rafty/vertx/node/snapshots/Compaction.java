@@ -34,6 +34,7 @@ final class Compaction {
   private final SnapshotSender sender;
   private final LongSupplier appliedBytes;
   private final Deque<Taken> snapshots = new ArrayDeque<>();
+  private final boolean keepsAllEntries;
   private long sentBytes;
   /** As measured after the previous snapshot. */
   private long freeBytes = Long.MAX_VALUE;
@@ -44,7 +45,13 @@ final class Compaction {
     this.core = core;
     this.sender = sender;
     this.appliedBytes = appliedBytes;
+    this.keepsAllEntries = context.store().inMemory() && !context.log().inMemory();
     newest.ifPresent(this::add);
+  }
+
+  /** True if the log may survive a restart, but the snapshots do not. The entries are then the only durable copy. */
+  boolean keepsAllEntries() {
+    return keepsAllEntries;
   }
 
   private void add(SnapshotMeta meta) {
@@ -84,7 +91,7 @@ final class Compaction {
     while (snapshots.size() > MOST_KEPT && (snapshots.element().index() <= needed || diskIsFull || tooLong())) {
       upTo = Math.max(upTo, snapshots.remove().index());
     }
-    compactTo(upTo);
+    compactTo(keepsAllEntries ? 0 : upTo);
     if (needed < last) {
       context.ask(context.log()::usage, usage -> usage.ifPresent(known -> freeBytes = known.freeBytes()),
         unknown -> { });

@@ -46,6 +46,7 @@ final class SnapshotReceiver {
   private long lastPiece;
   private boolean busy;
   private boolean unable;
+  private boolean rejecting;
 
   SnapshotReceiver(NodeContext context, RaftCore core, StoreWriters writers, Snapshots owner) {
     this.context = context;
@@ -81,8 +82,10 @@ final class SnapshotReceiver {
     boolean same = incoming.filter(begun -> begun.continuedBy(piece)).isPresent();
     if (store == SnapshotStore.none()) {
       core.snapshots().refuse(call, "this server has no snapshot store");
+      reject(piece, "has no snapshot store: restart it with a SnapshotStore, such as FileSnapshots");
     } else if (piece.offset() == 0 && !SessionMachine.canRestore(piece.data(), piece.done())) {
       core.snapshots().refuse(call, "the data is not a snapshot, or a later version has written it");
+      reject(piece, "cannot read it: upgrade this server, or check that the transport keeps binary data");
     } else if (busy) {
       core.snapshots().kept(call, same ? position : 0);
     } else if (!same) {
@@ -96,6 +99,14 @@ final class SnapshotReceiver {
     }
   }
 
+  /** A witness also gets copies of snapshots that it does not need. */
+  private void reject(InstallSnapshot piece, String why) {
+    if (!context.options().isWitness() || core.lastIndex() < piece.snapshot().lastIncludedIndex()) {
+      rejecting = true;
+      owner.rejecting(why);
+    }
+  }
+
   /**
    * Gives up an incomplete snapshot when its leader has been silent for too long, so that this server can take its own
    * again. After a failure of the disk, chunks are refused for the same time, so that leaders do not send snapshots in
@@ -104,6 +115,10 @@ final class SnapshotReceiver {
   void giveUpAfter(long now, long silence) {
     if (now - lastPiece > silence) {
       unable = false;
+    }
+    if (rejecting && now - lastPiece > silence) {
+      rejecting = false;
+      owner.rejecting("");
     }
     if (incoming.isPresent() && !busy && now - lastPiece > silence) {
       SnapshotStore.Writer writer = incoming.get().writer();

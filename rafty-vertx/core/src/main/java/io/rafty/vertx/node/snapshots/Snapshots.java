@@ -56,6 +56,9 @@ public final class Snapshots implements Feature {
     this.sender = new SnapshotSender(context, core, peers, taker, this);
     this.receiver = new SnapshotReceiver(context, core, writers, this);
     this.compaction = new Compaction(context, core, newest, sender, () -> appliedBytes);
+    if (compaction.keepsAllEntries()) {
+      events.snapshotsNotDurable();
+    }
     if (newest.isPresent()) {
       wholeAt = context.machine().restoredWhole() ? newest.get().lastIncludedIndex() : 0;
       taker.stored(context.machine().restoredBytes(), context.machine().restoredWhole());
@@ -120,6 +123,11 @@ public final class Snapshots implements Feature {
   /** A snapshot was given up, and the next one may work. */
   void warn(String what, String why) {
     events.snapshotsFail(what + ", so the log keeps growing: " + why);
+  }
+
+  /** Why this server rejects the snapshot that it needs to catch up; empty if it no longer gets one. */
+  void rejecting(String why) {
+    events.snapshotsFail(why.isEmpty() ? "" : "this server needs the leader's snapshot to catch up, but " + why);
   }
 
   /** Whether the snapshot up to an entry contains all states, and is not known to be damaged. */

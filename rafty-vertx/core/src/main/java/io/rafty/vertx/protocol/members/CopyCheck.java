@@ -4,6 +4,7 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.protocol.members.Probes.Question;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.HashSet;
@@ -57,7 +58,9 @@ final class CopyCheck {
 
   /** The answer to a server with this server's identity: the server itself, or a copy. */
   Standing answer(JoinRequest request) {
-    if (request.process() == process) {
+    // if a transport has dropped the number, only the address can tell a copy from this process
+    if (request.process() == process
+      || (request.process() == 0 && Addresses.same(request.address(), replica.options().getAddress()))) {
       return Standing.NOT_LEADER;
     }
     // while this process may itself be the copy that the leader has refused, it must not claim the identity

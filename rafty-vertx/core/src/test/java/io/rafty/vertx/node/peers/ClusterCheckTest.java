@@ -49,7 +49,7 @@ class ClusterCheckTest {
   }
 
   private Future<Void> started(List<String> addresses) {
-    return ClusterCheck.run(context, new PeerCache(peers, (address, why) -> { }),
+    return ClusterCheck.run(context, new PeerCache(context, peers, (kind, at, why) -> { }),
       new HardState(new ServerId("a", 1), "own", 3, ServerId.NONE), MEMBERS, addresses);
   }
 

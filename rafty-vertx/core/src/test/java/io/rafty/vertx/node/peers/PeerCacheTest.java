@@ -25,6 +25,8 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
 import io.rafty.vertx.message.RequestVoteResponse;
+import io.rafty.vertx.node.NodeBench;
+import io.rafty.vertx.node.PassingTime;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -98,10 +100,14 @@ class PeerCacheTest {
   private final InProcessPeers others = InProcessPeers.create();
   private final PeersProvider closed = new ClosedPeers(others, asked);
 
+  private static PeerCache cache(PeersProvider provider) {
+    return new PeerCache(NodeBench.context(new PassingTime(), new RaftOptions()), provider, (kind, at, detail) -> { });
+  }
+
   /** Closing a peer in use would lose its open requests. */
   @Test
   void onlyUnusedPeersAreClosed() {
-    PeerCache cache = new PeerCache(InProcessPeers.create(), (address, why) -> { });
+    PeerCache cache = cache(InProcessPeers.create());
     Peer used = cache.at("used", 0);
     Peer unused = cache.at("unused", 0);
     cache.at("used", 100);
@@ -114,18 +120,18 @@ class PeerCacheTest {
   void theConnectionToAFormerMemberIsClosedOnceItsCallsAreOver() {
     RaftOptions options = new RaftOptions();
     Configuration members = new Configuration("c", List.of(new Member("a", "stays", MemberRole.VOTER)));
-    PeerCache cache = new PeerCache(closed, (address, why) -> { });
+    PeerCache cache = cache(closed);
     cache.at("stays", 0);
     cache.at("gone", 0);
-    cache.closeStrangers(options.getRequestTimeout(), members, options);
+    cache.tick(options.getRequestTimeout(), members, options);
     assertEquals(List.of(), List.copyOf(asked));
-    cache.closeStrangers(2 * options.getRequestTimeout(), members, options);
+    cache.tick(2 * options.getRequestTimeout(), members, options);
     assertEquals(List.of("close gone"), List.copyOf(asked));
   }
 
   @Test
   void aPeerThatFailsToCloseDoesNotAffectOthers() {
-    PeerCache cache = new PeerCache(closed, (address, why) -> { });
+    PeerCache cache = cache(closed);
     cache.at("a", 0);
     cache.at("b", 0);
     cache.closeUnusedSince(50);

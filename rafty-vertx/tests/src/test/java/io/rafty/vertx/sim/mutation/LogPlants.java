@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.spi.HardState;
@@ -45,9 +46,14 @@ final class LogPlants {
     return new Plant() {
       @Override
       public Log believed(String server, Log log) {
-        return new ForwardingLog(log) {
+        // the invariants must find this bug, not the checks of a custom log
+        class EarlyLog extends ForwardingLog implements Trusted {
 
           private Optional<Future<Void>> last = Optional.empty();
+
+          EarlyLog() {
+            super(log);
+          }
 
           @Override
           public Future<Void> append(HardState hardState, List<LogEntry> entries) {
@@ -62,7 +68,9 @@ final class LogPlants {
             last = Optional.of(before.compose(done -> super.compact(index, term)));
             return last.get();
           }
-        };
+        }
+
+        return new EarlyLog();
       }
     };
   }

@@ -1,0 +1,2 @@
+/** A server with its own log and its own transport. */
+package io.rafty.vertx.examples.custom;
