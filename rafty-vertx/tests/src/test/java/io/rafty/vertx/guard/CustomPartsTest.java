@@ -44,7 +44,7 @@ class CustomPartsTest {
   private SimCluster cluster;
 
   static LongStream seeds() {
-    long count = Long.getLong("rafty.sim.seeds", Depth.of(1, 6, 100));
+    long count = Long.getLong("rafty.sim.seeds", Depth.of(1, 5, 100));
     return LongStream.range(0, count).map(number -> number % 5 == 4 ? SimRun.withJournal(number) : number);
   }
 

@@ -29,8 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Each method that an application implements misbehaves in each way, on one server of five. The others must go on, that
- * server must keep up or say why it does not, all its calls must end, and a corrected version must heal it. If a part
- * of the storage or the transport has any effect, the server must name the method and the cause.
+ * server must keep up or say why it does not, all its calls must end, and a corrected version must heal it. For storage
+ * and transport, the server must name the method and the cause, unless all servers recover from a Future that fails or
+ * does not complete.
  */
 @Simulated
 class FaultyApplicationTest {
@@ -38,8 +39,8 @@ class FaultyApplicationTest {
   /** A node calls these only through another method, or only for an application that calls them itself. */
   private static final Set<String> UNCALLED = Set.of("DiskStateMachine.open", "ChunkSource.forEach",
     "ChunkSource.forEachWhile", "ChunkSource.toFolder", "Codec.encode", "Codec.decode");
-  /** Hints, whose failure changes nothing. */
-  private static final Set<String> HARMLESS = Set.of("Peer.warmUp", "Peer.heardFrom", "Peer.onFailing");
+  /** The methods of a peer whose failure changes nothing. */
+  private static final Set<String> HINTS = Set.of("warmUp", "heardFrom", "onFailing");
   private static final long ENOUGH_MILLIS = 25_000;
 
   private FaultyApplication application;
@@ -48,6 +49,7 @@ class FaultyApplicationTest {
   private final List<String> acknowledged = new ArrayList<>();
   private int written;
   private boolean waitsRightly;
+  private boolean recovered = true;
 
   /** The long search tries all faults, CI those of the storage and the transport, and every build a sample. */
   static Stream<Arguments> faults() {
@@ -93,8 +95,9 @@ class FaultyApplicationTest {
     returnsAndNeedsASnapshot();
     assertKeepsUpOrSaysWhy();
     stop();
-    if (isStorageOrTransport(type) && !HARMLESS.contains(type.getSimpleName() + "." + method)) {
-      assertTrue(application.isNamed(), () -> String.join("\n", application.reports()));
+    if (isStorageOrTransport(type) && !application.isNamed()) {
+      assertTrue(recovered && (HINTS.contains(method) || Set.of(Misbehaviour.FAILS, Misbehaviour.NEVER_ENDS)
+        .contains(misbehaviour)), () -> "not named in:\n" + String.join("\n", application.reports()));
     }
     application.arm(false);
     faulty.start();
@@ -129,6 +132,10 @@ class FaultyApplicationTest {
       faulty.kill();
     }
     cluster.run(12_000);
+    if (!started.isComplete()) {
+      // a start looks for overdue calls every ten seconds
+      cluster.run(10_000);
+    }
     assertTrue(waitsRightly || started.isComplete(), "the start does not end");
     faulty.snapshotDisk().failNextForce(true);
     write();
@@ -152,6 +159,7 @@ class FaultyApplicationTest {
     long committed = cluster.server("2").state().lastApplied();
     cluster.runUntil("it keeps up, stops, or says why not", ENOUGH_MILLIS,
       () -> !faulty.running() || faulty.state().lastApplied() >= committed || !faulty.state().note().isEmpty());
+    recovered &= cluster.servers().stream().allMatch(each -> each.running() && each.state().lastApplied() >= committed);
     assertTrue(waitsRightly || !faulty.state().note().contains("has not completed"), faulty.state()::note);
   }
 

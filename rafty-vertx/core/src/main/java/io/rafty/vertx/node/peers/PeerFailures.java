@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /**
  * Reports the calls to one server that keep failing: the last exception as a condition, and each type of exception once
- * in the log. A short series of failures is not reported, since servers do not start at the same time.
+ * in the log. A short series of failed Futures is not reported, since servers do not start at the same time.
  */
 final class PeerFailures {
 
@@ -39,9 +39,19 @@ final class PeerFailures {
     long now = context.now();
     long first = failing.getOrDefault(method, new Series(began, now)).first();
     failing.put(method, new Series(first, now));
-    if (now - first < context.options().getMaxElectionTimeout()) {
-      return;
+    if (now - first >= context.options().getMaxElectionTimeout() || cause instanceof NullPointerException) {
+      report(method, cause, now);
     }
+  }
+
+  /** A method has thrown instead of failing its Future. That is a bug, and not a server that has yet to start. */
+  void threw(String method, Throwable cause) {
+    long now = context.now();
+    failing.merge(method, new Series(now, now), (known, next) -> new Series(known.first(), now));
+    report(method, cause, now);
+  }
+
+  private void report(String method, Throwable cause, long now) {
     String what = method + " fails for " + address;
     // the message may differ each time, and a new condition calls the handlers of the application
     if (reportedMethod.isEmpty() || now - reportedAt >= context.callTimeout()) {

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchedPeer implements Peer {
 
   private static final String CONNECT = "PeersProvider.connect()";
+  private static final String CLOSE = "Peer.close()";
   private static final String COMMAND = "Peer.command()";
 
   /** A longer timeout for data is kept until it has been sufficient for so many times its length. */
@@ -60,6 +61,7 @@ final class WatchedPeer implements Peer {
   /** Doubles whenever data is given up, so that the largest message finally arrives on any slow link. */
   private long dataTimeoutFactor = 1;
   private long dataGivenUpAt;
+  private volatile boolean closeHasFailed;
 
   /** Creates the wrapper; {@code first} is empty if {@code connect} has failed. */
   WatchedPeer(NodeContext context, Optional<Peer> first, Supplier<Peer> connect, PeerFailures failures) {
@@ -107,7 +109,14 @@ final class WatchedPeer implements Peer {
     int calledGeneration = generation;
     Unanswered calls = unanswered.computeIfAbsent(method, first -> new Unanswered(began, withData));
     calls.count++;
-    Future<T> response = Guard.callForResult(method, () -> request.apply(peer.orElseThrow()));
+    Future<T> response = Guard.callForResult(method, () -> {
+      try {
+        return request.apply(peer.orElseThrow());
+      } catch (Throwable thrown) {
+        failures.threw(method, thrown);
+        throw thrown;
+      }
+    });
     context.back(response, (result, failure) -> {
       if (calledGeneration == generation) {
         ended(method, began, calls, failure);
@@ -121,7 +130,7 @@ final class WatchedPeer implements Peer {
       return Optional.empty();
     }
     Optional<Throwable> thrown = Guard.run(() -> peer = Optional.of(connect.get()));
-    thrown.ifPresentOrElse(cause -> failures.failed(CONNECT, context.now(), cause), () -> failures.ended(CONNECT));
+    thrown.ifPresentOrElse(cause -> failures.threw(CONNECT, cause), () -> failures.ended(CONNECT));
     return thrown;
   }
 
@@ -184,6 +193,12 @@ final class WatchedPeer implements Peer {
     peer = Optional.empty();
     generation++;
     unanswered.clear();
-    return closing.map(open -> Guard.call(open::close)).orElseGet(Future::succeededFuture);
+    return closing.map(open -> Guard.call(CLOSE, open::close)).orElseGet(Future::succeededFuture)
+      .onFailure(cause -> {
+        if (!closeHasFailed) {
+          closeHasFailed = true;
+          context.lines().trouble(CLOSE + " has failed", cause);
+        }
+      });
   }
 }
