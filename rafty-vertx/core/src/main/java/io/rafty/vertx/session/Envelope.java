@@ -119,9 +119,10 @@ public final class Envelope implements Payload {
     return FixedLimits.isKey(key);
   }
 
-  /** Whether the bytes are an envelope. */
-  public static boolean isValid(Buffer data) {
-    return new EnvelopeHead().of(data).valid();
+  /** Whether the bytes have the kind and the length of an envelope. Its numbers come from a client, and may be any. */
+  public static boolean isWellFormed(Buffer data) {
+    int kind = data.length() == 0 ? -1 : data.getByte(0) & ~ADDRESSED;
+    return kind >= PLAIN && kind <= KEYED && data.length() >= (kind == PLAIN ? PLAIN_COMMAND : COMMAND);
   }
 
   /** Whether U+FFFD begins within the time or the session. A conversion to text puts it in the place of such bytes. */

@@ -35,7 +35,7 @@ public interface Log {
   Future<RecoveredLog> open();
 
   /**
-   * Appends entries and replaces the hard state, both in one operation.
+   * Appends entries and replaces the hard state, atomically or with the hard state first.
    *
    * @param hardState the new hard state; often the same as before. Store all its fields, also if there are no entries
    * @param entries   contiguous, possibly none. The first index is at most one past the last index of the log. All
@@ -48,7 +48,7 @@ public interface Log {
   /**
    * Reads durable entries.
    *
-   * @param fromIndex  the first index to read, at most the last index of the log
+   * @param fromIndex  the first index to read. After a replacement or compaction, it may be beyond the last index
    * @param maxEntries the largest number of entries to return, 1 or more
    * @param maxBytes   stop before the sum of {@link LogEntry#size()} exceeds this, but return at least one entry
    * @return contiguous entries beginning at {@code fromIndex}, as they were at the time of the read. Empty if there is

@@ -67,7 +67,7 @@ public interface SnapshotStore {
 
   /**
    * Whether the snapshots are lost when the process ends. Unless {@link Log#inMemory()} is true as well, the node then
-   * warns, and does not compact its log: the log is the only copy that survives a restart.
+   * warns, and does not compact its log after its own snapshots, since only the log survives a restart.
    */
   default boolean inMemory() {
     return false;

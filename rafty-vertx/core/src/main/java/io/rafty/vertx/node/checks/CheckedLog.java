@@ -12,6 +12,7 @@ import io.rafty.vertx.spi.LogEntry;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,8 +20,9 @@ import java.util.function.Supplier;
 
 /**
  * Wraps the log of an application, and stops the node if that log breaks its contract. It checks all entries at
- * startup, and the result of each read. It reads the first commands and each replaced tail back before the write counts
- * as durable. A read that fails is no violation: the node repairs damage as it does in any log.
+ * startup, and the result of each read. Before a write counts as durable, it reads back the first command, commands
+ * of a new order of size, and each replaced tail. A read that fails is no violation: the node repairs damage as it
+ * does in any log.
  */
 public final class CheckedLog implements Log, Trusted {
 
@@ -34,7 +36,8 @@ public final class CheckedLog implements Log, Trusted {
   /** Count the writes that remove a tail. A read that overlaps such a write may return the old or the new entries. */
   private long replacementsBegun;
   private long replacementsEnded;
-  private boolean keepsBinaryData;
+  /** The size of the largest binary command that has been read back. */
+  private int verifiedBytes;
 
   private CheckedLog(NodeContext context, Log log) {
     this.context = context;
@@ -91,9 +94,14 @@ public final class CheckedLog implements Log, Trusted {
     return write(LogContract.APPEND, replaces, () -> log.append(hardState, entries)).compose(written -> {
       durableIndex = last.index();
       return replaces ? readBack(entries.get(0)).compose(first -> readBack(last)) : Future.succeededFuture();
-    }).compose(replaced -> keepsBinaryData ? Future.succeededFuture()
-      : entries.stream().filter(entry -> entry.type() == EntryType.COMMAND).findFirst().map(this::readBack)
-        .orElseGet(Future::succeededFuture));
+    }).compose(replaced -> sample(entries).map(this::readBack).orElseGet(Future::succeededFuture));
+  }
+
+  /** The largest command, if it reaches the next power of two: the limits of columns are just below those. */
+  private Optional<LogEntry> sample(List<LogEntry> entries) {
+    return entries.stream().filter(entry -> entry.type() == EntryType.COMMAND)
+      .max(Comparator.comparingInt(LogEntry::size))
+      .filter(largest -> Integer.highestOneBit(largest.data().length()) > verifiedBytes);
   }
 
   @Override
@@ -133,7 +141,9 @@ public final class CheckedLog implements Log, Trusted {
           + " has " + LogContract.describe(found.get(1)));
       }
       // a command that is valid UTF-8 would also survive in a text column
-      keepsBinaryData |= TextConversion.isBinaryCommand(written);
+      if (TextConversion.isBinaryCommand(written)) {
+        verifiedBytes = Math.max(verifiedBytes, written.data().length());
+      }
     });
   }
 

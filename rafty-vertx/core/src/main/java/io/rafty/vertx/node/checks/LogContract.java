@@ -22,7 +22,7 @@ final class LogContract {
   static final String COMPACT = "Log.compact()";
 
   static final String TAIL_RULE = "append() must remove all entries from its first index on";
-  static final String BYTES_RULE = "an entry must be returned as it was appended, and its data is binary, not text";
+  static final String BYTES_RULE = "the data of an entry is binary, and must be kept byte for byte";
   static final String CONFIGURATIONS_RULE = "it must report at least the last two entries of type CONFIGURATION, in"
     + " order";
 
@@ -31,8 +31,8 @@ final class LogContract {
 
   static LogUnavailableException violation(String method, String rule, String found) {
     return new LogUnavailableException("the Log of this application is faulty. " + method + ": " + rule + ", but "
-      + found + ". Keep the data of all servers, fix the Log, and test it with LogConformance: see 'Your own log and"
-      + " transport' in the manual");
+      + found + ". Do not restart this server on the same data, and keep the data of all servers. Fix the Log, and test"
+      + " it with LogConformance: see 'Your own log and transport' in the manual");
   }
 
   /** The parts of the result of open() must fit each other. */
@@ -118,12 +118,12 @@ final class LogContract {
 
   private static void checkData(String method, LogEntry entry) {
     boolean intact = switch (entry.type()) {
-      case COMMAND -> Envelope.isValid(entry.data());
+      case COMMAND -> Envelope.isWellFormed(entry.data());
       case CONFIGURATION -> Guard.run(() -> Configuration.fromBuffer(entry.data())).isEmpty();
       case NO_OP -> true;
     };
     if (!intact) {
-      throw violation(method, BYTES_RULE, describe(entry) + " has data that no server has written");
+      throw violation(method, BYTES_RULE, describe(entry) + " has an invalid header");
     }
   }
 

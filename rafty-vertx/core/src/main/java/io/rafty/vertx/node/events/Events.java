@@ -126,8 +126,9 @@ public final class Events implements Feature {
   /** The log may be durable, and the snapshots are not. */
   public void snapshotsNotDurable() {
     conditions.set(ConditionKind.SNAPSHOTS_NOT_DURABLE, "the snapshots are in memory, but the log may be durable, so"
-      + " this server keeps all entries and its log grows without limit: use a durable SnapshotStore such as"
-      + " FileSnapshots. Only if the log is lost with the process too, let Log.inMemory() return true");
+      + " the log grows without limit, and this server cannot restart once it has received a leader's snapshot: use a"
+      + " durable SnapshotStore such as FileSnapshots. If the log is also in memory only, override Log.inMemory() to"
+      + " return true");
   }
 
   /** The members whose state differs, each with the first entry after which that is known. */

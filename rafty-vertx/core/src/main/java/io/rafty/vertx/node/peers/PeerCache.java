@@ -72,8 +72,11 @@ public final class PeerCache {
       return first.get();
     }
     customTransport |= first.isPresent();
-    return new WatchedPeer(context, first, () -> connect(address),
-      new PeerFailures(context, address, detail -> reporter.tell(ConditionKind.PEER_FAILING, address, detail)));
+    return new WatchedPeer(context, first, () -> {
+      // the closed peer can no longer withdraw its reason
+      reporter.tell(ConditionKind.CONNECTION_FAILING, address, "");
+      return connect(address);
+    }, new PeerFailures(context, address, detail -> reporter.tell(ConditionKind.PEER_FAILING, address, detail)));
   }
 
   private Peer connect(String address) {

@@ -96,6 +96,9 @@ class CheckedLogTest {
     restart();
     stage = "replacement";
     await(log.append(state(2), commands(10, 12, 2)));
+    stage = "large command";
+    await(log.append(state(2), List.of(new LogEntry(13, 2, EntryType.COMMAND,
+      commands(13, 13, 2).get(0).data().appendBytes(new byte[65_500])))));
     stage = "reads";
     assertEquals(commands(5, 6, 1), await(log.read(5, 2, 1000)));
     assertEquals(commands(5, 5, 1), await(log.read(5, 2, 1)));
@@ -112,7 +115,7 @@ class CheckedLogTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-    DATA_AS_TEXT          | first command        | Log.append(): an entry must be returned as it was appended
+    DATA_AS_TEXT          | first command        | Log.append(): the data of an entry is binary
     READS_AFTER_INDEX     | first command        | Log.read(): it must begin with the entry at fromIndex
     NO_TERM_RUNS          | restart              | Log.open(): termRuns must cover all entries
     NO_CONFIGURATIONS     | restart              | Log.open(): it must report at least the last two
@@ -126,6 +129,7 @@ class CheckedLogTest {
     READS_WITH_GAPS       | restart              | a read from 1 has entry 4 in the place of entry 3
     UPSERT                | replacement          | the log still has entry 13 (term 1
     INSERT_OR_IGNORE      | replacement          | Log.append(): append() must remove all entries
+    CUTS_LARGE_DATA       | large command        | is read back as a different entry 13 (term 2, COMMAND, 65535 bytes)
     NO_BASE               | compaction           | baseIndex is 0 and the first run begins at 7
     NO_COMPACTION         | snapshot of a leader | Log.compact(): it must remove all entries
     COMPACTION_KEEPS_TAIL | snapshot of a leader | Log.compact(): it must remove all entries
@@ -177,7 +181,7 @@ class CheckedLogTest {
   /** Such data was written under a release without checks, or just before a violation stopped the server. */
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-    DATA_AS_TEXT     | its data is binary, not text, but entry 2
+    DATA_AS_TEXT     | entry 2 (term 1, COMMAND
     UPSERT           | terms never decrease
     GROUPS_TERM_RUNS | it returns entry 7 (term 1
     """)
@@ -209,6 +213,18 @@ class CheckedLogTest {
     Buffer inCommand = new Envelope.Writer().plain(Buffer.buffer("\uFFFD")).toBuffer();
     assertTrue(new TextConversion().see(List.of(new LogEntry(1, 1, EntryType.COMMAND, inCommand))).converted()
       .isEmpty());
+  }
+
+  /** A leader logs such a command, and all servers answer it as malformed. */
+  @Test
+  void aCommandWithInvalidNumbersOfAClientIsNoViolation() {
+    stored = new ForwardingLog(InMemoryLog.create());
+    start();
+    List<LogEntry> entries = List.of(new LogEntry(1, 1, EntryType.COMMAND, new Envelope.Writer("named")
+      .numbered(SESSION, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 1, Buffer.buffer()).toBuffer()));
+    await(log.append(state(1), entries));
+    restart();
+    assertEquals(entries, await(log.read(1, 1, 1)));
   }
 
   @Test

@@ -20,7 +20,7 @@ final class FlawedLog implements Log {
     NONE, DATA_AS_TEXT, UPSERT, INSERT_OR_IGNORE, SKIPS_EMPTY_APPEND, NO_BASE, NO_TERM_RUNS, GROUPS_TERM_RUNS,
     NO_CONFIGURATIONS, ONE_CONFIGURATION, NO_HARD_STATE, NO_SERVER, NO_INCARNATION, NO_CLUSTER, NO_TERM, NO_VOTE,
     NO_TYPE, NO_COMPACTION, COMPACTION_KEEPS_TAIL, READS_FROM_NEXT_ENTRY, READS_AFTER_INDEX, READS_WITH_GAPS,
-    STRICT_MAX_BYTES, IGNORES_MAX_ENTRIES
+    STRICT_MAX_BYTES, IGNORES_MAX_ENTRIES, CUTS_LARGE_DATA
   }
 
   private final TreeMap<Long, LogEntry> rows = new TreeMap<>();
@@ -81,8 +81,10 @@ final class FlawedLog implements Log {
   }
 
   private LogEntry stored(LogEntry entry) {
+    Buffer data = flaw == Flaw.CUTS_LARGE_DATA ? entry.data().slice(0, Math.min(entry.data().length(), 65_535))
+      : entry.data();
     return new LogEntry(entry.index(), entry.term(), flaw == Flaw.NO_TYPE ? EntryType.COMMAND : entry.type(),
-      flaw == Flaw.DATA_AS_TEXT ? Buffer.buffer(entry.data().toString()) : entry.data());
+      flaw == Flaw.DATA_AS_TEXT ? Buffer.buffer(data.toString()) : data);
   }
 
   @Override

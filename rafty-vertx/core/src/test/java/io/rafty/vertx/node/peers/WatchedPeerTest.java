@@ -9,6 +9,7 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -48,8 +49,9 @@ class WatchedPeerTest implements PeersProvider {
     }
   };
   private final RaftOptions options = new RaftOptions().setRequestTimeout(60_000);
-  private final PeerCache cache =
-    new PeerCache(NodeBench.context(time, options), this, (kind, address, detail) -> details.add(detail));
+  private final List<String> reasons = new ArrayList<>();
+  private final PeerCache cache = new PeerCache(NodeBench.context(time, options), this,
+    (kind, address, detail) -> (kind == ConditionKind.PEER_FAILING ? details : reasons).add(detail));
   private Function<Object, Future<?>> respond;
   private int connected;
   private int closed;
@@ -102,6 +104,7 @@ class WatchedPeerTest implements PeersProvider {
     assertEquals(0, closed);
     run(23, HEARTBEAT);
     assertEquals(3, closed);
+    assertEquals(List.of("", ""), reasons, "a new peer does not inherit the reason of onFailing");
     assertTrue(condition().contains("Peer.appendEntries() fails for b:1") && condition().contains("no response"));
     assertEquals(1, lines.size(), lines::toString);
     respond = request -> Future.succeededFuture(STORED);
