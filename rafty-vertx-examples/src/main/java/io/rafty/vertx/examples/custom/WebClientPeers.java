@@ -1,5 +1,6 @@
 package io.rafty.vertx.examples.custom;
 
+import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.WireCodec;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
@@ -13,7 +14,6 @@ import io.vertx.core.http.PoolOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.client.HttpResponse;
 import io.vertx.ext.web.client.WebClient;
-import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.function.Function;
 
@@ -38,8 +38,9 @@ record WebClientPeers(Vertx vertx, List<String> servers) implements PeersProvide
   /** Receives the requests of the other servers. */
   static void mount(Router router, RaftEndpoint node) {
     Function<Buffer, Future<Buffer>> handler = WireCodec.handler(node);
-    router.post("/raft").handler(BodyHandler.create(false))
-      .handler(context -> handler.apply(context.body().buffer()).onSuccess(context::end));
+    int maxBytes = 16 << 20; // well above maxCommandBytes and maxBytesPerAppend
+    router.post("/raft").handler(context ->
+      Bodies.read(context, maxBytes, body -> handler.apply(body).onSuccess(context::end)));
   }
 }
 // end::transport[]

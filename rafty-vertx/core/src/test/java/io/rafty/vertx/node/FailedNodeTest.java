@@ -20,6 +20,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FailedNodeTest {
@@ -77,11 +78,12 @@ class FailedNodeTest {
   @Test
   void aNodeWhoseLogLeavesOutAnEntryStopsBeforeItAppliesAny() {
     PassingTime time = new PassingTime();
+    AtomicBoolean faulty = new AtomicBoolean();
     Log log = new ForwardingLog(InMemoryLog.create()) {
       @Override
       public Future<List<LogEntry>> read(long fromIndex, int maxEntries, long maxBytes) {
         return super.read(fromIndex, maxEntries, maxBytes).map(entries -> entries.stream()
-          .filter(entry -> !entry.data().toString().endsWith("second")).toList());
+          .filter(entry -> !faulty.get() || !entry.data().toString().endsWith("second")).toList());
       }
     };
     List<String> applied = new ArrayList<>();
@@ -93,9 +95,10 @@ class FailedNodeTest {
     time.pass(10_000);
 
     applied.clear();
+    faulty.set(true);
     Future<Void> ended = recording(time, log, applied).ended();
     assertTrue(ended.failed(), "the node runs on");
-    assertTrue(ended.cause().getMessage().contains("the log returns contiguous entries"), ended.cause()::toString);
+    assertTrue(ended.cause().getMessage().contains("must return contiguous entries"), ended.cause()::toString);
     assertEquals(List.of(), applied);
   }
 

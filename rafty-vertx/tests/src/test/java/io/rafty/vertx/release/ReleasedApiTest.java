@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.SourceFile;
+import io.rafty.vertx.peer.PeerConformance;
 import io.rafty.vertx.release.PublicApi.Artifact;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -79,9 +80,12 @@ class ReleasedApiTest {
   void thePackagesOfTheApiAreThoseThatTheModulesExport() throws IOException {
     Path[] modules = modules().stream().map(module -> module.resolve("target/classes"))
       .toArray(Path[]::new);
+    Stream<String> exported = ModuleFinder.of(modules).findAll().stream()
+      .flatMap(module -> module.descriptor().exports().stream())
+      .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source);
 
-    assertEquals(ModuleFinder.of(modules).findAll().stream().flatMap(module -> module.descriptor().exports().stream())
-        .filter(export -> !export.isQualified()).map(ModuleDescriptor.Exports::source).sorted().toList(),
+    // the jar of the conformance tests is API too, but is no module
+    assertEquals(Stream.concat(exported, Stream.of(PeerConformance.class.getPackageName())).sorted().toList(),
       now.types().keySet().stream().map(type -> type.replaceFirst("\\.[A-Z].*", "")).distinct().sorted().toList(),
       "Export a package of the API in module-info.java, and name an internal one in ApiType.INTERNAL");
   }
