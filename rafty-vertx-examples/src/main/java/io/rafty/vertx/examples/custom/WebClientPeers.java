@@ -39,8 +39,8 @@ record WebClientPeers(Vertx vertx, List<String> servers) implements PeersProvide
   static void mount(Router router, RaftEndpoint node) {
     Function<Buffer, Future<Buffer>> handler = WireCodec.handler(node);
     int maxBytes = 16 << 20; // well above maxCommandBytes and maxBytesPerAppend
-    router.post("/raft").handler(context ->
-      Bodies.read(context, maxBytes, body -> handler.apply(body).onSuccess(context::end)));
+    router.post("/raft").handler(context -> Bodies.read(context, maxBytes,
+      body -> handler.apply(body).onSuccess(response -> Bodies.answer(context, response))));
   }
 }
 // end::transport[]
