@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is already built, so that ./mvnw only starts the program, and the ports are others.
  */
 @DisabledOnOs(OS.WINDOWS)
+@SuppressWarnings("deprecation") // TypedStateMachine is released
 class SecurityPageTest {
 
   private static final String MAVEN = """

@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Turns values into bytes and back, for {@link TypedNode} and {@link TypedStateMachine}. Both directions must be
+ * Turns values into bytes and back, for {@link TypedNode} and a {@link StateMachine}. Both directions must be
  * deterministic, and must stay compatible between versions: a command may be decoded from the log years after it was
  * encoded.
  */

@@ -10,6 +10,12 @@ package io.rafty.vertx;
  */
 public final class CommandFailedException extends RaftException {
 
+  /**
+   * The code of a command whose handler in a {@code Service} has thrown another exception, or has written what cannot
+   * be stored. Nothing was changed, and the leader has logged the cause. Over HTTP, the status is 500.
+   */
+  public static final String HANDLER_FAILED = "RAFTY_HANDLER_FAILED";
+
   private static final int MAX_CODE = 64;
 
   private final String code;

@@ -10,7 +10,10 @@ import java.util.function.Function;
  * A {@link StateMachine} in memory, with commands of type {@code C} and results of type {@code R}. It refuses bytes
  * that are not a command with a {@link CommandFailedException}. It takes no snapshots, so the log grows without limit
  * and there are no backups: for those, use {@code io.rafty.vertx.service.Service}.
+ * @deprecated it takes no snapshots, so its log grows forever. Use {@code io.rafty.vertx.service.Service.create}, or
+ *     implement {@link StateMachine} with {@link Codec}
  */
+@Deprecated
 public final class TypedStateMachine<C, R> implements StateMachine {
 
   private final Codec<C> commands;

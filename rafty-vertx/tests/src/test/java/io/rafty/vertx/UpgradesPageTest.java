@@ -31,6 +31,7 @@ class UpgradesPageTest {
     "`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile"),
     "sessions in a snapshot", List.of("session/TableSnapshot"),
     "the snapshot of a `Service`", List.of("service/Ledger"),
+    "an entry of `Service.create`", List.of("session/TransactionEntry"),
     "a folder in a snapshot", List.of("folders/FolderFormat"),
     "commands, results and snapshots of the key-value machine and of shared data", List.of("kv/KvCommand",
       "kv/KvResult", "kv/KvSnapshot", "shared/format/Command", "shared/format/SharedReply",

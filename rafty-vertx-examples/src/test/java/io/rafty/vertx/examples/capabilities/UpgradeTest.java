@@ -10,6 +10,7 @@ import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.service.Since;
+import io.rafty.vertx.service.Step;
 import io.rafty.vertx.testkit.StateMachineCheck;
 import io.rafty.vertx.testkit.StateMachineError;
 import io.rafty.vertx.testkit.TestCluster;
@@ -27,15 +28,17 @@ class UpgradeTest {
 
     record Post(String text) implements Command<Long> { }
 
-    static final Service<Board, Post> BOARD = Service.of("board", Board.class, Post.class)
-      .command(Post.class, (board, post, step) -> {
-        long id = step.newId();
-        board.posts().put(id, post);
-        step.emit(post);
-        return id;
-      });
+    static final Service<Board, Post> BOARD = Service.create("board", Board.class, Post.class)
+      .command(Post.class, Old::post);
 
     private Old() {
+    }
+
+    static long post(Board board, Post post, Step<Post> step) {
+      long id = step.newId();
+      board.posts().put(id, post);
+      step.emit(post);
+      return id;
     }
   }
 
@@ -52,7 +55,7 @@ class UpgradeTest {
 
   record All() implements Query<List<Post>> { }
 
-  private static final Service<Board, Post> BOARD = Service.of("board", Board.class, Post.class)
+  private static final Service<Board, Post> BOARD = Service.create("board", Board.class, Post.class)
     .command(Post.class, (board, post, step) -> {
       long id = step.newId();
       board.posts().put(id, post);
@@ -100,7 +103,10 @@ class UpgradeTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // only the servers of Service.of run a handler each
   void theCheckFindsAVersionThatChangesTheStateTooEarly() {
+    Service<Old.Board, Old.Post> old = Service.of("board", Old.Board.class, Old.Post.class)
+      .command(Old.Post.class, Old::post);
     Service<Old.Board, Old.Post> hasty = Service.of("board", Old.Board.class, Old.Post.class).version(1)
       .command(Old.Post.class, (board, post, step) -> {
         long id = step.newId();
@@ -108,7 +114,7 @@ class UpgradeTest {
         step.emit(post);
         return id;
       });
-    assertThrows(StateMachineError.class, StateMachineCheck.create(server -> Old.BOARD.newMachine())
+    assertThrows(StateMachineError.class, StateMachineCheck.create(server -> old.newMachine())
       .upgradeTo(server -> hasty.newMachine()).commands(hasty.commands(), random -> new Old.Post("hello"))
       .commandsPerSeed(20)::run);
   }

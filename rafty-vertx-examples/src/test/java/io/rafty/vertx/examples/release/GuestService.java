@@ -10,6 +10,7 @@ import io.rafty.vertx.service.ServiceNode;
 import java.util.Set;
 
 /** A small service that uses each HTTP handler of {@link ServiceNode}. */
+@SuppressWarnings("deprecation") // Service.of is released
 final class GuestService {
 
   record Book(Set<String> guests) { }

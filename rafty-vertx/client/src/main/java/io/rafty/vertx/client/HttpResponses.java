@@ -60,7 +60,7 @@ final class HttpResponses {
 
   /** The result that a response means. */
   static AttemptResult of(ClientRequest message, Head head, Buffer body) {
-    if (head.status() == 422) {
+    if (head.status() == 422 || head.status() == 500) {
       JsonObject json = parse(body);
       if (text(json, "error").equals(Statuses.COMMAND_FAILED)) {
         return new Refused(new CommandFailedException(text(json, "code"), text(json, "reason")), head.index());

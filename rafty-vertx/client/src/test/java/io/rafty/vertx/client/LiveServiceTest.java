@@ -60,20 +60,9 @@ class LiveServiceTest {
   record Count() implements Query<Integer> {
   }
 
-  private static final Service<Lines, String> CHAT = Service.of("chat", Lines.class, String.class).keepChanges(1 << 20)
-    .command(Say.class, (lines, say, step) -> {
-      if (say.times() < 1) {
-        throw new CommandFailedException("SILENT", "say it once at least");
-      }
-      lines.byIndex().put(step.newId(), say.text());
-      IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
-      return lines.byIndex().size();
-    })
-    .command(Echo.class, (lines, echo, step) -> {
-      IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Say("echo", 1)));
-      return null;
-    })
-    .query(Count.class, (lines, count, now) -> lines.byIndex().size());
+  private static final Service<Lines, String> CHAT = chat(Service.create("chat", Lines.class, String.class));
+  @SuppressWarnings("deprecation") // Service.of is released
+  private static final Service<Lines, String> REPLAYING = chat(Service.of("chat", Lines.class, String.class));
 
   private final Vertx vertx = Vertx.vertx();
   private final HttpClient http = vertx.createHttpClient();
@@ -85,6 +74,24 @@ class LiveServiceTest {
       router.post("/lines").handler(context -> CHAT.on(node).serveBody(context, Say.class));
     });
   private ServiceNode<String> chat;
+
+  private static Service<Lines, String> chat(Service<Lines, String> empty) {
+    return empty
+      .keepChanges(1 << 20)
+      .command(Say.class, (lines, say, step) -> {
+        if (say.times() < 1) {
+          throw new CommandFailedException("SILENT", "say it once at least");
+        }
+        lines.byIndex().put(step.newId(), say.text());
+        IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
+        return lines.byIndex().size();
+      })
+      .command(Echo.class, (lines, echo, step) -> {
+        IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Say("echo", 1)));
+        return null;
+      })
+      .query(Count.class, (lines, count, now) -> lines.byIndex().size());
+  }
 
   @BeforeEach
   void start() {
@@ -168,7 +175,7 @@ class LiveServiceTest {
 
   @Test
   void aCommandWaitsOnTheEventLoopForAllThatIsDue() {
-    StateMachine machine = CHAT.newMachine();
+    StateMachine machine = REPLAYING.newMachine();
     machine.apply(1, CHAT.commands().encode(new Echo(3500)));
     assertEquals("3501", Future.<Buffer>future(done -> vertx.runOnContext(now ->
       machine.apply(2, CHAT.commands().encode(new Say("last", 1))).onComplete(done))).await().toString());
@@ -182,7 +189,7 @@ class LiveServiceTest {
       return true;
     };
     IntStream.range(0, VertxOptions.DEFAULT_WORKER_POOL_SIZE).forEach(each -> vertx.executeBlocking(slow, false));
-    StateMachine machine = CHAT.newMachine();
+    StateMachine machine = REPLAYING.newMachine();
     assertTrue(Future.<Optional<Buffer>>future(done -> vertx.runOnContext(now ->
       machine.snapshot().compose(chunks -> chunks.orElseThrow().next()).onComplete(done))).await().isPresent());
     released.countDown();
@@ -215,8 +222,8 @@ class LiveServiceTest {
 
   @Test
   void aStateOfManyChunksSurvivesItsWayOverTheWorkers() {
-    StateMachine first = CHAT.newMachine();
-    StateMachine second = CHAT.newMachine();
+    StateMachine first = REPLAYING.newMachine();
+    StateMachine second = REPLAYING.newMachine();
     IntStream.range(1, 5001).forEach(index -> first.apply(index, CHAT.commands().encode(new Say("x".repeat(99), 1))));
     Future.<Void>future(done -> vertx.runOnContext(now ->
       first.snapshot().compose(chunks -> second.restore(5000, chunks.orElseThrow())).onComplete(done))).await();

@@ -36,6 +36,7 @@ public enum ConditionKind {
   PEER_FAILING(Note.CAUSE, Log.NONE),
   DIVERGED(Note.NONE, Log.ALARM),
   OTHER_CLUSTER(Note.NONE, Log.ADVICE),
+  TIMER_FAILED(Note.NONE, Log.NONE),
   KEYS_FAILING(Note.NONE, Log.ALARM),
   REMOVED(Note.NONE, Log.INFO),
   ISOLATED(Note.NONE, Log.WARNING),

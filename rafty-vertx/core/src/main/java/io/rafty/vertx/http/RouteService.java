@@ -1,5 +1,6 @@
 package io.rafty.vertx.http;
 
+import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
@@ -133,7 +134,9 @@ final class RouteService implements ServerExchange.Service {
   private RouteAnswer failed(Throwable failure) {
     // the path may lead to a new node of the group by now
     expired |= failure instanceof RejectedException rejected && rejected.reason() == Reason.STOPPED;
-    return answer(Statuses.of(failure), Statuses.body(failure, Optional.of(node.state())));
+    // released clients take 500 for an unknown outcome, and would repeat a command whose handler has failed
+    return answer(failure instanceof CommandFailedException ? 422 : Statuses.of(failure),
+      Statuses.body(failure, Optional.of(node.state())));
   }
 
   private RouteAnswer answer(int status, Buffer body) {

@@ -85,8 +85,8 @@ public final class Statuses {
       if (failure instanceof HttpFailure own) {
         return new Answer(own.httpStatus(), own.httpError());
       }
-      if (failure instanceof CommandFailedException) {
-        return new Answer(422, COMMAND_FAILED);
+      if (failure instanceof CommandFailedException failed) {
+        return new Answer(failed.code().equals(CommandFailedException.HANDLER_FAILED) ? 500 : 422, COMMAND_FAILED);
       }
       if (failure instanceof ChangesLostException) {
         return new Answer(410, "CHANGES_LOST");

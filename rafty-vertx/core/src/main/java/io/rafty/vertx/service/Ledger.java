@@ -1,12 +1,12 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.service.state.FrozenMap;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -19,7 +19,9 @@ import java.util.TreeSet;
  */
 final class Ledger {
 
-  static final int FORMAT = 1;
+  static final int REPLAYING_FORMAT = 1;
+  /** The format of {@link Service#create}, in which the timers and events follow the ledger. */
+  static final int NEWEST_FORMAT = 2;
 
   /** About what an event takes in the heap besides its text. */
   private static final long EVENT_OVERHEAD = 100;
@@ -35,19 +37,48 @@ final class Ledger {
     }
   }
 
-  private int format = FORMAT;
+  private int format = REPLAYING_FORMAT;
   private int version;
   private long time;
   private long lastId;
   private long lastChange;
   /** Of all events since the version was reached. Those that are kept depend on a setting. */
   private long changeHash;
-  private final Map<String, Timer> timers = new TreeMap<>();
+  private final NavigableMap<String, Timer> timers = new TreeMap<>();
   private final NavigableMap<Long, String> changes = new TreeMap<>();
   private final transient NavigableSet<Due> order =
     new TreeSet<>(Comparator.comparingLong(Due::at).thenComparing(Due::key));
   private transient long changeBytes;
   private transient long timerHash;
+  private transient Optional<Frozen> frozen = Optional.empty();
+
+  /** The ledger as it was when a snapshot began; {@code numbers} has neither timers nor events. */
+  record Frozen(Ledger numbers, FrozenMap<String, Timer> timers, FrozenMap<Long, String> changes) {
+  }
+
+  /** Begins a snapshot in constant time. */
+  Frozen freeze() {
+    Ledger numbers = new Ledger();
+    numbers.format = NEWEST_FORMAT;
+    numbers.version = version;
+    numbers.time = time;
+    numbers.lastId = lastId;
+    numbers.lastChange = lastChange;
+    numbers.changeHash = changeHash;
+    frozen = Optional.of(new Frozen(numbers, new FrozenMap<>(timers), new FrozenMap<>(changes)));
+    return frozen.get();
+  }
+
+  /** That snapshot has ended. */
+  void release(Frozen ended) {
+    frozen = frozen.filter(current -> !current.equals(ended));
+  }
+
+  /** Adds an event of a snapshot. */
+  void load(long number, String event) {
+    changes.put(number, event);
+    changeBytes += weight(event);
+  }
 
   /** Builds what a snapshot lacks. */
   Ledger restored() {
@@ -73,6 +104,16 @@ final class Ledger {
 
   long newId() {
     return ++lastId;
+  }
+
+  long lastId() {
+    return lastId;
+  }
+
+  /** Sets the last id and the time, from an entry or back to what they were before an evaluation. */
+  void reset(long id, long clusterMillis) {
+    lastId = id;
+    time = clusterMillis;
   }
 
   /** A hash of the ids, timers and events; of the events' texts only if they are comparable. */
@@ -101,12 +142,19 @@ final class Ledger {
   }
 
   Optional<Timer> cancel(String key) {
+    if (frozen.isPresent()) {
+      frozen.get().timers.beforeWrite(timers, key);
+    }
     Optional<Timer> timer = Optional.ofNullable(timers.remove(key));
     timer.map(known -> new Due(known.due(), key)).ifPresent(due -> {
       order.remove(due);
       timerHash -= due.hash();
     });
     return timer;
+  }
+
+  Optional<Timer> timer(String key) {
+    return Optional.ofNullable(timers.get(key));
   }
 
   Optional<Long> nextDue() {
@@ -124,11 +172,19 @@ final class Ledger {
 
   /** The latest event is kept whatever its size. */
   void emit(String event, long keptBytes) {
+    saveEvent(lastChange + 1);
     changes.put(++lastChange, event);
     changeHash = mix(changeHash, event.hashCode());
     changeBytes += weight(event);
     while (changeBytes > keptBytes && changes.size() > 1) {
+      saveEvent(changes.firstKey());
       changeBytes -= weight(changes.pollFirstEntry().getValue());
+    }
+  }
+
+  private void saveEvent(long number) {
+    if (frozen.isPresent()) {
+      frozen.get().changes.beforeWrite(changes, number);
     }
   }
 

@@ -9,6 +9,7 @@ import io.rafty.vertx.service.json.Choice;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
+import io.rafty.vertx.service.state.Store;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.List;
@@ -18,14 +19,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a state machine in memory: a state, and a function for each command and query. Snapshots, JSON,
- * scheduled commands, events and upgrades come with it. It is immutable: keep it in a constant.
+ * The definition of a state machine in memory: a state, and a handler for each command and query. Transactions,
+ * snapshots, JSON, scheduled commands, events and upgrades come with it. It is immutable: keep it in a constant.
  *
  * <pre>{@code
  * record Book(List<String> guests) { }
  * record Sign(String name) implements Command<Integer> { }
  *
- * static final Service<Book, Void> GUESTS = Service.of("guests", Book.class)
+ * static final Service<Book, Void> GUESTS = Service.create("guests", Book.class)
  *   .command(Sign.class, (book, sign, step) -> {
  *     book.guests().add(sign.name());
  *     return book.guests().size();
@@ -35,17 +36,18 @@ import org.jspecify.annotations.Nullable;
  * Future<Integer> number = GUESTS.on(node).request(new Sign("Ann"));
  * }</pre>
  *
- * <p>All types consist of records, enums, sealed interfaces, final classes with a constructor without arguments, {@code
- * int}, {@code long}, {@code double}, {@code boolean}, {@code String}, {@code BigDecimal}, {@code UUID}, {@code
- * Instant}, {@code LocalDate}, {@code Duration}, {@code Optional}, {@code List}, {@code Deque}, and sets and maps in
- * their natural order. Any other is refused with an {@link IllegalArgumentException} when it is added. A missing field
- * is zero, false or empty, or has the initial value that its class gives it. So is each field of a new state. An
- * unknown one is ignored in results and events; elsewhere it is refused, unless it is null or {@link Removed}.
+ * <p>Each command is a transaction. The leader runs its handler, and the log carries the result and the writes. A
+ * command that throws changes nothing, and no later code changes an outcome. A handler must not block, and must have no
+ * side effects, because it may run more than once.
  *
- * <p>The state must be what a restore gives: no object that can change is in two places, and sets and maps are {@code
- * TreeSet} and {@code TreeMap} without a comparator. Otherwise snapshots fail, and name the field.
+ * <p>All types consist of records, enums, sealed interfaces, {@code int}, {@code long}, {@code double}, {@code
+ * boolean}, {@code String}, {@code BigDecimal}, {@code UUID}, {@code Instant}, {@code LocalDate}, {@code Duration},
+ * {@code Optional}, {@link Cell}, {@code List}, {@code Deque}, and sets and maps in their natural order. Outside the
+ * state, final classes with a constructor without arguments work too. Any other type is refused with an {@link
+ * IllegalArgumentException} when it is added. A missing field is zero, false or empty. An unknown field is ignored in
+ * results and events; elsewhere it is refused, unless it is null or {@link Removed}.
  *
- * @param <S> the type of the state, whose fields and collections the commands change
+ * @param <S> the type of the state: a record of collections and cells, which the commands change
  * @param <E> the type of the events
  */
 public final class Service<S, E> {
@@ -55,19 +57,20 @@ public final class Service<S, E> {
 
   private static final long DEFAULT_KEPT_BYTES = 4 << 20;
 
-  /** What a command does. It must be deterministic, and must not block. */
+  /** What a command does. It must not block, and must have no side effects. */
   @FunctionalInterface
   public interface Applier<S, C, R, E> {
 
     /**
      * Changes the state, and returns the result.
      *
-     * @throws CommandFailedException to refuse the command, before anything is changed
+     * @throws CommandFailedException to refuse the command; its changes are undone, unless the service is of {@code
+     *     Service.of}
      */
     @Nullable R apply(S state, C command, Step<E> step);
   }
 
-  /** What a query answers. It must change nothing, and must not block. */
+  /** What a query answers. It cannot change the state, and must not block. */
   @FunctionalInterface
   public interface Answerer<S, Q, A> {
 
@@ -101,7 +104,8 @@ public final class Service<S, E> {
     }
   }
 
-  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, Shape eventShape) {
+  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, Shape eventShape,
+    boolean transactional) {
   }
 
   private final Types<S> types;
@@ -119,21 +123,57 @@ public final class Service<S, E> {
     this.keptBytes = keptBytes;
   }
 
-  /** A service without events. Otherwise as {@link #of(String, Class, Class)}. */
-  public static <S> Service<S, Void> of(String name, Class<S> state) {
-    return of(name, state, Void.class);
+  /** A service without events. Otherwise as {@link #create(String, Class, Class)}. */
+  public static <S> Service<S, Void> create(String name, Class<S> state) {
+    return create(name, state, Void.class);
   }
 
   /**
    * A service that has no commands yet.
    *
-   * @param name its {@link StateMachine#application()}, which must never change
+   * @param name  its {@link StateMachine#application()}, which must never change
+   * @param state a record whose fields are declared as {@code Map}, {@code Set}, their sorted and navigable interfaces,
+   *              {@code List}, {@code Deque} or {@link Cell}. These may contain records with further collections
+   * @throws IllegalArgumentException if a type cannot be stored; the message names the field
    */
+  public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events) {
+    Objects.requireNonNull(name, "name");
+    // refuses a state whose changes could not be replicated
+    new Store(state, StoredCell.TYPE, Service::newShapes);
+    Shapes shapes = newShapes(CellShape.EXTENSION);
+    Shape stateShape = shapes.of(state);
+    Types<S> types = new Types<>(name, state, stateShape, shapes.newest(), shapes.of(events), true);
+    return new Service<>(types, new Table<>(new Choice(), Map.of()), new Table<>(new Choice(), Map.of()),
+      shapes.newest(), DEFAULT_KEPT_BYTES);
+  }
+
+  /**
+   * A service without events. Otherwise as {@link #of(String, Class, Class)}.
+   *
+   * @deprecated use {@link #create(String, Class)}, for the reasons at {@link #of(String, Class, Class)}
+   */
+  @Deprecated
+  public static <S> Service<S, Void> of(String name, Class<S> state) {
+    return of(name, state, Void.class);
+  }
+
+  /**
+   * A service whose handlers run on every server, and again when a server replays its log. They must be deterministic,
+   * and must refuse a command before they change anything. The state may also be a final class with fields. No object
+   * that can change may be in two places, and sets and maps must be {@code TreeSet} and {@code TreeMap} without a
+   * comparator. Otherwise snapshots fail, and name the field.
+   *
+   * @param name its {@link StateMachine#application()}, which must never change
+   * @deprecated a refusal undoes nothing, an exception stops all servers, and a changed handler rewrites the past. Use
+   *     {@link #create(String, Class, Class)}. Existing data moves to it by a backup and a restore: see Upgrades in the
+   *     manual
+   */
+  @Deprecated
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
-    Shapes shapes = shapes();
+    Shapes shapes = newShapes(Shapes.Extension.NONE);
     Shape stateShape = shapes.of(state);
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
-      shapes.of(events));
+      shapes.of(events), false);
     if (state.isInterface() || !types.stateShape().isMutable()) {
       throw new IllegalArgumentException("no command could change a state of " + state.getName() + ": use a record with"
         + " collections, or a final class with fields");
@@ -145,9 +185,14 @@ public final class Service<S, E> {
     return service;
   }
 
-  private static Shapes shapes() {
+  private Shapes shapes() {
+    return newShapes(types.transactional() ? CellShape.EXTENSION : Shapes.Extension.NONE);
+  }
+
+  private static Shapes newShapes(Shapes.Extension extension) {
     return new Shapes(element -> Optional.ofNullable(element.getAnnotation(Since.class)).map(Since::value).orElse(0),
-      type -> type.isAnnotationPresent(Removed.class) ? List.of(type.getAnnotation(Removed.class).value()) : List.of());
+      type -> type.isAnnotationPresent(Removed.class) ? List.of(type.getAnnotation(Removed.class).value()) : List.of(),
+      extension);
   }
 
   /** This service with another command, or with all commands of a sealed interface. */
@@ -195,9 +240,9 @@ public final class Service<S, E> {
     return types.name();
   }
 
-  /** A state machine with a new state, for one start of one node. */
+  /** A state machine with a new state, for one start of one node. Pass it on as it is, without a wrapper. */
   public StateMachine newMachine() {
-    return new ServiceMachine<>(this);
+    return types.transactional() ? new TransactionMachine<>(this) : new ServiceMachine<>(this);
   }
 
   /** The requests to this service, on a node that runs it, or on its {@link RaftNode#machine} of that name. */
@@ -249,6 +294,10 @@ public final class Service<S, E> {
 
   Object newState() {
     return Objects.requireNonNull(Json.decode(stateShape(), Buffer.buffer("{}"), Shape.Rules.LENIENT));
+  }
+
+  Store newStore() {
+    return new Store(types.state(), StoredCell.TYPE, Service::newShapes);
   }
 
   /** The highest version in which a part of the state is new. */

@@ -124,7 +124,7 @@ public final class ServiceNode<E> {
 
   /** The number of the latest event, as {@link ReplicatedMachine#read} sees it; 0 if there has been none. */
   public Future<Long> lastChange() {
-    return machine.read(ServiceMachine.NOTHING).map(number -> Long.valueOf(number.toString()));
+    return machine.read(AbstractServiceMachine.NOTHING).map(number -> Long.valueOf(number.toString()));
   }
 
   /** As {@link ReplicatedMachine#changes}. */

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a command knows and can do besides changing the state. It is the same on every server, and is valid only during
- * the call. If the command is refused, it has emitted, scheduled and cancelled nothing.
+ * What a command knows and can do besides changing the state. It is valid only during the call. If the
+ * command fails, it has emitted, scheduled and cancelled nothing.
  *
  * @param <E> the type of the events
  */
@@ -25,7 +25,8 @@ public final class Step<E> {
   private final Service<?, E> service;
   private final Ledger ledger;
   private final long leastDelay;
-  private final List<Runnable> effects = new ArrayList<>();
+  private final List<Effect> effects = new ArrayList<>();
+  private boolean ended;
 
   /** What a scheduled command schedules is never due at once, so that the due commands have an end. */
   Step(Service<?, E> service, Ledger ledger, boolean scheduled) {
@@ -36,6 +37,7 @@ public final class Step<E> {
 
   /** An id that this service has never given: 1, 2, 3 and so on. A retry of the command gets its first result. */
   public long newId() {
+    requireRunning();
     return ledger.newId();
   }
 
@@ -52,7 +54,7 @@ public final class Step<E> {
   /** Adds an event, as it is now, to those that {@link ServiceNode#changes} streams. */
   public void emit(E event) {
     stored(service.eventShape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
-      .ifPresent(json -> effects.add(() -> ledger.emit(json, service.keptBytes())));
+      .ifPresent(json -> add(new Effect.Emit(json)));
   }
 
   /**
@@ -66,14 +68,14 @@ public final class Step<E> {
     Optional<String> json = stored(service.commandShape(), command, Shape.Use.REQUEST);
     long millis = delay.isNegative() ? 0 : (delay.compareTo(FOR_EVER) < 0 ? delay : FOR_EVER).toMillis();
     long due = clusterMillis() + Math.max(leastDelay, millis);
-    json.ifPresent(text -> effects.add(() -> ledger.schedule(key, due, text)));
+    json.ifPresent(text -> add(new Effect.Schedule(key, due, text)));
     return json.isPresent();
   }
 
   /** Forgets the command that is scheduled under that key, if there is one. */
   public void cancel(String key) {
     Objects.requireNonNull(key, "key");
-    effects.add(() -> ledger.cancel(key));
+    add(new Effect.Cancel(key));
   }
 
   /** Empty for a value that an older member could not have made. */
@@ -85,7 +87,23 @@ public final class Step<E> {
     }
   }
 
-  void commit() {
-    effects.forEach(Runnable::run);
+  private void add(Effect effect) {
+    requireRunning();
+    effects.add(effect);
+  }
+
+  private void requireRunning() {
+    if (ended) {
+      throw new IllegalStateException("this Step belongs to a command that has ended: use it only within the handler");
+    }
+  }
+
+  /** Makes this step invalid. */
+  void end() {
+    ended = true;
+  }
+
+  List<Effect> effects() {
+    return effects;
   }
 }

@@ -39,6 +39,9 @@ public final class Answer {
   /** The answer with an empty result. */
   public static final Answer EMPTY = of(Kind.RESULT);
 
+  /** The entry of a transaction has had no effect, so its leader evaluates the command again. No caller gets this. */
+  public static final Answer VOID = new Answer(new byte[0]);
+
   private static final Future<Answer> NOTHING = Future.succeededFuture(EMPTY);
 
   private final byte[] bytes;
@@ -60,6 +63,11 @@ public final class Answer {
 
   static Answer of(Kind kind) {
     return new Answer(new byte[] {(byte) kind.ordinal()});
+  }
+
+  /** The answer with these bytes, which must not change any more. */
+  static Answer of(byte[] bytes) {
+    return new Answer(bytes);
   }
 
   /** An answer without bytes, which differs from all others: see {@link MachineBatch}. */

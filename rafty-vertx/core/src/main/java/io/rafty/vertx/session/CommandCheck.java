@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  */
 public final class CommandCheck {
 
-  private static final String CHECKED = "checked";
+  static final String CHECKED = "checked";
+  static final String TRANSACTIONAL = "transactional";
   private static final String REACHED = "reached";
 
   private final Machines machines;
@@ -36,7 +37,11 @@ public final class CommandCheck {
 
   /** The data for the first entry of each term that this server leads. */
   public Buffer opening() {
-    return checked.isEmpty() ? Buffer.buffer() : new JsonObject().put(CHECKED, new JsonArray(checked)).toBuffer();
+    JsonObject names = new JsonObject().put(CHECKED, new JsonArray(checked));
+    if (!machines.transactional().isEmpty()) {
+      names.put(TRANSACTIONAL, new JsonArray(List.copyOf(machines.transactional().keySet())));
+    }
+    return checked.isEmpty() ? Buffer.buffer() : names.toBuffer();
   }
 
   /** The data for an entry which says that all members have these versions, by name. Older releases ignore that. */
@@ -56,7 +61,7 @@ public final class CommandCheck {
     }
   }
 
-  private static JsonObject read(Buffer opening) {
+  static JsonObject read(Buffer opening) {
     try {
       return opening.length() > 0 && opening.toJsonValue() instanceof JsonObject json ? json : new JsonObject();
     } catch (DecodeException e) {

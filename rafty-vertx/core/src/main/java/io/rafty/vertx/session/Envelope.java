@@ -158,6 +158,41 @@ public final class Envelope implements Payload {
     return command;
   }
 
+  boolean isPlain() {
+    return kind == PLAIN;
+  }
+
+  boolean isKeyed() {
+    return kind == KEYED;
+  }
+
+  SessionId session() {
+    return session;
+  }
+
+  long number() {
+    return number;
+  }
+
+  long since() {
+    return since;
+  }
+
+  /** The digest by which an idempotency key recognizes its command; 0 without a key. */
+  long digest() {
+    if (!isKeyed()) {
+      return 0;
+    }
+    Buffer data = toBuffer();
+    return new EnvelopeHead().of(data).digest(data);
+  }
+
+  /** An envelope of the same identity with other content, for the state machine of that writer. */
+  Envelope replacedBy(Writer writer, Buffer content) {
+    return new Envelope(kind, writer.address, session, number, number - Short.toUnsignedInt(aboveLowest), since,
+      timeout, content);
+  }
+
   @Override
   public int length() {
     return (kind == PLAIN ? PLAIN_COMMAND : COMMAND) + address.length + commandLength;

@@ -72,6 +72,12 @@ final class EnvelopeHead {
     return command > address ? data.getString(address + 1, command) : "";
   }
 
+  /** True for the envelope of a {@link TransactionEntry}. No other name has a colon. */
+  boolean isTransaction(Buffer data) {
+    int colon = address + TransactionEntry.PREFIX.length();
+    return command > colon && data.getByte(colon) == ':';
+  }
+
   /** The name with its length; empty if there is none. */
   byte[] address(Buffer data) {
     return data.getBytes(address, command);

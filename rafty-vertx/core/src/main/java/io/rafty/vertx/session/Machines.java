@@ -5,6 +5,7 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.transaction.TransactionalMachine;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 public final class Machines {
 
   private final SortedMap<String, Slot> byName = new TreeMap<>();
+  private final SortedMap<String, TransactionalMachine> transactional = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
   private final Slot unnamed;
   private final boolean stateless;
@@ -48,6 +50,11 @@ public final class Machines {
     machines.byName().forEach((name, machine) -> byName.put(name, new Slot(name, used.apply(machine), onContext)));
     this.unnamed = byName.get(StateMachines.UNNAMED);
     this.stateless = stateless;
+    byName.forEach((name, slot) -> {
+      if (slot.isTransactional()) {
+        transactional.put(name, slot.transactions());
+      }
+    });
     this.batches = byName.values().stream().anyMatch(slot -> slot.machine() instanceof BatchStateMachine);
     this.syncs = byName.values().stream().anyMatch(slot -> slot.machine() instanceof DiskStateMachine);
   }
@@ -115,6 +122,20 @@ public final class Machines {
         slot.reach(version);
       }
     });
+  }
+
+  boolean isStateless() {
+    return stateless;
+  }
+
+  /** Whether the state machine of that name is that of {@code Service.create}. */
+  public boolean isTransactional(String name) {
+    return transactional.containsKey(name);
+  }
+
+  /** Those state machines, by name. */
+  public SortedMap<String, TransactionalMachine> transactional() {
+    return transactional;
   }
 
   /** Whether any state machine takes batches. */

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 
 /**
  * Numbers that a snapshot has beside sessions and states. Each has a name, of which {@link TableSnapshot} stores a
- * hash. A snapshot is complete without them, and a release ignores those that it does not know.
+ * hash. A release ignores those that it does not know.
  *
  * @param index the last entry in the snapshot
  */
@@ -24,6 +24,9 @@ record Notes(long index, Map<Long, Long> byKey) {
 
   /** With the name of a state machine: the version that all members have reached, unless that is 0. */
   static final String REACHED = "reached/";
+
+  /** With the name of a state machine: the last {@link TransactionEntry} that took effect, unless there is none. */
+  static final String LAST_TRANSACTION = "last transaction/";
 
   /** With the index of an entry: the state will pass over it, by a decision that is committed up to this entry. */
   static final String SKIPS = "skips/";

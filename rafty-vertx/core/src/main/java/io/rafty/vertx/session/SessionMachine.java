@@ -84,12 +84,17 @@ public final class SessionMachine implements StateMachine {
 
   @Override
   public String application() {
-    return application.orElse("");
+    return kinds().introduction(application.orElse(""));
   }
 
   /** Whether a new server runs the same application. Witnesses run none. */
   public boolean accepts(JoinRequest request) {
-    return request.witness() || application.isEmpty() || application.get().equals(request.application());
+    return request.witness() || application.isEmpty() || kinds().accepts(application.get(), request.application());
+  }
+
+  /** The kinds of the services. */
+  public Kinds kinds() {
+    return new Kinds(machines);
   }
 
   SessionTable sessions() {
@@ -215,7 +220,46 @@ public final class SessionMachine implements StateMachine {
         .orElseGet(() -> Future.succeededFuture(Answer.of(Answer.Kind.MALFORMED)));
     }
     table.advance(head.time());
-    return head.kind() == Envelope.PLAIN ? through(index, run.memory()) : once(index, run.memory());
+    if (head.isTransaction(data)) {
+      return transaction(index, run.memory());
+    }
+    return head.kind() == Envelope.PLAIN ? through(index, run.memory()) : once(index, run.memory(), Optional.empty());
+  }
+
+  /** A void entry must leave no trace in the sessions, because its command is evaluated again. */
+  private Future<Answer> transaction(long index, Bytes run) {
+    if (machines.isStateless()) {
+      return Future.succeededFuture(Answer.EMPTY);
+    }
+    if (skipped.contains(index)) {
+      return through(index, run);
+    }
+    Slot slot = transactionSlot(run);
+    if (!slot.isTransactional()) {
+      throw slot.wrongKind();
+    }
+    slot.requireVersion();
+    TransactionEntry entry = TransactionEntry.read(run.buffer(), head.commandStart(), head.end(),
+      head.kind() == Envelope.KEYED);
+    if (entry.answer().isPresent() && entry.predecessor() != slot.lastTransaction()) {
+      return Future.succeededFuture(Answer.VOID);
+    }
+    if (head.kind() != Envelope.PLAIN) {
+      return once(index, run, Optional.of(entry));
+    }
+    return entry.answer().isPresent() ? commit(index, run, entry) : Future.succeededFuture(Answer.VOID);
+  }
+
+  private Slot transactionSlot(Bytes run) {
+    return machines.get(head.machine(run.buffer()).substring(TransactionEntry.PREFIX.length()));
+  }
+
+  private Future<Answer> commit(long index, Bytes run, TransactionEntry entry) {
+    Slot slot = transactionSlot(run);
+    Answer answer = entry.answer().orElseThrow();
+    slot.applyWrites(index, table.time(), entry.writes());
+    outcomes.record(slot, index, answer, false);
+    return Future.succeededFuture(answer);
   }
 
   /** Does with a migrated command what the release that accepted it has done. */
@@ -235,9 +279,10 @@ public final class SessionMachine implements StateMachine {
    * Applies a command unless its session has an answer for its number already, or the command is older than what the
    * session may have forgotten.
    */
-  private Future<Answer> once(long index, Bytes run) {
+  private Future<Answer> once(long index, Bytes run, Optional<TransactionEntry> transaction) {
     long number = head.number();
-    long digest = head.kind() == Envelope.KEYED ? head.digest(run.buffer()) : 0;
+    long digest = transaction.isPresent() ? transaction.get().digest()
+      : head.kind() == Envelope.KEYED ? head.digest(run.buffer()) : 0;
     Optional<Session> known = table.use(head.sessionHigh(), head.sessionLow());
     if (known.isPresent()) {
       table.forgetBelow(known.get(), head.lowest());
@@ -249,9 +294,13 @@ public final class SessionMachine implements StateMachine {
     if (head.since() < (known.isPresent() ? known.get().floor() : table.forgotten())) {
       return Future.succeededFuture(Answer.expired(index));
     }
+    if (transaction.isPresent() && transaction.get().answer().isEmpty()) {
+      return Future.succeededFuture(Answer.VOID);
+    }
     Session session = known.isPresent() ? known.get()
       : table.begin(head.session(), head.timeout(), digest, head.lowest());
-    return remember(session, number, index, through(index, run));
+    return remember(session, number, index,
+      transaction.isPresent() ? commit(index, run, transaction.get()) : through(index, run));
   }
 
   private Future<Answer> remember(Session session, long number, long index, Future<Answer> answer) {

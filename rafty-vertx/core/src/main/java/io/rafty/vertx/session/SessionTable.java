@@ -35,7 +35,8 @@ final class SessionTable {
   }
 
   private final Limits limits;
-  private final Map<SessionId, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+  /** Least recently used first. Only a use moves a session to the end, so that a leader can look without a change. */
+  private final Map<SessionId, Session> sessions = new LinkedHashMap<>();
   /** The sessions that were used since their answers were last forgotten, in the same order. */
   private final Set<Session> withAnswers = new LinkedHashSet<>();
   private Optional<Session> latest = Optional.empty();
@@ -110,7 +111,11 @@ final class SessionTable {
   /** Returns a session for use; empty if it is unknown or has expired. */
   Optional<Session> use(long high, long low) {
     if (latest.isEmpty() || !latest.get().is(high, low)) {
-      latest = Optional.ofNullable(sessions.computeIfPresent(new SessionId(high, low), (id, known) -> own(known)));
+      Session known = sessions.remove(new SessionId(high, low));
+      latest = known == null ? Optional.empty() : Optional.of(own(known));
+      if (known != null) {
+        sessions.put(known.id(), latest.get());
+      }
     }
     if (latest.isPresent()) {
       Session used = latest.get();
@@ -124,10 +129,9 @@ final class SessionTable {
     return latest;
   }
 
-  /** Finds a session without counting it as used, which a lookup in the map would. Slow, and rarely needed. */
+  /** Finds a session without counting it as used. */
   Optional<Session> peek(SessionId id) {
-    return !sessions.containsKey(id) ? Optional.empty()
-      : sessions.values().stream().filter(session -> session.id().equals(id)).findAny();
+    return Optional.ofNullable(sessions.get(id));
   }
 
   /** Returns a session that can be changed: a copy if a snapshot may still need the original. */
@@ -155,6 +159,7 @@ final class SessionTable {
 
   /** Adds a complete session. */
   void add(Session session) {
+    sessions.remove(session.id());
     sessions.put(session.id(), session);
     withAnswers.add(session);
     numbers += session.span();

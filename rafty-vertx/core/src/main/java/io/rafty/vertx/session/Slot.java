@@ -8,6 +8,8 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.input.internal.SnapshotFit;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.WrongKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
@@ -25,6 +27,7 @@ final class Slot {
   private final Consumer<Buffer> decode;
   private final boolean borrows;
   private final int version;
+  private final Envelope.Writer entryWriter;
   /** Empty unless the state machine has a database. */
   private final Optional<DatabaseCalls> database;
   /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
@@ -33,6 +36,8 @@ final class Slot {
   private long lastChange;
   /** The last command to which it has given a result since the node started. */
   private long lastResult;
+  /** The last entry whose writes it has applied. */
+  private long lastTransaction;
   /** Whether the leader of the current entries has decoded each of its commands before the log. */
   private boolean checked;
   /** The last entry in the snapshot that was last restored with a state for it; 0 if there was none. */
@@ -49,6 +54,10 @@ final class Slot {
   Slot(String name, StateMachine machine, Consumer<Runnable> onContext) {
     this.name = name;
     this.machine = machine;
+    this.entryWriter = new Envelope.Writer(TransactionEntry.PREFIX + name);
+    if (machine instanceof TransactionalMachine transactional) {
+      transactional.attach();
+    }
     this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
     this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
     this.borrows = machine.borrowsCommands();
@@ -72,6 +81,43 @@ final class Slot {
     requireVersion();
     return database.isEmpty() ? machine.apply(index, clusterMillis, command)
       : call("apply()", () -> machine.apply(index, clusterMillis, command));
+  }
+
+  boolean isTransactional() {
+    return machine instanceof TransactionalMachine;
+  }
+
+  /** The state machine, which must be transactional. */
+  TransactionalMachine transactions() {
+    return (TransactionalMachine) machine;
+  }
+
+  WrongKindException wrongKind() {
+    return new WrongKindException(name.isEmpty() ? machine.application() : name, isTransactional());
+  }
+
+  /** Makes the envelopes for its transactions. */
+  Envelope.Writer entryWriter() {
+    return entryWriter;
+  }
+
+  long lastTransaction() {
+    return lastTransaction;
+  }
+
+  /** Applies the writes of a transaction. The leader has applied them on trial, so a failure is this version's. */
+  void applyWrites(long index, long clusterMillis, byte[] writes) {
+    try {
+      transactions().applyWrites(clusterMillis, writes);
+    } catch (IllegalArgumentException | CommandFailedException e) {
+      throw new OutdatedException("this server needs another version: the leader has written what " + describe()
+        + " in version " + version + " cannot store: " + e.getMessage(), e);
+    }
+    lastTransaction = index;
+  }
+
+  boolean acceptsVersion() {
+    return objection.isEmpty();
   }
 
   int version() {
@@ -133,11 +179,12 @@ final class Slot {
   }
 
   void forget() {
-    stale |= startedWith > 0 || lastResult > 0 || restoredAt > 0;
+    stale |= startedWith > 0 || lastResult > 0 || restoredAt > 0 || lastTransaction > 0;
     startedWith = 0;
     lastChange = 0;
     lastResult = 0;
     restoredAt = 0;
+    lastTransaction = 0;
     checked = false;
   }
 
@@ -203,12 +250,16 @@ final class Slot {
     if (reached > 0) {
       notes.put(Notes.REACHED + name, reached);
     }
+    if (lastTransaction > 0) {
+      notes.put(Notes.LAST_TRANSACTION + name, lastTransaction);
+    }
   }
 
   /** Adopts what a restored snapshot tells. */
   void restored(Notes notes) {
     lastChange = notes.get(Notes.LAST_CHANGE + name).orElse(notes.index());
     checked = notes.get(Notes.CHECKED + name).isPresent();
+    lastTransaction = notes.get(Notes.LAST_TRANSACTION + name).orElse(0);
     int noted = (int) notes.get(Notes.REACHED + name).orElse(0);
     if (noted > 0 || reached > 0) {
       reach(noted);

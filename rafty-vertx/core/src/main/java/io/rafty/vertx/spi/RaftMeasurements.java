@@ -61,6 +61,10 @@ public interface RaftMeasurements {
   default void requestEnded(RequestKind kind, Outcome outcome, long nanos) {
   }
 
+  /** On this leader, the handler of a command or timer in a {@code Service} has thrown, other than to refuse it. */
+  default void handlerFailed() {
+  }
+
   /** The node has handled an event. Called often: at least whenever a timer of the node fires. */
   default void turned(NodeVitals vitals) {
   }

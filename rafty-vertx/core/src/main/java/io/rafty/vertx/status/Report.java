@@ -82,6 +82,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     return "UPGRADE".equals(json.getValue("cure"));
   }
 
+  /** Whether the state machine has failed at a scheduled command, which cannot be skipped. */
+  boolean failedAtTimer() {
+    return Boolean.TRUE.equals(json.getValue("failedAtTimer"));
+  }
+
   /** Whether the state contains an entry that the others skip. */
   boolean needsNewDisk() {
     return "REPLACE".equals(json.getValue("cure"));

@@ -318,7 +318,8 @@ final class Survey {
         ? leader().filter(leader -> leader.failedAt() == 0).isPresent()
           ? "Run rafty repair %s. A restart is no cure."
           : "Keep the disk of %s until the cluster works: there is no state that could replace it."
-        : reports.get(id).needsUpgrade() ? "Upgrade %s: it cannot decode a command of a newer version."
+        : reports.get(id).needsUpgrade() ? "%s cannot decode an entry. If its version is older than the leader's,"
+          + " upgrade it. If it is newer, put back the command or field that it has renamed or removed."
         : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"
           + " correct that instead.";
       case FOREIGN -> canChangeMembers()

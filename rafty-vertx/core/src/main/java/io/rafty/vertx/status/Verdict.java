@@ -135,7 +135,10 @@ final class Verdict {
     return voters.stream().filter(survey::machineFailed).flatMap(id -> survey.running(id).stream())
       .min(Comparator.comparing(Report::needsNewDisk))
       .map(report -> stopped("the state machine has failed at " + report.failed(),
-        report.needsUpgrade() ? "Upgrade the servers, or start one that has the newer version."
+        report.needsUpgrade() ? "Upgrade the servers, or start one that has the newer version. If they have the newest"
+          + " version, put back the command or field that it has renamed or removed."
+          : report.failedAtTimer() ? "Restart the servers with a version that applies the scheduled command in their"
+            + " notes, or refuses it with a CommandFailedException."
           : report.needsNewDisk() ? "Replace no disk now: every voter that answers contains this skipped entry. Start"
             + " the other servers. If none of them can continue either, restore a backup."
           : report.failedAtBatch() ? "Correct any local cause that the servers' notes name, such as a full disk, and"

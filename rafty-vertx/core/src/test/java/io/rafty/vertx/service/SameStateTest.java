@@ -27,6 +27,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Servers have the same state, whether they have applied the commands or restored a snapshot; or they say why not. */
+@SuppressWarnings("deprecation") // Service.of is released
 class SameStateTest {
 
   enum Reason { OLD, @Since(1) NEW }

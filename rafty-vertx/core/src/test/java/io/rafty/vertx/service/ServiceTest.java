@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A service's state machine, without a node. */
+@SuppressWarnings("deprecation") // Service.of is released
 class ServiceTest {
 
   enum Size { SMALL, @Since(2) HUGE }
@@ -136,7 +137,7 @@ class ServiceTest {
   @Test
   void aSnapshotOfANewerVersionOrFormatIsRefused() {
     for (String newer : List.of(SNAPSHOT.replace("\"version\":0", "\"version\":3"),
-      SNAPSHOT.replace("\"format\":1", "\"format\":2"))) {
+      SNAPSHOT.replace("\"format\":1", "\"format\":3"))) {
       assertTrue(machine.restore(3, ChunkSource.of(Buffer.buffer(newer))).cause().getMessage().contains("upgrade"));
     }
   }

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server says when its certificate ends, until it has a new one. */
 @ExtendWith(VertxExtension.class)
+@SuppressWarnings("deprecation") // TypedStateMachine is released
 class ExpiringCertificatesTest {
 
   @TempDir

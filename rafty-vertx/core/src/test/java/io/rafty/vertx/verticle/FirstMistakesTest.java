@@ -45,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The mistakes of a first application are reported with their cause. */
+@SuppressWarnings("deprecation") // TypedStateMachine is released
 class FirstMistakesTest {
 
   private static final StateMachine ECHO = (index, command) -> Future.succeededFuture(command);

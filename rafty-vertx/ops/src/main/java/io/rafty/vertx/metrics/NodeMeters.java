@@ -30,6 +30,7 @@ final class NodeMeters {
   private final Counter electionsWon;
   private final Counter leaderChanges;
   private final Counter damageFound;
+  private final Counter handlerFailures;
   private final Counter snapshotsTaken;
   private final Counter snapshotsReceived;
   private final Timer write;
@@ -56,6 +57,7 @@ final class NodeMeters {
     this.electionsStarted = meters.counter("rafty.elections.started", "Elections in which the node was a candidate");
     this.electionsWon = meters.counter("rafty.elections.won", "Elections that the node won");
     this.damageFound = meters.counter("rafty.damage.found", "How often the log or the snapshot was found damaged");
+    this.handlerFailures = meters.counter("rafty.handler.failures", "Exceptions of the handlers of a service");
     this.leaderChanges = meters.counter("rafty.leader.changes", "How often the node got a new leader, itself included");
     this.write = meters.timer("rafty.log.write", "Duration of a write to the log, including its fsync");
     this.writeEntries = meters.summary("rafty.log.write.entries", "", "Entries in one write to the log");
@@ -160,6 +162,10 @@ final class NodeMeters {
     requests.computeIfAbsent(name(kind) + " " + name(outcome), fresh -> meters.timer("rafty.request",
       "Duration of requests to this server, from call to outcome", "kind", name(kind), "outcome", name(outcome)))
       .record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  void handlerFailed() {
+    handlerFailures.increment();
   }
 
   void turned(NodeVitals now) {

@@ -138,6 +138,13 @@ public final class RaftMeters implements AutoCloseable {
     }
 
     @Override
+    public void handlerFailed() {
+      if (!over) {
+        own.handlerFailed();
+      }
+    }
+
+    @Override
     public void turned(NodeVitals vitals) {
       if (over) {
         return;

@@ -1,11 +1,10 @@
 package io.rafty.vertx.tool;
 
-import io.rafty.vertx.Codec;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
-import io.rafty.vertx.TypedStateMachine;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.concurrent.TimeUnit;
 
@@ -22,7 +21,7 @@ final class TrainingRun {
     int code = 1;
     try {
       RaftVerticle server = RaftVerticle.create(new RaftOptions().setNodeId("a").setPort(0).setDataFolder("a"),
-        TypedStateMachine.create(Codec.text(), Codec.text(), command -> command));
+        (index, command) -> Future.succeededFuture(command));
       String deployment = vertx.deployVerticle(server).await();
       String servers = "--servers=localhost:" + server.actualPort();
       int online = run("status", "--wait", servers) | run("members", Format.OPTION, servers);

@@ -3,8 +3,10 @@ package io.rafty.vertx.testkit;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,6 +23,7 @@ final class History {
   private final Map<Key, Applied> byVersion = new HashMap<>();
   private final Map<Input, Input> labelled = new HashMap<>();
   private final List<Long> resumptions = new ArrayList<>();
+  private final Set<String> withTransactions = new HashSet<>();
   private final Map<String, Long> synced = new HashMap<>();
 
   /** Remembers how to show a command that will come back from the log as bytes. */
@@ -54,6 +57,17 @@ final class History {
     }
   }
 
+  /** The handler of a transactional service has accepted a command. */
+  void accepted(String machine) {
+    withTransactions.add(machine);
+  }
+
+  /** True if the state machine has accepted any command. */
+  boolean hasAccepted(String machine) {
+    return withTransactions.contains(machine) || applied.values().stream()
+      .anyMatch(each -> each.command.input().machine().equals(machine) && !each.answer.refused());
+  }
+
   /** A database has promised to keep all entries up to that one. */
   void synced(Machine machine, long index) {
     synced.put(machine.server() + "/" + machine.name(), index);
@@ -82,10 +96,5 @@ final class History {
   List<Command> commands(String machine) {
     return applied.values().stream().map(Applied::command)
       .filter(command -> command.input().machine().equals(machine)).toList();
-  }
-
-  List<Answer> answers(String machine) {
-    return applied.values().stream().filter(each -> each.command.input().machine().equals(machine))
-      .map(Applied::answer).toList();
   }
 }

@@ -6,10 +6,15 @@ import io.rafty.vertx.CommandBatch;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.DiskStateMachine;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.transaction.ReplayingService;
+import io.rafty.vertx.transaction.TransactionalMachine;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.parsetools.JsonParser;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +83,15 @@ final class Machine {
 
   boolean takesBatches() {
     return machine instanceof BatchStateMachine;
+  }
+
+  boolean isTransactional() {
+    return machine instanceof TransactionalMachine;
+  }
+
+  /** True for the state machine of {@code Service.of}. */
+  boolean isReplayingService() {
+    return machine instanceof ReplayingService;
   }
 
   boolean isOnDisk() {
@@ -217,16 +231,27 @@ final class Machine {
   /** Looks at the state. No snapshot may be open. */
   State state(List<Input> queries) {
     Map<String, Answer> views = new LinkedHashMap<>();
-    queries.stream().filter(query -> query.machine().equals(name))
+    // the snapshot of a transactional service shows all, and its queries may read a clock
+    queries.stream().filter(query -> query.machine().equals(name) && !isTransactional())
       .forEach(query -> views.put("the answer to the query " + query, answer(query)));
     OptionalLong digest = call("stateDigest()", StateMachine::stateDigest);
     // the digest of a service covers only the beginning of its state, and its snapshot shows more
-    boolean service = machine.getClass().getPackageName().equals("io.rafty.vertx.service");
+    boolean service = isTransactional() || isReplayingService();
     if ((digest.isEmpty() || service) && host.options().isCompareSnapshots()) {
       beginSnapshot().ifPresent(chunks -> views.put(State.SNAPSHOT, Answer.of(read(chunks))));
     }
     digest.ifPresent(hash -> views.put(State.DIGEST, Answer.of(Buffer.buffer(Long.toHexString(hash)))));
     return new State(get("machineVersion()", StateMachine::machineVersion), views);
+  }
+
+  /** The application's state in the snapshot of {@code Service.of}; empty while a scheduled command is due. */
+  Optional<Answer> serviceState() {
+    Buffer snapshot = read(beginSnapshot().orElseThrow());
+    List<Object> values = new ArrayList<>();
+    JsonParser.newParser().objectValueMode().handler(event -> values.add(event.value())).write(snapshot).end();
+    long time = ((JsonObject) values.get(0)).getLong("time");
+    return get("nextAlarm()", StateMachine::nextAlarm).filter(alarm -> alarm.clusterMillis() <= time).isPresent()
+      ? Optional.empty() : Optional.of(Answer.of(((JsonObject) values.get(1)).toBuffer()));
   }
 
   private Answer answer(Input query) {

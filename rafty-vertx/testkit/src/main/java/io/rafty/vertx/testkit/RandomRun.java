@@ -35,6 +35,7 @@ final class RandomRun {
 
   void play(List<Input> commands, List<Input> queries) {
     simulation.compareBy(queries);
+    simulation.reportHandlerFailures();
     simulation.start();
     List<String> names = simulation.servers().get(0).machines().stream().map(each -> each.machine().name()).toList();
     commands.forEach(command -> exists(command, names));
@@ -135,12 +136,16 @@ final class RandomRun {
   }
 
   private void probe(String name, List<Input> queries) {
-    if (simulation.history().answers(name).stream().allMatch(Answer::refused)) {
+    if (!simulation.history().hasAccepted(name)) {
       throw Finding.of("No command" + (name.isEmpty() ? "" : " for '" + name + "'") + " was accepted, so nothing was"
         + " checked. Generate commands that the state machine accepts."
         + lastFailure.map(cause -> " The last failure: " + cause).orElse(""));
     }
-    new Replays(simulation.host(), simulation.history().commands(name), queries, random).probe().ifPresent(cause -> {
+    Replays replays = new Replays(simulation.host(), simulation.history().commands(name), queries, random);
+    replays.refusalThatChanges().ifPresent(change -> {
+      throw Finding.of(change);
+    });
+    replays.probe().ifPresent(cause -> {
       throw Finding.of("Replicas" + (name.isEmpty() ? "" : " of '" + name + "'") + " can differ, as a replay of the"
         + " cluster's commands shows.\n\n" + cause);
     });

@@ -56,6 +56,30 @@ final class Replays {
     return run(cuts, FEW_LOOKS).map(rough -> thoroughly(cuts).orElse(rough));
   }
 
+  /** Looks for a command that {@code Service.of} has refused after its handler had changed the state. */
+  Optional<String> refusalThatChanges() {
+    return commands.isEmpty() ? Optional.empty() : with(machine -> {
+      int stride = 1 + commands.size() / MOST_LOOKS;
+      for (int at = 0; machine.isReplayingService() && at < commands.size(); at++) {
+        Command command = commands.get(at);
+        if (at % stride > 0) {
+          apply(machine, at);
+          continue;
+        }
+        // what is due at the time of the command may change the state in any case
+        machine.apply(List.of(new Command(command.index(), command.clusterMillis(), command.reached(),
+          Input.of(machine.name(), Buffer.buffer("{}")))));
+        Optional<Answer> before = machine.serviceState();
+        if (apply(machine, at).refused() && before.isPresent() && !before.equals(machine.serviceState())) {
+          return Optional.of("The handler has refused " + command + ", after it had changed the state:"
+            + before.get().beside("before", machine.serviceState().orElseThrow(), "after") + "\nService.of undoes"
+            + " nothing. Check before you change anything, or move to Service.create.");
+        }
+      }
+      return Optional.empty();
+    });
+  }
+
   /** Looks for the cause of a difference, at the entries at which servers have resumed. */
   Optional<String> explain(List<Long> resumptions) {
     if (commands.isEmpty()) {

@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * What a simulated node has in place of the application's state machine. It passes every call on, records the results,
  * and gives them to the node after a delay that only the seed determines.
  */
-sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMachine {
+sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMachine, SimulatedService {
 
   static final int CALL_MICROS = 300;
   /** Long enough for commands to come between two chunks. */
@@ -47,6 +47,9 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
 
   /** One of the same kind as the application's, since the node treats the kinds differently. */
   static SimulatedMachine create(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+    if (machine.isTransactional()) {
+      return new SimulatedService(simulation, env, machine, random);
+    }
     if (machine.isOnDisk()) {
       return new SimulatedDiskMachine(simulation, env, machine, random);
     }

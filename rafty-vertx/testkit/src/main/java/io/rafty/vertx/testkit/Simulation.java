@@ -43,6 +43,7 @@ final class Simulation implements AutoCloseable {
   /** The latest cluster time of a command, and how much time had passed in the simulation when it was first applied. */
   private long latestTime;
   private long latestAt;
+  private boolean reportsHandlerFailures;
   private boolean closed;
 
   /** Takes over the host; {@code replay} tells the reader of a failure how to get the same run again. */
@@ -79,6 +80,17 @@ final class Simulation implements AutoCloseable {
   /** Sets the queries by which states are compared. */
   void compareBy(List<Input> comparing) {
     queries = comparing;
+  }
+
+  /** Makes the exception of a handler a finding. A scripted test gets it as the failure of its request instead. */
+  void reportHandlerFailures() {
+    reportsHandlerFailures = true;
+  }
+
+  void handlerFailed(Finding failure) {
+    if (reportsHandlerFailures) {
+      found(failure);
+    }
   }
 
   void tell(String server, String text) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The check raises no false alarm, although it disturbs in earnest. For more: {@code -Drafty.test.seeds=1000}. */
+@SuppressWarnings("deprecation") // TypedStateMachine is released
 class CorrectMachinesTest {
 
   private static StateMachineCheck check(Function<TestServer, StateMachine> factory) {

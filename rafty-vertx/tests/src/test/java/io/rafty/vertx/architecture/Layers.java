@@ -54,17 +54,21 @@ final class Layers {
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
     new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
-    new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable)"),
+    new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable|Handler|AsyncResult)"),
     new Row(".round.*", "java.util.. io.vertx.core.(Context|Handler)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
     new Row(".protocol..", API + "java.util.. io.vertx.core.buffer.Buffer"),
-    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .round.*"),
-    new Row(".session.*", BASE + ".divergence.*"),
+    new Row(".node..", API + VERTX + "java.util.. .protocol.. .session.* .divergence.* .round.* "
+      + ".transaction.*"),
+    new Row(".session.*", BASE + ".divergence.* .transaction.*"),
+    new Row(".transaction.*", BASE),
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits"),
-    new Row(".service.*", BASE + WEB + ".service.json.* .http.* com.fasterxml.jackson.core.*"),
+    new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* com.fasterxml.jackson.core.*"),
+    new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
+      + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
@@ -87,7 +91,7 @@ final class Layers {
     new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.(WireCodec|MessageKind)"),
     new Row(".sim.story.*", JDK),
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
-      + ".http.(WireCodec|MessageKind)"));
+      + ".http.(WireCodec|MessageKind) .transaction.*"));
 
   /** What single classes may use beyond the row of their package. Only these may use internals of Vert.x. */
   private static final List<Row> CLASSES = List.of(

@@ -38,10 +38,10 @@ final class ApiType {
   private static final Pattern INTERNAL = Pattern.compile(
     "io\\.rafty\\.vertx\\.(?!node\\.Env(?![\\w.]))"
       + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
-      + "|round"
+      + "|round|transaction"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
       + "|http\\.(names|wire|exchange|link)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
-      + "|service\\.json|cluster\\.provider|(\\w+\\.)*internal)\\.");
+      + "|service\\.(json|state)|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */
   private static final String ENV = ROOT + "node.Env";

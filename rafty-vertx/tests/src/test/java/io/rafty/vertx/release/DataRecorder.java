@@ -49,8 +49,10 @@ record DataRecorder(String release, Path scratch) {
     if (!present.contains("migrated")) {
       migrated();
     }
-    if (!present.contains("service")) {
-      serviceAndBackup();
+    for (String name : List.of("service", "transactions")) {
+      if (!present.contains(name)) {
+        serviceAndBackup(name);
+      }
     }
     if (!present.contains("deleted-group")) {
       deletedGroups();
@@ -129,21 +131,21 @@ record DataRecorder(String release, Path scratch) {
    * Three voters and a read replica, each in its own zone. Timers, events and idempotency keys are both in the
    * snapshots and after them. Server 3 has only its log.
    */
-  private void serviceAndBackup() throws IOException {
+  private void serviceAndBackup(String name) throws IOException {
     List<Integer> ports = List.of(1, 2, 3, 4);
-    Path folder = scratch.resolve("service");
-    try (StoredCluster cluster = new StoredCluster("service", folder, new JsonArray(ports))) {
+    Path folder = scratch.resolve(name);
+    try (StoredCluster cluster = new StoredCluster(name, folder, new JsonArray(ports))) {
       cluster.start();
       StoredLoans loans = StoredLoans.empty(cluster);
       loans.fill("first");
       cluster.awaitAgreement();
       List.of(0, 1, 3).forEach(server -> cluster.snapshot(server, ""));
-      Path backup = scratch.resolve("service.backup");
+      Path backup = scratch.resolve(name + ".backup");
       Files.write(backup, cluster.ask(0, HttpMethod.GET, "/backup", Buffer.buffer(), Map.of()).body().getBytes());
-      Fixtures.add(release, "service-backup", backup, loans.contents());
+      Fixtures.add(release, name + "-backup", backup, loans.contents());
       loans.fill("last");
       cluster.awaitAgreement();
-      Fixtures.add(release, "service", folder,
+      Fixtures.add(release, name, folder,
         JsonObject.of("ports", ports, "clusters", cluster.clusters(0), "service", loans.contents()));
       loans.assertNoTimerHasFired();
     }

@@ -1,6 +1,7 @@
 package io.rafty.vertx.release;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
@@ -22,6 +23,7 @@ import java.util.UUID;
  * A service with every type of field, timers, events and a version. Released data contains the names of these types and
  * fields, so do not rename them.
  */
+@SuppressWarnings("deprecation") // Service.of is released
 final class Lending {
 
   enum Cover { SOFT, HARD, @Since(1) NONE }
@@ -88,5 +90,44 @@ final class Lending {
     .query(All.class, (shelves, all, now) -> shelves);
 
   private Lending() {
+  }
+
+  /** The same service with {@link Service#create}. Its requests and responses have the same JSON. */
+  static final class Transactional {
+
+    record Shelves(Cell<Long> loansEver, Map<String, Book> books, Map<Long, String> loans, Map<Cover, Integer> covers,
+                   Deque<String> added) { }
+
+    record All() implements Query<Shelves> { }
+
+    static final Service<Shelves, Event> SERVICE = Service.create("lending", Shelves.class, Event.class)
+      .command(Add.class, (shelves, add, step) -> {
+        shelves.books.put(add.book().title(), add.book());
+        shelves.covers.merge(add.book().cover(), 1, Integer::sum);
+        shelves.added.addFirst(add.book().title());
+        step.emit(new Added(add.book().title()));
+        return shelves.books.size();
+      })
+      .command(Lend.class, (shelves, lend, step) -> {
+        long loan = step.newId();
+        shelves.loansEver.update(count -> count + 1);
+        shelves.loans.put(loan, lend.title());
+        step.schedule("loan " + loan, lend.period(), new End(loan, true));
+        step.emit(new Lent(loan, lend.title()));
+        if (!shelves.books.containsKey(lend.title())) {
+          throw new CommandFailedException("NO_BOOK", "there is no book '" + lend.title() + "'");
+        }
+        return loan;
+      })
+      .command(End.class, (shelves, end, step) -> {
+        shelves.loans.remove(end.loan());
+        step.cancel("loan " + end.loan());
+        step.emit(new Returned(end.loan(), end.expired()));
+        return null;
+      })
+      .query(All.class, (shelves, all, now) -> shelves);
+
+    private Transactional() {
+    }
   }
 }

@@ -4,11 +4,14 @@ import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.DeletedGroup;
+import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.cluster.InProcessManagers;
 import io.rafty.vertx.tool.Program;
+import io.rafty.vertx.transaction.WrongKindException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
@@ -21,9 +24,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -83,6 +88,43 @@ class ReleasedDataTest {
     assertOpensWhole(release, name, folder);
   }
 
+  @Test
+  void aBackupOfServiceOfOpensWithServiceCreateAndAdmitsMembers(@TempDir Path folder) throws IOException {
+    Fixtures.unpack("fdcaaf62", "service-backup", folder);
+    JsonObject contents = Fixtures.contents("fdcaaf62", "service-backup");
+    Path data = folder.resolve("data");
+    restore(folder.resolve("service.backup"), data);
+    for (int start = 0; start < STARTS; start++) {
+      try (StoredCluster cluster = new StoredCluster("transactions-backup", data, JsonArray.of(1, 2, 3))) {
+        cluster.start();
+        assertWholeAndContinue(new StoredLoans(cluster, contents));
+      }
+    }
+  }
+
+  /** Server 3 has only its log, and server 4 has a snapshot. */
+  @ParameterizedTest
+  @CsvSource({"fdcaaf62, service, transactions", "service-create, transactions, service"})
+  @Tag("full")
+  @ExpectSevere("rafty backup")
+  void aRollingDeployOfTheOtherKindIsRefusedAndCanBeTakenBack(String release, String kind, String other,
+                                                              @TempDir Path folder) throws IOException {
+    Fixtures.unpack(release, kind, folder);
+    JsonObject contents = Fixtures.contents(release, kind);
+    try (StoredCluster cluster = new StoredCluster(kind, folder.resolve(kind), contents.getJsonArray("ports"))) {
+      cluster.start();
+      for (int stopped = 1; stopped <= 2; stopped++) {
+        cluster.stopLastServer();
+        cluster.deployAs(other);
+        String message = assertThrows(RuntimeException.class, cluster::startNextServer).getMessage();
+        assertTrue(message.contains(WrongKindException.MIGRATION), message);
+      }
+      cluster.deployAs(kind);
+      cluster.start();
+      assertWholeAndContinue(new StoredLoans(cluster, contents.getJsonObject("service")));
+    }
+  }
+
   private static void assertOpensWhole(String release, String name, Path folder) throws IOException {
     Fixtures.unpack(release, name, folder);
     Path data = folder.resolve(name);
@@ -94,7 +136,8 @@ class ReleasedDataTest {
     JsonObject contents = Fixtures.contents(release, name);
     switch (name) {
       case "backup" -> backupIsRestored(backup, data, contents);
-      case "service-backup" -> serviceIsRestored(folder.resolve("service.backup"), data, contents);
+      case "service-backup", "transactions-backup" ->
+        serviceIsRestored(name, folder.resolve(name.replace('-', '.')), data, contents);
       case "cluster-manager" -> managersHaveTheirData(data, contents);
       default -> serversHaveTheirData(name, data, contents);
     }
@@ -111,7 +154,7 @@ class ReleasedDataTest {
         if (contents.containsKey("deleted")) {
           assertStaysDeleted(cluster, data, contents.getJsonObject("deleted"), start == 0);
         }
-        if (name.equals("service")) {
+        if (contents.containsKey("service")) {
           assertWholeAndContinue(new StoredLoans(cluster, contents.getJsonObject("service")));
         } else if (name.equals("shared")) {
           assertWholeAndContinue(new StoredItems(cluster, contents.getJsonObject("shared")));
@@ -149,10 +192,10 @@ class ReleasedDataTest {
     rafty("restore", backup, data.resolve("1"), "--id", "1", "--address", "localhost:1");
   }
 
-  private static void serviceIsRestored(Path backup, Path data, JsonObject contents) throws IOException {
+  private static void serviceIsRestored(String name, Path backup, Path data, JsonObject contents) throws IOException {
     restore(backup, data);
     for (int start = 0; start < STARTS; start++) {
-      try (StoredCluster cluster = new StoredCluster("service-backup", data, JsonArray.of(1))) {
+      try (StoredCluster cluster = new StoredCluster(name, data, JsonArray.of(1))) {
         cluster.start();
         assertWholeAndContinue(new StoredLoans(cluster, contents));
       }

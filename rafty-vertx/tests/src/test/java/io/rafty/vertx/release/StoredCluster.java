@@ -62,7 +62,7 @@ final class StoredCluster implements AutoCloseable {
   static final List<String> REMAINING_GROUPS = List.of("/groups/kept", "/groups/again");
 
   /** In these fixtures, each server has a zone. */
-  static final List<String> WITH_ZONES = List.of("service", "deleted-group");
+  static final List<String> WITH_ZONES = List.of("service", "transactions", "deleted-group");
 
   /** Any further server is a read replica. */
   private static final int VOTERS = 3;
@@ -77,7 +77,7 @@ final class StoredCluster implements AutoCloseable {
   private final InProcessPeers network = InProcessPeers.create();
   private final List<Server> servers = new ArrayList<>();
   private final List<DeletedGroup> deletions = new CopyOnWriteArrayList<>();
-  private final String fixture;
+  private String fixture;
   private final Path folder;
   private final List<String> addresses;
   /** Servers of groups tell each other of deletions only over HTTP, so that fixture needs real ports as well. */
@@ -97,6 +97,11 @@ final class StoredCluster implements AutoCloseable {
       startNextServer();
     }
     awaitAgreement();
+  }
+
+  /** Starts further servers with the state machine of another fixture. */
+  void deployAs(String otherFixture) {
+    fixture = otherFixture;
   }
 
   void startNextServer() {
@@ -125,6 +130,8 @@ final class StoredCluster implements AutoCloseable {
         });
       case "shared" -> RaftVerticle.create(withReusedFiles(options), SharedStateMachine.create());
       case "service", "service-backup" -> RaftVerticle.create(options, Lending.SERVICE.newMachine());
+      case "transactions", "transactions-backup" ->
+        RaftVerticle.create(options, Lending.Transactional.SERVICE.newMachine());
       default -> throw new IllegalArgumentException("there are no servers for the fixture '" + fixture + "'");
     };
     RaftNode node = deploy(verticle, options, "");

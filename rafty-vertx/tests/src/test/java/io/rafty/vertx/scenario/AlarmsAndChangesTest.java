@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** The leader brings the time when a state machine needs it, and every server streams the events. */
 @Simulated
+@SuppressWarnings("deprecation") // Service.of is released
 class AlarmsAndChangesTest {
 
   private final SimCluster cluster = SimCluster.of(3).machines(() -> SERVICE.keepChanges(2000).newMachine())

@@ -113,7 +113,8 @@ class NewCommandTest {
     cluster.server("a").kill();
     cluster.run(10_000);
 
-    assertEquals("Upgrade the servers, or start one that has the newer version.", tallies.status().next());
+    assertEquals("Upgrade the servers, or start one that has the newer version. If they have the newest version, put"
+      + " back the command or field that it has renamed or removed.", tallies.status().next());
     Throwable refusal = failure(tallies.leader().node().skip(index));
     assertTrue(refusal.getMessage().contains("must not be skipped"), refusal::getMessage);
     run("b", new Tally(2));

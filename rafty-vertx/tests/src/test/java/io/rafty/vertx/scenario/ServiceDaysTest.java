@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plays seeds of {@link ServiceRun}: more with {@code -Drafty.sim.service.seeds=1000}. */
+/** Plays {@link ServiceRun} and {@link TransactionRun}: more seeds with {@code -Drafty.sim.service.seeds=1000}. */
 @Simulated
 class ServiceDaysTest {
 
@@ -19,5 +19,21 @@ class ServiceDaysTest {
   @MethodSource("seeds")
   void eachEventAndEachDeadlineComesOnce(int seed) {
     ServiceRun.run(seed, Plant.NONE);
+  }
+
+  @ParameterizedTest
+  @MethodSource("transactionSeeds")
+  void theSameHoldsForTransactions(int seed) {
+    ServiceRun.runTransactions(seed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("transactionSeeds")
+  void noAcknowledgedOutcomeChanges(int seed) {
+    TransactionRun.run(seed, Plant.NONE);
+  }
+
+  static IntStream transactionSeeds() {
+    return IntStream.range(0, Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
   }
 }

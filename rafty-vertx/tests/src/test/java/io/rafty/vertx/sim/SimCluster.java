@@ -40,6 +40,7 @@ public final class SimCluster {
   private final Judges judges;
   private UnaryOperator<RaftOptions> limits = UnaryOperator.identity();
   private Supplier<StateMachine> machines = Journal::new;
+  private boolean unwrapped;
   private LongSupplier diskLatency = () -> 150;
   private Plant plant = Plant.NONE;
   private double late;
@@ -87,6 +88,12 @@ public final class SimCluster {
   /** Sets the options of all servers added from now on. Sessions are off by default. */
   public SimCluster limits(UnaryOperator<RaftOptions> change) {
     limits = change;
+    return this;
+  }
+
+  /** Gives the nodes their state machines as they are, so that they recognize a service. The test must judge it. */
+  public SimCluster unwrapped() {
+    unwrapped = true;
     return this;
   }
 
@@ -262,6 +269,9 @@ public final class SimCluster {
 
   /** The state machine that a server's node uses: observed, with its planted bug, and slow or on disk if so set. */
   StateMachine dressed(SimServer server, StateMachine machine) {
+    if (unwrapped) {
+      return machine;
+    }
     StateMachine observed = plant.machine(server.id(),
       new ObservedMachine(databases ? machine : withDelays(server, machine), server, this));
     return databases ? new DatabaseMachine(machine, observed, server, this, late) : observed;

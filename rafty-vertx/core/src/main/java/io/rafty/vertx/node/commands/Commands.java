@@ -15,13 +15,11 @@ import io.rafty.vertx.node.RequestLimits.Priority;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.protocol.RaftCore;
-import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.ClusterTime;
 import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
-import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -30,9 +28,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Commands, from their caller to the protocol and back to their answer. The {@link RequestTable} of a state machine
@@ -52,19 +50,20 @@ public final class Commands implements Feature, RequestTable.Performer {
   private final Overload overload;
   private final Gathering gathering;
   private final Proposals proposals;
+  private final EntryBatch batch;
+  private final Transactions transactions;
   private final ClusterTime clusterTime = new ClusterTime();
   private final Map<String, RequestTable> tables = new HashMap<>();
   /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
   private final RequestTable operations;
   /** Requests for the read index. A table takes memory for all requests after its oldest, so they have their own. */
   private final RequestTable readIndexes;
-  private BooleanSupplier postponed = () -> false;
   private long termOfLeader;
   private boolean armed;
 
   /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
   public Commands(NodeContext context, RaftCore core, RequestLimits limits, ApplyStopwatch stopwatch,
-                  PendingReplies replies, Peers peers, AtomicInteger busyLeaders) {
+                  PendingReplies replies, Peers peers, AtomicInteger busyLeaders, HandlerFailures failures) {
     this.context = context;
     this.options = context.options();
     this.machine = context.machine();
@@ -76,6 +75,8 @@ public final class Commands implements Feature, RequestTable.Performer {
       new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
     this.overload = new Overload(options, stopwatch, machine::isUrgent);
     this.gathering = new Gathering(busyLeaders, options);
+    this.batch = new EntryBatch(context, core, limits, overload, proposals);
+    this.transactions = new Transactions(context, core, failures);
     this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
     this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
   }
@@ -163,7 +164,7 @@ public final class Commands implements Feature, RequestTable.Performer {
    * once, on the node's thread. To return a Future instead would cost several objects for each command.
    */
   private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
-    if (!core.isLeader() && gathering.size() == 0) {
+    if (!core.isLeader() && gathering.size() == 0 && transactions.size() == 0) {
       forward(command, hops, handler);
       return;
     }
@@ -197,42 +198,22 @@ public final class Commands implements Feature, RequestTable.Performer {
   /** Puts the gathered commands into the log, unless they are rejected or this server leads no more. */
   private void release(long now) {
     List<Gathering.Command> commands = gathering.release();
+    if (transactions.isUsed()) {
+      transactions.hold(now, commands);
+      commands = core.isLeader() ? List.of() : transactions.removeAll();
+    }
     if (!core.isLeader()) {
       commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
       return;
     }
-    List<Envelope> admitted = new ArrayList<>(commands.size());
-    // callers may act on a rejection at once, so they get it when the log is in order again
-    List<Runnable> rejections = new ArrayList<>();
-    long index = core.lastIndex();
-    long waiting = core.uncommittedBytes();
-    long time = timeForEntries(now);
+    batch.begin(now, timeForEntries(now), commands.size());
     for (Gathering.Command command : commands) {
-      Envelope envelope = command.envelope();
-      try {
-        Optional<Answer> refusal = refusal(envelope);
-        if (refusal.isPresent()) {
-          rejections.add(() -> command.handler().succeed(refusal.get()));
-          continue;
-        }
-        core.admit();
-        overload.admitToMachine(now, core.appliedState().backlog() + admitted.size(), proposals.deadline(), envelope);
-        overload.admitToCommit(now, core.term(), waiting, envelope);
-        limits.admitEntry(envelope, waiting);
-      } catch (RejectedException e) {
-        rejections.add(() -> command.handler().fail(e));
-        continue;
+      if (batch.admits(command)) {
+        batch.add(command.envelope(), command.handler());
       }
-      admitted.add(envelope.stamp(time));
-      proposals.add(++index, core.term(), now + options.getRequestTimeout(), command.handler());
-      overload.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
-      waiting += LogEntry.OVERHEAD + envelope.length();
     }
-    if (!admitted.isEmpty()) {
-      long last = core.propose(now, admitted) + admitted.size() - 1;
-      Invariant.check(last == index, "callers wait for the entries of their commands", index, last);
-    }
-    rejections.forEach(Runnable::run);
+    transactions.release(now, batch);
+    batch.propose();
   }
 
   /** The cluster time that this leader gives to a command now. */
@@ -252,7 +233,7 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   /** Sets when this leader cannot take commands yet, because a new cluster does not know its versions. */
   public void postponeWhile(BooleanSupplier starting) {
-    postponed = starting;
+    batch.postponeWhile(starting);
   }
 
   /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
@@ -290,25 +271,9 @@ public final class Commands implements Feature, RequestTable.Performer {
     return core.lastApplied();
   }
 
-  /** An earlier leader with a newer version may have accepted the same command, unless all its entries are applied. */
-  private Optional<Answer> refusal(Envelope envelope) {
-    if (postponed.getAsBoolean()) {
-      throw new RejectedException(Reason.NO_LEADER, "the leader is still asking the members for their versions: retry"
-        + " a little later");
-    }
-    Optional<Answer> refusal = machine.commandCheck().refusal(envelope);
-    if (refusal.isPresent() && core.appliedState().failedAt() > 0) {
-      throw core.appliedState().refusal();
-    }
-    if (refusal.isPresent() && !machine.commandCheck().hasOpened(core.term())) {
-      throw new RejectedException(Reason.NO_LEADER, "the leader is still applying its log: retry a little later");
-    }
-    return refusal;
-  }
-
   /** The commands that are gathered, or wait in the log. */
   public int open() {
-    return gathering.size() + proposals.size();
+    return gathering.size() + transactions.size() + proposals.size();
   }
 
   /** The commands that wait for their entries to be applied. */
@@ -320,9 +285,9 @@ public final class Commands implements Feature, RequestTable.Performer {
   public void beforeTurn() {
     overload.committed(context.env(), core.appliedState().commitIndex());
     gathering.busy(core.uncommittedBytes() > 0);
-    if (gathering.size() > 0) {
+    if (gathering.size() > 0 || transactions.size() > 0) {
       long now = context.now();
-      if (!core.isLeader() || gathering.isDue(now, core.isWriting())) {
+      if (!core.isLeader() || gathering.isDue(now, core.isWriting()) || transactions.isDue(now)) {
         release(now);
         gathering.busy(core.uncommittedBytes() > 0);
       }
@@ -339,6 +304,9 @@ public final class Commands implements Feature, RequestTable.Performer {
       // they may have come while this turn began, or its end may have changed the role
       wakeWhenDue(context.now());
     }
+    if (transactions.size() > 0 && transactions.isDue(context.now())) {
+      context.wakeForEntries();
+    }
     boolean hasLeader = !core.leaderId().isEmpty();
     if (clusterTime.isBehind(hasLeader, machine.commands())) {
       clusterTime.follow(context.now() + context.env().skipped(), hasLeader, machine.commands(), machine.time());
@@ -351,19 +319,21 @@ public final class Commands implements Feature, RequestTable.Performer {
 
   @Override
   public long deadline() {
-    return proposals.deadline();
+    return Math.min(proposals.deadline(), transactions.deadline());
   }
 
   @Override
   public void tick(long now) {
     proposals.expire(now);
+    transactions.tick(now);
   }
 
   @Override
   public void abandon(String why) {
     allTables().forEach(table -> table.abandon(why));
     gathering.busy(false);
-    gathering.release().forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
+    Stream.concat(transactions.removeAll().stream(), gathering.release().stream())
+      .forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
     proposals.abandon(why);
     limits.countEntries(0);
   }

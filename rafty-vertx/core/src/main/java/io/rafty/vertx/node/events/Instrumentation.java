@@ -83,6 +83,11 @@ public final class Instrumentation {
     }
   }
 
+  /** The failure of a handler is committed. */
+  public void handlerFailed() {
+    tell(RaftMeasurements::handlerFailed);
+  }
+
   /** Begins the span of a request, on the caller's thread. */
   public Env.Span span(RequestKind kind) {
     return env.span(OPERATIONS.get(kind.ordinal()), tags);

@@ -19,6 +19,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.HandlerFailures;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
@@ -89,7 +90,8 @@ final class NodeLoop {
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
       this::tick);
     this.events = new Events(context, core, announcer);
-    this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders());
+    this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(),
+      new HandlerFailures(context, instrumentation, announcer.conditions()));
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
     this.repair = new Repair(context, core, snapshots, reads, announcer, beginning.repair());

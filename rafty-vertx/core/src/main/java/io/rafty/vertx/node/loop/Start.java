@@ -44,6 +44,7 @@ final class Start {
   private final PeerCache peerCache;
   private final Conditions conditions;
   private final StartRepair repair;
+  private final ServiceStart services;
   /** Whether the state machine may have been given commands or a snapshot. */
   private boolean hasState;
 
@@ -53,6 +54,7 @@ final class Start {
     this.peerCache = peerCache;
     this.conditions = conditions;
     this.repair = repair;
+    this.services = new ServiceStart(context);
   }
 
   /** The first start of a node. */
@@ -84,7 +86,10 @@ final class Start {
       .compose(recovered -> repair.intactSnapshot(recovered,
         () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
           checkTogether(recovered, snapshot);
-          return checkCluster(recovered, snapshot).compose(own -> restore(recovered, snapshot));
+          services.allowConversion(recovered, snapshot);
+          return services.checkKinds(recovered).compose(sameKinds -> checkCluster(recovered, snapshot))
+            .compose(own -> restore(recovered, snapshot))
+            .compose(begin -> services.storeConverted(snapshot).map(begin));
         }))
       .compose(begin -> repair.sound().map(begin));
   }

@@ -59,6 +59,7 @@ public final class Applier implements Feature {
   private final ReplicaCheck check;
   private final Alarms alarms;
   private final VersionSurvey survey;
+  private final SaveCheck saveCheck;
   private final Feed feed;
   private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
@@ -92,6 +93,7 @@ public final class Applier implements Feature {
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots);
     this.alarms = new Alarms(context, core, commands);
     this.survey = new VersionSurvey(context, core, inspection);
+    this.saveCheck = new SaveCheck(context, snapshots);
     this.feed = new Feed(context, core, commands, reads);
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
@@ -134,6 +136,9 @@ public final class Applier implements Feature {
     check.tick(now);
     alarms.tick(now);
     survey.tick(now);
+    if (!busy) {
+      saveCheck.tick(now);
+    }
     feed.tick(now);
   }
 

@@ -9,6 +9,7 @@ import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.AppliedState.Cure;
 import io.rafty.vertx.protocol.raft.SkippedEntries;
 import io.rafty.vertx.session.OutdatedException;
+import io.rafty.vertx.transaction.WrongKindException;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -78,6 +79,11 @@ final class FailedMachine {
       });
   }
 
+  /** True if the state machine has failed at a scheduled command, which cannot be skipped. */
+  boolean hasFailedAtTimer() {
+    return scheduled;
+  }
+
   /** True if that entry must not share a batch with the one before it. */
   boolean parts(long index) {
     return !earlier.isEmpty()
@@ -89,14 +95,23 @@ final class FailedMachine {
    * to blame: the node stops, so that a new process can try again, but only once for each command.
    */
   void begin(long first, long last, Throwable cause) {
+    if (cause instanceof WrongKindException) {
+      throw new NodeFailedException(String.valueOf(cause.getMessage()), cause);
+    }
     if (OutdatedException.causes(cause)) {
       state.failAt(first, last, "the state machine has failed at " + AppliedState.named(first, last) + " ("
-        + cause.getMessage() + "): upgrade this server", Cure.UPGRADE);
+        + cause.getMessage() + "): upgrade this server or, if it is the newest, put back what its version has renamed"
+        + " or removed", Cure.UPGRADE);
     } else {
       noteTerm();
       scheduled = cause instanceof ScheduledFailure;
       own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));
       state.fail(context.now(), first, last, cause.toString());
+      if (scheduled) {
+        state.failAt(first, last, "the state machine has failed at " + state.failed() + " (" + cause + "): restart the"
+          + " servers with a version that applies the scheduled command, or refuses it with a CommandFailedException",
+          state.cure());
+      }
       core.recordFailure(FailureRecords.added(context.machine().commandCheck().opening(), own.get()));
       failedInTerm = core.term();
       state.owesRecord(!termsLed.isEmpty());

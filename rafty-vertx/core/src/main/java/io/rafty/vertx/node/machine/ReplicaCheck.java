@@ -72,6 +72,9 @@ final class ReplicaCheck {
     own().ifPresent(mine -> report.put(Fingerprint.FIELD, mine.toJson()));
     if (core.appliedState().failedAt() > 0) {
       report.put("cure", core.appliedState().cure().name());
+      if (failedMachine.hasFailedAtTimer()) {
+        report.put("failedAtTimer", true);
+      }
     }
   }
 

@@ -15,6 +15,7 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.node.Calls;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
@@ -23,6 +24,7 @@ import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.transaction.WrongKindException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -58,6 +60,7 @@ public final class Peers implements Feature {
   private final Discovery discovery;
   private final BooleanSupplier often;
   private List<NodeCondition> knownConditions = List.of();
+  private boolean advisedMigration;
   private int forwarded;
   private long forwardedInTerm;
 
@@ -164,6 +167,9 @@ public final class Peers implements Feature {
     call(() -> peerCache.at(join.address(), env.now()).join(request), response -> {
       core.answered(env.now(), join, response);
       watch.answered(join.address(), response);
+      if (response.standing() == JoinResponse.Standing.OTHER_APPLICATION) {
+        adviseMigration(join.address());
+      }
       if (watch.isAlert()) {
         discovery.hurry(env.now());
       }
@@ -171,6 +177,14 @@ public final class Peers implements Feature {
       core.lost(env.now(), join);
       watch.silent(join.address());
     });
+  }
+
+  private void adviseMigration(String address) {
+    if (!advisedMigration && !context.machine().kinds().services().isEmpty()) {
+      advisedMigration = true;
+      context.lines().advise("the server at " + address + " refuses this server. If they are meant to be one cluster,"
+        + " check that both use Service.create, or both Service.of. " + WrongKindException.MIGRATION);
+    }
   }
 
   /** A late answer counts like any other. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One of several classes, written as an object with one field: the simple name of the class. */
@@ -81,6 +82,16 @@ public final class Choice implements Shape {
     in.nextToken();
     Shape.expect(in, JsonToken.END_OBJECT, "an object with one field");
     return value;
+  }
+
+  @Override
+  public void forEachContainer(Object value, BiConsumer<Shape, Object> action) {
+    kindOf(value).shape().forEachContainer(value, action);
+  }
+
+  @Override
+  public Object reconstruct(Object value) {
+    return kindOf(value).shape().reconstruct(value);
   }
 
   @Override

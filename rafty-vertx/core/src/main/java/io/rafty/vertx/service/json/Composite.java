@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A record, or a class with fields and a constructor without arguments. */
@@ -29,12 +30,14 @@ final class Composite implements Shape {
   private final List<Part> parts = new ArrayList<>();
   private final Map<String, Integer> places = new HashMap<>();
   private final List<String> removed;
+  private final Shapes.Extension extension;
   private boolean mutable = true;
   private int newest;
 
   /** Its parts follow, since they may contain this very type. */
-  Composite(Constructor<?> constructor, List<String> removed) {
+  Composite(Constructor<?> constructor, List<String> removed, Shapes.Extension extension) {
     this.removed = removed;
+    this.extension = extension;
     this.constructor = constructor;
     this.isRecord = constructor.getDeclaringClass().isRecord();
   }
@@ -101,7 +104,7 @@ final class Composite implements Shape {
         rules.version(), "check the name, and run a version that has this field. To discard its values, name it in"
         + " @Removed");
     }
-    in.skipChildren();
+    extension.skipRemoved(in);
   }
 
   private @Nullable Object blank(Part part) {
@@ -162,6 +165,36 @@ final class Composite implements Shape {
       }
     }
     copy.at(outer);
+    return created;
+  }
+
+  @Override
+  public void forEachContainer(Object value, BiConsumer<Shape, Object> action) {
+    for (int i = 0; mutable && i < parts.size(); i++) {
+      Part part = parts.get(i);
+      Object field = part.shape().isMutable() ? get(part, value) : null;
+      if (field != null) {
+        part.shape().forEachContainer(field, action);
+      }
+    }
+  }
+
+  @Override
+  public Object reconstruct(Object value) {
+    if (!mutable) {
+      return value;
+    }
+    @Nullable Object[] values = new Object[parts.size()];
+    for (int i = 0; i < values.length; i++) {
+      Object field = get(parts.get(i), value);
+      values[i] = field == null ? null : parts.get(i).shape().reconstruct(field);
+    }
+    Object created = create(values);
+    for (int i = 0; i < values.length; i++) {
+      if (!Objects.equals(values[i], get(parts.get(i), created))) {
+        throw new IllegalArgumentException("a restore would change " + parts.get(i).name());
+      }
+    }
     return created;
   }
 

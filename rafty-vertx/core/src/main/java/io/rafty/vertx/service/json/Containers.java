@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -72,9 +73,9 @@ final class Containers {
     public Object copyValue(Object value, Copy copy) {
       Collection<Object> all = create.get();
       if (element.needsCopy(copy)) {
-        ((Collection<?>) value).forEach(each -> all.add(copy.element(element, each)));
+        copy.elementsOf((Collection<?>) value).forEach(each -> all.add(copy.element(element, each)));
       } else {
-        all.addAll((Collection<?>) value);
+        all.addAll(copy.elementsOf((Collection<?>) value));
       }
       return all;
     }
@@ -113,7 +114,7 @@ final class Containers {
 
     @Override
     public Object copyValue(Object value, Copy copy) {
-      Map<Object, @Nullable Object> all = new TreeMap<>((Map<?, ?>) value);
+      Map<Object, @Nullable Object> all = new TreeMap<>(copy.entriesOf((Map<?, ?>) value));
       if (element.needsCopy(copy)) {
         all.replaceAll((name, each) -> copy.element(element, each));
       }
@@ -151,6 +152,16 @@ final class Containers {
     @Override
     public boolean isMutable() {
       return element.isMutable();
+    }
+
+    @Override
+    public void forEachContainer(Object value, BiConsumer<Shape, Object> action) {
+      ((Optional<?>) value).ifPresent(content -> element.forEachContainer(content, action));
+    }
+
+    @Override
+    public Object reconstruct(Object value) {
+      return ((Optional<?>) value).map(element::reconstruct);
     }
 
     @Override

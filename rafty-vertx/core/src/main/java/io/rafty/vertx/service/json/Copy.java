@@ -11,10 +11,12 @@ import java.util.IdentityHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,9 @@ public final class Copy {
     Map.of(1, 1), Collections.emptyList(), Collections.emptySet(), Collections.emptyMap(), Collections.singletonList(1),
     Collections.singleton(1), Collections.singletonMap(1, 1)).stream().map(Object::getClass).toList());
 
+  private static final int SAMPLED_AT_EACH_END = 250;
+  private static final int SAMPLED_OBJECTS = 5_000;
+
   private final int version;
   private final boolean initial;
   /** Each object that can change, and the field in which it was first met. */
@@ -37,6 +42,7 @@ public final class Copy {
   private String field;
   private Optional<String> flaw = Optional.empty();
   private boolean emptied;
+  private boolean sample;
 
   private Copy(int version, boolean initial, String field) {
     this.version = version;
@@ -49,6 +55,34 @@ public final class Copy {
     return new Copy(version, false, "the state");
   }
 
+  /** Copies only both ends of each large collection, and a limited number of objects, to look for a flaw quickly. */
+  public static Copy sample(int version) {
+    Copy copy = in(version);
+    copy.sample = true;
+    return copy;
+  }
+
+  /** The elements to copy. */
+  Collection<?> elementsOf(Collection<?> all) {
+    if (!sample || all.size() <= 2 * SAMPLED_AT_EACH_END) {
+      return all;
+    }
+    Stream<?> last = all instanceof List<?> list ? list.subList(list.size() - SAMPLED_AT_EACH_END, list.size()).stream()
+      : Stream.empty();
+    return Stream.concat(all.stream().limit(SAMPLED_AT_EACH_END), last).toList();
+  }
+
+  /** The entries to copy. */
+  Map<?, ?> entriesOf(Map<?, ?> all) {
+    if (!sample || all.size() <= 2 * SAMPLED_AT_EACH_END) {
+      return all;
+    }
+    Map<Object, @Nullable Object> ends = new HashMap<>();
+    Stream.of(all, all instanceof NavigableMap<?, ?> sorted ? sorted.descendingMap() : all).forEach(end ->
+      end.entrySet().stream().limit(SAMPLED_AT_EACH_END).forEach(each -> ends.put(each.getKey(), each.getValue())));
+    return ends;
+  }
+
   /** No command has seen an initial value, so a collection that promises no order may become a tree. */
   static @Nullable Object ofInitial(String field, Shape shape, @Nullable Object value) {
     Copy copy = new Copy(Integer.MAX_VALUE, true, field);
@@ -59,7 +93,7 @@ public final class Copy {
 
   /** Copies a value. It is of no use unless {@link #requireFaithful} passes. */
   public @Nullable Object of(Shape shape, @Nullable Object value) {
-    if (value == null || !shape.needsCopy(this) || flaw.isPresent()) {
+    if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > SAMPLED_OBJECTS)) {
       return value;
     }
     boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum

@@ -9,6 +9,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.util.ArrayDeque;
@@ -27,6 +28,10 @@ public final class Json {
     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
     .streamReadConstraints(StreamReadConstraints.builder().maxNameLength(Integer.MAX_VALUE)
       .maxStringLength(Integer.MAX_VALUE).build()).build();
+
+  private static final JsonFactory DEEP = FACTORY.rebuild()
+    .streamReadConstraints(FACTORY.streamReadConstraints().rebuild().maxNestingDepth(Integer.MAX_VALUE).build())
+    .build();
 
   private Json() {
   }
@@ -91,8 +96,22 @@ public final class Json {
 
   /** Reads a document to its end. */
   public static @Nullable Object read(List<byte[]> chunks, Reading reading) {
-    try (JsonParser in = chunks.size() == 1 ? FACTORY.createParser(chunks.get(0)) : FACTORY.createParser(
-      new SequenceInputStream(Collections.enumeration(chunks.stream().map(ByteArrayInputStream::new).toList())))) {
+    return read(() -> chunks.size() == 1 ? FACTORY.createParser(chunks.get(0)) : FACTORY.createParser(
+      new SequenceInputStream(Collections.enumeration(chunks.stream().map(ByteArrayInputStream::new).toList()))),
+      reading);
+  }
+
+  /** The same for a document of any depth. */
+  public static @Nullable Object read(InputStream bytes, Reading reading) {
+    return read(() -> DEEP.createParser(bytes), reading);
+  }
+
+  private interface Opening {
+    JsonParser parser() throws IOException;
+  }
+
+  private static @Nullable Object read(Opening opening, Reading reading) {
+    try (JsonParser in = opening.parser()) {
       Object value = reading.from(in);
       if (in.nextToken() != null) {
         throw Shape.wrong(in, "the end of the text");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** How the values of one declared type are written, read and copied. Equal values have equal bytes. */
@@ -61,6 +62,15 @@ public interface Shape {
 
   /** A value that shares nothing with this one that can change. */
   Object copyValue(Object value, Copy copy);
+
+  /** Passes each collection or cell in a value, with its shape, unless another collection contains it. */
+  default void forEachContainer(Object value, BiConsumer<Shape, Object> action) {
+  }
+
+  /** Creates the records of a value again, around the same collections. Throws if a constructor rejects them. */
+  default Object reconstruct(Object value) {
+    return value;
+  }
 
   default void write(JsonGenerator out, @Nullable Object value, Rules rules) throws IOException {
     if (value != null) {

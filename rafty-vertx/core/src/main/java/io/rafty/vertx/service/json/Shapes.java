@@ -1,5 +1,7 @@
 package io.rafty.vertx.service.json;
 
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -29,6 +31,24 @@ import java.util.stream.Stream;
 /** Finds the shapes of declared types. A type that cannot be stored is refused here, before any command needs it. */
 public final class Shapes {
 
+  /** Adds generic types, or stores them in another way. */
+  public interface Extension {
+
+    Extension NONE = (type, field, shapes) -> Optional.empty();
+
+    /** The shape for a type of that field; empty for the usual shape. */
+    Optional<Shape> shapeOf(ParameterizedType type, String field, Shapes shapes);
+
+    /** Throws an {@link IllegalArgumentException} if a record or a class with fields must not be used. */
+    default void check(Class<?> type, String field) {
+    }
+
+    /** Skips the value of a field that this version has removed. */
+    default void skipRemoved(JsonParser in) throws IOException {
+      in.skipChildren();
+    }
+  }
+
   private static final List<Class<?>> LISTS = List.of(List.class, ArrayList.class);
   private static final List<Class<?>> QUEUES = List.of(Deque.class, ArrayDeque.class);
   private static final List<Class<?>> SETS = List.of(Set.class, SortedSet.class, NavigableSet.class, TreeSet.class);
@@ -37,7 +57,10 @@ public final class Shapes {
   private final ToIntFunction<AnnotatedElement> versions;
   private final Function<Class<?>, List<String>> removed;
   private final Map<Class<?>, Shape> known = new HashMap<>();
+  private final Extension extension;
   private int newest;
+  /** The field whose type is being examined. */
+  private String currentField = "the state";
 
   /**
    * Knows no shapes yet.
@@ -45,14 +68,16 @@ public final class Shapes {
    * @param versions tells in which version a class, field or constant is new; 0 if it has always been there
    * @param removed  names the fields that a class has lost
    */
-  public Shapes(ToIntFunction<AnnotatedElement> versions, Function<Class<?>, List<String>> removed) {
+  public Shapes(ToIntFunction<AnnotatedElement> versions, Function<Class<?>, List<String>> removed,
+    Extension extension) {
+    this.extension = extension;
     this.removed = removed;
     this.versions = versions;
   }
 
   /** The shape of a class in which nothing is marked as new. */
   public static Shape withoutVersions(Class<?> type) {
-    return new Shapes(element -> 0, any -> List.of()).of(type);
+    return new Shapes(element -> 0, any -> List.of(), Extension.NONE).of(type);
   }
 
   /** The highest version that any type so far has named. */
@@ -89,7 +114,7 @@ public final class Shapes {
   /** Throws an {@link IllegalArgumentException} if the type cannot be stored. */
   public Shape of(Type type) {
     if (type instanceof ParameterizedType generic) {
-      return container(generic);
+      return extension.shapeOf(generic, currentField, this).orElseGet(() -> container(generic));
     } else if (type instanceof Class<?> plain) {
       return ofClass(plain);
     }
@@ -111,7 +136,8 @@ public final class Shapes {
     return composite(plain);
   }
 
-  private Shape container(ParameterizedType type) {
+  /** The shape of an {@code Optional} or a collection, without the extension. */
+  public Shape container(ParameterizedType type) {
     Type raw = type.getRawType();
     Type first = type.getActualTypeArguments()[0];
     if (raw.equals(Optional.class)) {
@@ -145,6 +171,7 @@ public final class Shapes {
       || !Modifier.isFinal(type.getModifiers()))) {
       throw unfit(type);
     }
+    extension.check(type, currentField);
     try {
       List<Field> fields = fields(type);
       Constructor<?> constructor = !type.isRecord() ? type.getDeclaredConstructor()
@@ -153,7 +180,7 @@ public final class Shapes {
         throw new IllegalArgumentException(type.getName() + " cannot be read: add 'opens " + type.getPackageName()
           + " to io.rafty.vertx;' to its module");
       }
-      Composite composite = new Composite(constructor, removed.apply(type));
+      Composite composite = new Composite(constructor, removed.apply(type), extension);
       known.put(type, composite);
       composite.complete(fields.stream().map(this::part).toList());
       return composite;
@@ -177,8 +204,10 @@ public final class Shapes {
   }
 
   private Composite.Part part(Field field) {
-    Composite.Part part = new Composite.Part(field.getDeclaringClass().getSimpleName() + "." + field.getName(), field,
-      of(field.getGenericType()), since(field));
+    String outer = currentField;
+    currentField = field.getDeclaringClass().getSimpleName() + "." + field.getName();
+    Composite.Part part = new Composite.Part(currentField, field, of(field.getGenericType()), since(field));
+    currentField = outer;
     if (part.since() > 0 && part.shape().empty() == null) {
       throw new IllegalArgumentException("the new field '" + field.getName() + "' of "
         + field.getDeclaringClass().getName() + " has no value in older data: declare it as an Optional");

@@ -56,7 +56,7 @@ class ReadsTest {
     limits = new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0);
     return new Reads(context, core, limits, new Commands(context, core, limits,
       new ApplyStopwatch(turns, options, warning -> { }), new PendingReplies(context, core), null,
-      new AtomicInteger()));
+      new AtomicInteger(), null));
   }
 
   /** Answers are sent only between two turns of the event loop: until then all of them are in memory. */

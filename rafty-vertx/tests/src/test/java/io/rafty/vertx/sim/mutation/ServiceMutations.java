@@ -3,9 +3,10 @@ package io.rafty.vertx.sim.mutation;
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
 import io.rafty.vertx.scenario.ServiceRun;
+import io.rafty.vertx.scenario.TransactionRun;
 import java.util.List;
 
-/** Planted bugs in alarms, and in the streams of changes. */
+/** Planted bugs in alarms, in the streams of changes, and in transactions. */
 final class ServiceMutations {
 
   private ServiceMutations() {
@@ -21,6 +22,15 @@ final class ServiceMutations {
       edit("A paused reader loses an event", "Changes", "node/changes/ChangeStream",
         "left - 1) == 0) {", "left - 1) == 0) { page.next(); after++;", ServiceRun.EVENTS).by(ServiceRun::run),
       edit("A server that is behind takes its reader for lost", "Changes", "node/changes/Feed",
-        "group.ahead ? confirmed :", "group.ahead ? true :", ServiceRun.EVENTS).by(ServiceRun::run));
+        "group.ahead ? confirmed :", "group.ahead ? true :", ServiceRun.EVENTS).by(ServiceRun::run),
+      Mutation.edits("Transactions have counted ids, and a leader does not wait for earlier entries", "Transactions",
+        List.of(new MutatedSources.Edit("session/Slot", "lastTransaction = index;", "lastTransaction++;"),
+          new MutatedSources.Edit("session/Evaluations", "predecessors.put(slot, index);",
+            "predecessors.put(slot, predecessors.getOrDefault(slot, slot.lastTransaction()) + 1);"),
+          new MutatedSources.Edit("node/commands/Transactions", "boolean current = isStateCurrent();",
+            "boolean current = true;")), TransactionRun.OUTCOMES).by(TransactionRun::run),
+      edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
+        "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
+        .by(TransactionRun::run));
   }
 }

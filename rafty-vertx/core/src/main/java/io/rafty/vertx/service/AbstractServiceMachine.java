@@ -1,0 +1,159 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.ChangePage;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Printable;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.service.json.Digest;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.Shapes;
+import io.rafty.vertx.service.json.UnknownKindException;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** What both kinds of services do alike: versions, the check of commands, queries, alarms and events. */
+abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permits ServiceMachine, TransactionMachine {
+
+  /** As a command, it only brings the time. As a query, it asks for the number of the last event. */
+  static final Buffer NOTHING = Buffer.buffer("{}");
+
+  static final Shape LEDGER = Shapes.withoutVersions(Ledger.class);
+
+  /** So much of the state's JSON is in its digest, which commands wait for: about a millisecond. */
+  private static final int DIGEST_BYTES = 128 << 10;
+  private static final int SHOWN = 200;
+
+  final Service<S, E> service;
+  /** For commands in the version that all members have reached. */
+  final Codec<Command<?>> logged;
+  Ledger ledger = new Ledger();
+
+  AbstractServiceMachine(Service<S, E> service) {
+    this.service = service;
+    this.logged = Codec.of(service.commands()::encode, this::decode);
+  }
+
+  /** The application's state. */
+  abstract Object state();
+
+  abstract Shape stateShape();
+
+  Command<?> decode(Buffer bytes) {
+    return (Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(), bytes,
+      new Shape.Rules(ledger.version(), Shape.Use.REQUEST)));
+  }
+
+  @Override
+  public String application() {
+    return service.name();
+  }
+
+  @Override
+  public int machineVersion() {
+    return service.version();
+  }
+
+  void requireVersion(int version) {
+    if (version > service.version()) {
+      throw new IllegalStateException("all members have had version " + version + " of '" + service.name()
+        + "', but this server has version " + service.version() + ": upgrade it");
+    }
+  }
+
+  @Override
+  public boolean borrowsCommands() {
+    return true;
+  }
+
+  @Override
+  public Optional<Codec<?>> commandCodec() {
+    return Optional.of(new Admission());
+  }
+
+  @Override
+  public Optional<Alarm> nextAlarm() {
+    return ledger.nextDue().map(due -> new Alarm(due, NOTHING));
+  }
+
+  @Override
+  public Future<ChangePage> changesAfter(long number) {
+    return Future.succeededFuture(ledger.after(number));
+  }
+
+  @Override
+  public Future<Buffer> query(Buffer query) {
+    return query(ledger.time(), query);
+  }
+
+  @Override
+  public Future<Buffer> query(long clusterMillis, Buffer bytes) {
+    if (NOTHING.equals(bytes)) {
+      return Future.succeededFuture(Buffer.buffer(Long.toString(ledger.lastChange())));
+    }
+    return Guard.call(() -> Future.succeededFuture(service.answer(state(), service.queries().command(bytes),
+      new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange()))));
+  }
+
+  /** The results of scheduled commands are left out, since another version may give other ones. */
+  @Override
+  public Future<OptionalLong> stateDigest() {
+    return Guard.call(() -> Future.succeededFuture(OptionalLong.of(ledger.digest(ledger.version() == service.version())
+      + Digest.of(stateShape(), state(), rules(ledger), DIGEST_BYTES))));
+  }
+
+  static Shape.Rules rules(Ledger of) {
+    return new Shape.Rules(of.version(), Shape.Use.STATE);
+  }
+
+  /** Reads the first value of a snapshot. */
+  Ledger readLedger(JsonParser in) throws IOException {
+    Ledger read = (Ledger) Objects.requireNonNull(Json.next(in, LEDGER, Shape.Rules.LENIENT));
+    if (read.format() != Ledger.REPLAYING_FORMAT && read.format() != Ledger.NEWEST_FORMAT) {
+      throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
+        + ", but this release reads " + Ledger.REPLAYING_FORMAT + " and " + Ledger.NEWEST_FORMAT
+        + ": upgrade rafty-vertx on this server");
+    }
+    requireVersion(read.version());
+    return read;
+  }
+
+  static String shown(String text) {
+    return Printable.of(text.substring(0, Math.min(text.length(), SHOWN)));
+  }
+
+  /** The leader's check before the log. What it accepts means the same in the next version. */
+  private final class Admission implements Codec<Object> {
+
+    @Override
+    public Buffer encode(Object command) {
+      return logged.encode((Command<?>) command);
+    }
+
+    @Override
+    public Object decode(Buffer bytes) {
+      return NOTHING.equals(bytes) ? bytes : logged.decode(bytes);
+    }
+
+    @Override
+    public Object command(Buffer bytes) {
+      try {
+        return decode(bytes);
+      } catch (UnknownKindException e) {
+        throw new CommandFailedException(Service.UNKNOWN_COMMAND, String.valueOf(e.getMessage()));
+      } catch (CommandFailedException own) {
+        throw own;
+      } catch (Exception e) {
+        return Codec.super.command(bytes);
+      }
+    }
+  }
+}

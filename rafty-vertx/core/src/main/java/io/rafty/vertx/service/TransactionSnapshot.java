@@ -1,0 +1,107 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.state.SnapshotWriter;
+import io.rafty.vertx.service.state.Store;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The snapshot of {@link Service#create}: five JSON values. They are the numbers of the {@link Ledger}, the id of the
+ * next collection, the timers, the events, and the state. The arrays of timers and events begin with 0.
+ */
+final class TransactionSnapshot implements ChunkSource {
+
+  private final Ledger ledger;
+  private final Ledger.Frozen frozen;
+  private final SnapshotWriter writer;
+
+  private TransactionSnapshot(Ledger ledger, Store store) {
+    this.ledger = ledger;
+    this.frozen = ledger.freeze();
+    this.writer = store.beginSnapshot();
+  }
+
+  /** Begins a snapshot in constant time. Its chunks are written when they are read, on the node's thread. */
+  static ChunkSource begin(Ledger ledger, Store store) {
+    TransactionSnapshot snapshot = new TransactionSnapshot(ledger, store);
+    snapshot.writer.begin(out -> {
+      AbstractServiceMachine.LEDGER.write(out, snapshot.frozen.numbers(), Shape.Rules.LENIENT);
+      out.writeNumber(store.nextId());
+      snapshot.writeArray(out, snapshot::writeTimer);
+      snapshot.writeArray(out, snapshot::writeEvent);
+      store.writeState(out, AbstractServiceMachine.rules(ledger));
+    });
+    return snapshot;
+  }
+
+  private void writeArray(JsonGenerator out, SnapshotWriter.Elements elements) throws IOException {
+    out.writeStartArray();
+    out.writeNumber(0);
+    writer.write(out, elements);
+    out.writeEndArray();
+  }
+
+  private boolean writeTimer(JsonGenerator out) throws IOException {
+    Map.Entry<String, Ledger.Timer> timer = frozen.timers().next();
+    if (timer != null) {
+      out.writeString(timer.getKey());
+      out.writeNumber(timer.getValue().due());
+      out.writeString(timer.getValue().command());
+    }
+    return timer != null;
+  }
+
+  private boolean writeEvent(JsonGenerator out) throws IOException {
+    Map.Entry<Long, String> event = frozen.changes().next();
+    if (event != null) {
+      out.writeNumber(event.getKey());
+      out.writeString(event.getValue());
+    }
+    return event != null;
+  }
+
+  @Override
+  public Future<Optional<Buffer>> next() {
+    return Guard.call(() -> Future.succeededFuture(writer.next()));
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+    ledger.release(frozen);
+  }
+
+  /** Reads the values after the ledger, of this format or that of {@code Service.of}. */
+  static void read(JsonParser in, Ledger ledger, Store store) throws IOException {
+    long nextCollection = 0;
+    if (ledger.format() == Ledger.REPLAYING_FORMAT) {
+      ledger.restored();
+    } else {
+      nextCollection = in.nextLongValue(0);
+      beginArray(in);
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        ledger.schedule(in.getText(), in.nextLongValue(0), in.nextTextValue());
+      }
+      beginArray(in);
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        ledger.load(in.getLongValue(), in.nextTextValue());
+      }
+    }
+    store.restore(in, nextCollection, AbstractServiceMachine.rules(ledger));
+  }
+
+  private static void beginArray(JsonParser in) throws IOException {
+    in.nextToken();
+    Shape.expect(in, JsonToken.START_ARRAY, "an array");
+    in.nextToken();
+  }
+}

@@ -1,0 +1,141 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.state.Store;
+import io.rafty.vertx.service.state.UnstorableException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The writes of one command in the log: a JSON array of operations, or no bytes if there is none. Each operation is an
+ * array that begins with its name. {@link Store} has the operations on collections, and this class all others.
+ */
+final class Writes {
+
+  private static final String LAST_ID = "lastId";
+  private static final String NEXT_COLLECTION = "nextCollection";
+  private static final String EMIT = "emit";
+  private static final String SCHEDULE = "schedule";
+  private static final String CANCEL = "cancel";
+
+  private Writes() {
+  }
+
+  /**
+   * Encodes the writes of the handler that began at a mark of the store.
+   *
+   * @param lastId the last id that the handler has taken; 0 if it has taken none
+   */
+  static byte[] encode(Store store, int mark, Shape.Rules rules, long lastId, List<Effect> effects, int maxBytes) {
+    LimitedBytes bytes = new LimitedBytes(maxBytes);
+    if (store.mark() > mark || lastId > 0 || !effects.isEmpty()) {
+      Store.write(bytes, out -> {
+        out.writeStartArray();
+        long nextCollection = store.nextId();
+        store.encode(out, mark, rules);
+        writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
+        writeNumber(out, LAST_ID, lastId);
+        for (Effect effect : effects) {
+          write(out, effect);
+        }
+        out.writeEndArray();
+      });
+    }
+    bytes.require(0);
+    return bytes.toByteArray();
+  }
+
+  private static void writeNumber(JsonGenerator out, String name, long number) throws IOException {
+    if (number > 0) {
+      out.writeStartArray();
+      out.writeString(name);
+      out.writeNumber(number);
+      out.writeEndArray();
+    }
+  }
+
+  private static void write(JsonGenerator out, Effect effect) throws IOException {
+    out.writeStartArray();
+    if (effect instanceof Effect.Emit emit) {
+      out.writeString(EMIT);
+      out.writeString(emit.event());
+    } else if (effect instanceof Effect.Schedule schedule) {
+      out.writeString(SCHEDULE);
+      out.writeString(schedule.key());
+      out.writeNumber(schedule.due());
+      out.writeString(schedule.command());
+    } else if (effect instanceof Effect.Cancel cancel) {
+      out.writeString(CANCEL);
+      out.writeString(cancel.key());
+    }
+    out.writeEndArray();
+  }
+
+  /** Applies the writes to the store and to the ids of the ledger, and returns the other effects. */
+  static List<Effect> apply(byte[] writes, Store store, Ledger ledger) {
+    if (writes.length == 0) {
+      return List.of();
+    }
+    List<Effect> effects = new ArrayList<>(2);
+    Shape.Rules rules = AbstractServiceMachine.rules(ledger);
+    try (JsonParser in = Store.parser(writes)) {
+      in.nextToken();
+      while (in.nextToken() == JsonToken.START_ARRAY) {
+        String name = text(in);
+        switch (name) {
+          case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
+          case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
+          case EMIT -> effects.add(new Effect.Emit(text(in)));
+          case SCHEDULE -> effects.add(new Effect.Schedule(text(in), in.nextLongValue(0), text(in)));
+          case CANCEL -> effects.add(new Effect.Cancel(text(in)));
+          default -> {
+            store.apply(in, name, rules);
+            continue;
+          }
+        }
+        in.nextToken();
+        Shape.expect(in, JsonToken.END_ARRAY, "the end of an operation");
+      }
+      Shape.expect(in, JsonToken.END_ARRAY, "the end of the writes");
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the writes cannot be read: " + e.getMessage(), e);
+    }
+    return effects;
+  }
+
+  private static String text(JsonParser in) throws IOException {
+    in.nextToken();
+    Shape.expect(in, JsonToken.VALUE_STRING, "a text");
+    return in.getText();
+  }
+
+  /** Ends the encoding at the limit, so that a huge value is never in memory as JSON. */
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // one thread uses it
+  private static final class LimitedBytes extends ByteArrayOutputStream {
+
+    private final int limit;
+
+    private LimitedBytes(int limit) {
+      super(0);
+      this.limit = limit;
+    }
+
+    private void require(int more) {
+      if ((long) size() + more > limit) {
+        throw new UnstorableException("its result, writes and events are too large for the option maxCommandBytes:"
+          + " split the command into several");
+      }
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) {
+      require(length);
+      super.write(bytes, from, length);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.rafty.vertx.service.state;
+
+import java.util.function.Supplier;
+
+/** A cell of the state, as handlers see it. Its subclass adds the public interface, which this package cannot name. */
+@SuppressWarnings("NullAway") // a cell may contain null
+public abstract class CellView implements Supplier<Object>, StoredCollection.View {
+
+  /** The interface with which cells are declared, and how to create that subclass. */
+  public record Type(Class<?> declared, Supplier<CellView> factory) {
+
+    CellView viewOf(StoredSequence content) {
+      CellView view = factory.get();
+      view.stored = content;
+      return view;
+    }
+  }
+
+  private StoredSequence stored;
+
+  @Override
+  public final StoredCollection whole() {
+    return stored;
+  }
+
+  @Override
+  public final Object get() {
+    return stored.get(0);
+  }
+
+  /** Replaces the value. */
+  public final void set(Object value) {
+    stored.requireWritable();
+    stored.set(0, value);
+  }
+}

@@ -1,0 +1,272 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.service.json.Copy;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The type of one collection or cell in the state. It is stored as an array: its id, then its elements, or its keys and
+ * values in turn. A number instead of the array is the id of a collection that an entry moves.
+ */
+final class CollectionShape implements Shape {
+
+  /** The interfaces that a field may be declared with. */
+  enum Kind { MAP, SET, LIST, DEQUE, CELL }
+
+  private static final Pattern IMMUTABLE = Pattern.compile("java\\.util\\.(ImmutableCollections\\$|Collections\\$"
+    + "(Unmodifiable|Empty|Singleton)).*|com\\.google\\.common\\.collect\\.\\w*Immutable.*");
+
+  private final Store store;
+  private final Kind kind;
+  private final String field;
+  private final List<Type> arguments;
+  /** The keys of a map, or the elements of a set. */
+  private final Shape key;
+  private final Shape element;
+  /** The same type as {@code Service.of} stores it. */
+  private final Shape plain;
+  /** Whether the constructor around this field has last kept its argument. It affects only what a leader logs. */
+  private boolean keptByConstructor;
+
+  /** Creates the shape; {@code parts} are the shapes of the type arguments. */
+  CollectionShape(Store store, Kind kind, String field, List<Type> arguments, List<Shape> parts, Shape plain) {
+    this.store = store;
+    this.kind = kind;
+    this.field = field;
+    this.arguments = arguments;
+    this.key = parts.get(0);
+    this.element = parts.get(parts.size() - 1);
+    this.plain = plain;
+  }
+
+  Store store() {
+    return store;
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  String field() {
+    return field;
+  }
+
+  Shape key() {
+    return key;
+  }
+
+  Shape element() {
+    return element;
+  }
+
+  Shape plain() {
+    return plain;
+  }
+
+  /** True if the elements may contain collections that can change. Those in an element of a set cannot. */
+  boolean isNesting() {
+    return kind != Kind.SET && element.isMutable();
+  }
+
+  /** The collection behind a value of this type; null if the value is any other object. */
+  @Nullable StoredCollection stored(Object value) {
+    StoredCollection stored = value instanceof StoredCollection.View view ? view.whole() : null;
+    return stored != null && stored.shape.store == store && stored.shape.fits(this) ? stored : null;
+  }
+
+  /** True if a constructor may have made this value, so that a snapshot could not name its id. */
+  boolean mayBeConstructorCopy(Object value) {
+    return !keptByConstructor && isImmutable(value);
+  }
+
+  private static boolean isImmutable(Object collection) {
+    return IMMUTABLE.matcher(collection.getClass().getName()).matches();
+  }
+
+  private boolean fits(CollectionShape other) {
+    return this == other || (kind == other.kind && arguments.equals(other.arguments));
+  }
+
+  Object view(StoredCollection stored) {
+    return switch (kind) {
+      case MAP -> new MapView((StoredMap) stored);
+      case SET -> new SetView(new MapView((StoredMap) stored), true);
+      case LIST -> new ListView((StoredSequence) stored);
+      case DEQUE -> new DequeView((StoredSequence) stored);
+      case CELL -> store.cells().viewOf((StoredSequence) stored);
+    };
+  }
+
+  /** Creates a collection with the content of a new object of the JDK, or with the value of a cell. */
+  @SuppressWarnings("unchecked") // plain has created it
+  StoredCollection create(long id, @Nullable Object content) {
+    if (kind == Kind.CELL) {
+      return new StoredSequence(this, id, Collections.singleton(content));
+    } else if (kind == Kind.MAP) {
+      return new StoredMap(this, id, (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(content));
+    }
+    Collection<?> elements = (Collection<?>) Objects.requireNonNull(content);
+    if (kind == Kind.SET) {
+      NavigableMap<Object, @Nullable Object> keys = new TreeMap<>();
+      elements.forEach(each -> keys.put(each, true));
+      return new StoredMap(this, id, keys);
+    }
+    return new StoredSequence(this, id, elements);
+  }
+
+  @Override
+  public Object empty() {
+    return view(create(StoredCollection.NO_ID, plain.empty()));
+  }
+
+  @Override
+  public void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    try {
+      store.writer().write(out, this, value, rules);
+    } catch (RuntimeException e) {
+      throw UnstorableException.naming(field, e);
+    }
+  }
+
+  /** Writes the value as {@code Service.of} does. */
+  void writePlain(JsonGenerator out, Object value, Rules rules) throws IOException {
+    plain.write(out, kind == Kind.CELL ? ((Supplier<?>) value).get() : value, rules);
+  }
+
+  /** Writes all content of any object of this type at once. */
+  void writeContent(JsonGenerator out, long id, Object value, Rules rules) throws IOException {
+    out.writeStartArray();
+    out.writeNumber(id);
+    if (kind == Kind.MAP) {
+      for (Map.Entry<?, ?> entry : ((Map<?, ?>) value).entrySet()) {
+        writeEntry(out, entry.getKey(), entry.getValue(), rules);
+      }
+    } else if (kind == Kind.SET) {
+      for (Object each : (Collection<?>) value) {
+        writeEntry(out, each, null, rules);
+      }
+    } else {
+      for (Object each : elementsOf(value)) {
+        element.write(out, each, rules);
+      }
+    }
+    out.writeEndArray();
+  }
+
+  void writeEntry(JsonGenerator out, Object keyOfEntry, @Nullable Object value, Rules rules) throws IOException {
+    store.writer().writeKey(out, key, Objects.requireNonNull(keyOfEntry, "a key is null"), rules);
+    if (kind == Kind.MAP) {
+      element.write(out, value, rules);
+    }
+  }
+
+  private Collection<?> elementsOf(Object value) {
+    return switch (kind) {
+      case MAP -> ((Map<?, ?>) value).values();
+      case CELL -> Collections.singleton(((Supplier<?>) value).get());
+      default -> (Collection<?>) value;
+    };
+  }
+
+  @Override
+  public @Nullable Object read(JsonParser in, Rules rules) throws IOException {
+    return kind == Kind.CELL && store.isConverting() ? readValue(in, rules) : Shape.super.read(in, rules);
+  }
+
+  @Override
+  public Object readValue(JsonParser in, Rules rules) throws IOException {
+    if (store.isConverting()) {
+      Object content = plain.read(in, rules);
+      return view(store.loaded(create(store.newId(), content)));
+    }
+    if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+      StoredCollection moved = store.require(in.getLongValue());
+      if (!moved.shape.fits(this)) {
+        throw new IllegalArgumentException(moved.shape.field + " has another type than " + field);
+      }
+      return view(moved);
+    }
+    Shape.expect(in, JsonToken.START_ARRAY, "an array");
+    in.nextToken();
+    return view(store.loaded(readContent(in, in.getLongValue(), rules)));
+  }
+
+  private StoredCollection readContent(JsonParser in, long id, Rules rules) throws IOException {
+    if (kind == Kind.MAP || kind == Kind.SET) {
+      NavigableMap<Object, @Nullable Object> entries = new TreeMap<>();
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        entries.put(Objects.requireNonNull(key.read(in, rules)), kind == Kind.SET ? StoredMap.PRESENT
+          : Json.next(in, element, rules));
+      }
+      return new StoredMap(this, id, entries);
+    }
+    List<@Nullable Object> elements = new ArrayList<>();
+    while (in.nextToken() != JsonToken.END_ARRAY) {
+      Object each = element.read(in, rules);
+      elements.add(kind == Kind.DEQUE ? Objects.requireNonNull(each, "a queue contains null") : each);
+    }
+    return new StoredSequence(this, id, elements);
+  }
+
+  @Override
+  public void forEachContainer(Object value, BiConsumer<Shape, Object> action) {
+    action.accept(this, value);
+  }
+
+  /**
+   * Passes each stored collection in an element of this collection, unless another stored collection contains it.
+   *
+   * @param decoded true if the library has created the element: only a constructor can have added other collections
+   */
+  void forEachNested(Object value, boolean decoded, Consumer<StoredCollection> action) {
+    element.forEachContainer(value, (shape, container) -> {
+      CollectionShape nested = (CollectionShape) shape;
+      StoredCollection stored = nested.stored(container);
+      nested.keptByConstructor = decoded ? stored != null : nested.keptByConstructor;
+      if (stored != null && (decoded || stored.isLive())) {
+        action.accept(stored);
+        return;
+      }
+      if (decoded && !isImmutable(container)) {
+        throw new UnstorableException("the constructor of the record replaces " + nested.field + " by a "
+          + container.getClass().getName() + ", whose changes could not be replicated: keep the argument, or wrap it"
+          + " with a method such as Collections.unmodifiableList");
+      }
+      if (nested.isNesting()) {
+        nested.elementsOf(container).stream().filter(Objects::nonNull)
+          .forEach(each -> nested.forEachNested(each, decoded, action));
+      }
+    });
+  }
+
+  @Override
+  public Object reconstruct(Object value) {
+    if (isNesting() && stored(value) == null) {
+      elementsOf(value).stream().filter(Objects::nonNull).forEach(element::reconstruct);
+    }
+    return value;
+  }
+
+  @Override
+  public Object copyValue(Object value, Copy copy) {
+    throw new UnsupportedOperationException("a snapshot does not copy " + field);
+  }
+}

@@ -1,0 +1,63 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
+import io.vertx.core.buffer.Buffer;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A set gets a copy of each new element that contains a collection or a cell. If the handler could change an element
+ * within the tree, the order would break, and its write could not be undone.
+ */
+final class ElementCopies {
+
+  private static final CollectionWriter WITHOUT_IDS =
+    (out, shape, value, rules) -> shape.writeContent(out, StoredCollection.NO_ID, value, rules);
+
+  private record Added(CollectionShape set, Object original, Buffer json) {
+  }
+
+  private final Store store;
+  private final List<Added> added = new ArrayList<>();
+
+  ElementCopies(Store store) {
+    this.store = store;
+  }
+
+  /** The key or element that the tree of that collection may keep. */
+  Object safeKey(CollectionShape shape, Object key) {
+    if (FrozenMap.compare(key, key) != 0) {
+      throw new UnstorableException(shape.field() + " got an element that could never be found again: its compareTo"
+        + " must return 0 for equal elements");
+    }
+    if (!shape.key().isMutable()) {
+      return key;
+    }
+    Buffer json = json(shape, key);
+    added.add(new Added(shape, key, json));
+    return Objects.requireNonNull(Json.decode(shape.key(), json, Shape.Rules.LENIENT));
+  }
+
+  /** Called when the handler has returned, since a later change of an original would be lost. */
+  void requireUnchanged() {
+    for (Added each : added) {
+      if (!each.json.equals(json(each.set, each.original))) {
+        throw new UnstorableException("an element of " + each.set.field() + " was changed after it had been added:"
+          + " complete it first, or keep it in a map");
+      }
+    }
+  }
+
+  void clear() {
+    added.clear();
+  }
+
+  private Buffer json(CollectionShape shape, Object key) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    store.write(WITHOUT_IDS, bytes, out -> shape.key().write(out, key, Shape.Rules.LENIENT));
+    return Buffer.buffer(bytes.toByteArray());
+  }
+}

@@ -1,0 +1,172 @@
+package io.rafty.vertx.service.state;
+
+import java.util.AbstractSet;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableSet;
+import org.jspecify.annotations.Nullable;
+
+/** A set of the state, or the keys of a map, as handlers see them. */
+@SuppressWarnings("NullAway") // navigation returns null if there is no such element
+final class SetView extends AbstractSet<Object> implements NavigableSet<Object>, StoredCollection.View {
+
+  private final MapView map;
+  /** False for the keys of a map, to which nothing can be added. */
+  private final boolean isSet;
+
+  SetView(MapView map, boolean isSet) {
+    this.map = map;
+    this.isSet = isSet;
+  }
+
+  @Override
+  public @Nullable StoredCollection whole() {
+    return isSet ? map.whole() : null;
+  }
+
+  @Override
+  public int size() {
+    return map.size();
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return map.isEmpty();
+  }
+
+  @Override
+  public boolean contains(Object element) {
+    return map.containsKey(element);
+  }
+
+  @Override
+  public boolean add(Object element) {
+    if (!isSet) {
+      throw new UnsupportedOperationException("put the key into its map instead");
+    }
+    return !contains(element) && map.put(element, true) == null;
+  }
+
+  @Override
+  public boolean remove(Object element) {
+    boolean present = contains(element);
+    map.remove(element);
+    return present;
+  }
+
+  @Override
+  public void clear() {
+    map.clear();
+  }
+
+  @Override
+  public Iterator<Object> iterator() {
+    Iterator<Map.Entry<Object, Object>> entries = map.entrySet().iterator();
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return entries.hasNext();
+      }
+
+      @Override
+      public Object next() {
+        return entries.next().getKey();
+      }
+
+      @Override
+      public void remove() {
+        entries.remove();
+      }
+    };
+  }
+
+  @Override
+  public Iterator<Object> descendingIterator() {
+    return descendingSet().iterator();
+  }
+
+  @Override
+  public Comparator<Object> comparator() {
+    return map.comparator();
+  }
+
+  @Override
+  public Object pollFirst() {
+    return keyOf(map.pollFirstEntry());
+  }
+
+  @Override
+  public Object pollLast() {
+    return keyOf(map.pollLastEntry());
+  }
+
+  private static Object keyOf(Map.Entry<Object, Object> entry) {
+    return entry == null ? null : entry.getKey();
+  }
+
+  @Override
+  public Object first() {
+    return map.firstKey();
+  }
+
+  @Override
+  public Object last() {
+    return map.lastKey();
+  }
+
+  @Override
+  public Object lower(Object element) {
+    return map.lowerKey(element);
+  }
+
+  @Override
+  public Object floor(Object element) {
+    return map.floorKey(element);
+  }
+
+  @Override
+  public Object ceiling(Object element) {
+    return map.ceilingKey(element);
+  }
+
+  @Override
+  public Object higher(Object element) {
+    return map.higherKey(element);
+  }
+
+  @Override
+  public SetView descendingSet() {
+    return new SetView(map.descendingMap(), isSet);
+  }
+
+  @Override
+  public SetView subSet(Object from, boolean fromInclusive, Object to, boolean toInclusive) {
+    return new SetView(map.subMap(from, fromInclusive, to, toInclusive), isSet);
+  }
+
+  @Override
+  public SetView subSet(Object from, Object to) {
+    return new SetView(map.subMap(from, to), isSet);
+  }
+
+  @Override
+  public SetView headSet(Object to, boolean inclusive) {
+    return new SetView(map.headMap(to, inclusive), isSet);
+  }
+
+  @Override
+  public SetView headSet(Object to) {
+    return new SetView(map.headMap(to), isSet);
+  }
+
+  @Override
+  public SetView tailSet(Object from, boolean inclusive) {
+    return new SetView(map.tailMap(from, inclusive), isSet);
+  }
+
+  @Override
+  public SetView tailSet(Object from) {
+    return new SetView(map.tailMap(from), isSet);
+  }
+}

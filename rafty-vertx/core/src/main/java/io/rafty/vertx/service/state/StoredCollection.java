@@ -1,0 +1,97 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.rafty.vertx.service.json.Shape;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a map, set, list, queue or cell in the state, and its place in the tree of collections. Handlers see
+ * it through a view that implements the interface of the JDK.
+ */
+abstract sealed class StoredCollection permits StoredMap, StoredSequence {
+
+  /** The id of a collection that no entry has named yet, such as that of a field which older data lacks. */
+  static final long NO_ID = 0;
+
+  /** A view of a collection. */
+  interface View {
+
+    /** The collection; null if this view shows only a part of it, or another order. */
+    @Nullable StoredCollection whole();
+  }
+
+  final CollectionShape shape;
+  /** The same on all servers, and never used again. */
+  final long id;
+  /** The collection with the element that contains this collection; null for the root, and once it is removed. */
+  @Nullable StoredCollection owner;
+  /** The key of that element if the owner is a map, and otherwise the element itself. */
+  @Nullable Object slot;
+  /** The {@link #epoch} of the owner when it got this collection. */
+  int ownerEpoch;
+  /** Counts how often this collection was cleared, which removes all nested collections without visiting them. */
+  int epoch;
+  /** An upper bound of the levels of collections within this collection. */
+  int height;
+  /** The last snapshot that needs nothing more of this collection. */
+  int doneInSnapshot;
+
+  StoredCollection(CollectionShape shape, long id) {
+    this.shape = shape;
+    this.id = id;
+    this.doneInSnapshot = shape.store().snapshotNumber();
+  }
+
+  /** True if the collection is part of the state. During a handler: if it was when the handler began. */
+  final boolean isLive() {
+    StoredCollection current = this;
+    for (StoredCollection next = owner; next != null && current.ownerEpoch == next.epoch; next = next.owner) {
+      current = next;
+    }
+    return shape.store().isRoot(current);
+  }
+
+  final void requireWritable() {
+    shape.store().requireWritable(this);
+  }
+
+  /** Makes this collection a part of an element of its new owner. */
+  final void attach(StoredCollection newOwner, Object newSlot) {
+    owner = newOwner;
+    ownerEpoch = newOwner.epoch;
+    slot = newSlot;
+  }
+
+  /** Passes each element that is not null, after its slot. */
+  abstract void forEachElement(BiConsumer<Object, Object> action);
+
+  /** The elements. The collection must not change any more. */
+  abstract Iterator<@Nullable Object> elements();
+
+  /** The elements that a write has removed. */
+  abstract Iterator<@Nullable Object> removedBy(Write write);
+
+  abstract @Nullable Object elementAt(Object slotOfElement);
+
+  abstract boolean isSameSlot(Object one, Object other);
+
+  /** Records a write of the element in that slot, if it is still there. */
+  abstract void rewrite(Object slotOfElement);
+
+  abstract void clear();
+
+  abstract void undo(Write write);
+
+  /** The content as it is now, whatever is written later. */
+  abstract Frozen freeze();
+
+  /** The content of a collection when a snapshot began. */
+  interface Frozen {
+
+    /** Writes the next element or entry, or returns false at the end. */
+    boolean writeNext(JsonGenerator out, Shape.Rules rules) throws IOException;
+  }
+}

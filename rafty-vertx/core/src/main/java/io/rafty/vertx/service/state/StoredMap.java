@@ -1,0 +1,176 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.rafty.vertx.service.json.Shape;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The content of a map, or of a set whose elements are the keys. */
+final class StoredMap extends StoredCollection {
+
+  /** The value of each key of a set. */
+  static final Object PRESENT = true;
+
+  private NavigableMap<Object, @Nullable Object> entries;
+
+  StoredMap(CollectionShape shape, long id, NavigableMap<Object, @Nullable Object> entries) {
+    super(shape, id);
+    this.entries = entries;
+  }
+
+  /** For reading. {@link #clear} replaces this object. */
+  NavigableMap<Object, @Nullable Object> entries() {
+    return entries;
+  }
+
+  /** Returns the previous value, or {@link Write#ABSENT}. */
+  @Nullable Object put(Object key, @Nullable Object value) {
+    Object old = entries.getOrDefault(key, Write.ABSENT);
+    write(new Write(Write.Operation.PUT, this, key, value, old), () -> entries.put(key, value));
+    return old;
+  }
+
+  /** A write that is never undone, and moves no collection, needs neither a record nor the previous value. */
+  void putForGood(Object key, @Nullable Object value) {
+    saveForSnapshot(key);
+    entries.put(key, value);
+  }
+
+  /** Returns the previous value, or {@link Write#ABSENT}. */
+  @Nullable Object remove(Object key) {
+    return remove(key, () -> entries.remove(key));
+  }
+
+  /** The same for an iterator, which must remove the key itself to stay valid. */
+  @Nullable Object remove(Object key, Runnable removal) {
+    Map.Entry<Object, @Nullable Object> old = entries.floorEntry(Objects.requireNonNull(key));
+    if (old == null || FrozenMap.compare(old.getKey(), key) != 0) {
+      return Write.ABSENT;
+    }
+    write(new Write(Write.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
+    return old.getValue();
+  }
+
+  @Override
+  void clear() {
+    NavigableMap<Object, @Nullable Object> empty = new TreeMap<>();
+    if (!entries.isEmpty()) {
+      shape.store().frozen(this);
+      shape.store().record(new Write(Write.Operation.CLEAR, this, 0, null, entries));
+      entries = empty;
+    }
+  }
+
+  private void write(Write write, Runnable change) {
+    Store store = shape.store();
+    try {
+      saveForSnapshot(write.key());
+      store.record(write);
+      change.run();
+    } catch (StackOverflowError | OutOfMemoryError interruption) {
+      // no call here: the stack may be full
+      store.interrupted = this;
+      throw interruption;
+    }
+  }
+
+  private void saveForSnapshot(Object key) {
+    if (shape.store().frozen(this) instanceof FrozenEntries frozen) {
+      frozen.map.beforeWrite(entries, key);
+    }
+  }
+
+  /**
+   * Rebuilds the tree after an error within a write. Its size or balance may be wrong, but it still has all other
+   * entries in order, and undoing the write restores the key that was being written.
+   */
+  void repair() {
+    NavigableMap<Object, @Nullable Object> intact = new TreeMap<>();
+    entries.forEach(intact::put);
+    entries = intact;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // clear() has recorded it
+  void undo(Write write) {
+    if (write.operation() == Write.Operation.CLEAR) {
+      entries = (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(write.old());
+      return;
+    }
+    saveForSnapshot(write.key());
+    if (write.old() == Write.ABSENT) {
+      int size = entries.size();
+      entries.remove(write.key());
+      if (entries.size() == size) {
+        // an inconsistent compareTo must not leave an uncommitted key
+        entries.keySet().removeIf(key -> key == write.key());
+      }
+    } else {
+      entries.put(write.key(), write.old());
+    }
+  }
+
+  @Override
+  void forEachElement(BiConsumer<Object, Object> action) {
+    entries.forEach((key, value) -> {
+      if (value != null) {
+        action.accept(key, value);
+      }
+    });
+  }
+
+  @Override
+  Iterator<@Nullable Object> elements() {
+    return entries.values().iterator();
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // clear() has recorded it
+  Iterator<@Nullable Object> removedBy(Write write) {
+    if (write.operation() == Write.Operation.CLEAR) {
+      return ((Map<Object, @Nullable Object>) Objects.requireNonNull(write.old())).values().iterator();
+    }
+    return Collections.<@Nullable Object>singleton(write.old() == Write.ABSENT ? null : write.old()).iterator();
+  }
+
+  @Override
+  @Nullable Object elementAt(Object key) {
+    return entries.get(key);
+  }
+
+  @Override
+  boolean isSameSlot(Object one, Object other) {
+    return FrozenMap.compare(one, other) == 0;
+  }
+
+  @Override
+  void rewrite(Object key) {
+    if (entries.containsKey(key)) {
+      put(key, entries.get(key));
+    }
+  }
+
+  @Override
+  Frozen freeze() {
+    return new FrozenEntries(shape, new FrozenMap<>(entries));
+  }
+
+  private record FrozenEntries(CollectionShape shape, FrozenMap<Object, @Nullable Object> map) implements Frozen {
+
+    @Override
+    public boolean writeNext(JsonGenerator out, Shape.Rules rules) throws IOException {
+      Map.Entry<Object, @Nullable Object> entry = map.next();
+      if (entry != null) {
+        shape.writeEntry(out, entry.getKey(), entry.getValue(), rules);
+      }
+      return entry != null;
+    }
+  }
+}

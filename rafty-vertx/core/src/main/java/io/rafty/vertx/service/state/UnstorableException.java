@@ -1,0 +1,25 @@
+package io.rafty.vertx.service.state;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.json.UnknownKindException;
+
+/** A command has put something into the state that cannot be stored. The message names the field, but no value. */
+public final class UnstorableException extends IllegalArgumentException {
+
+  public UnstorableException(String message) {
+    super(message);
+  }
+
+  /** The same failure if it says enough, and otherwise a failure that names the field. */
+  static RuntimeException naming(String field, RuntimeException failure) {
+    if (failure instanceof UnstorableException || failure instanceof UnknownKindException
+      || failure instanceof CommandFailedException) {
+      return failure;
+    }
+    UnstorableException named = new UnstorableException(field + " cannot be stored (" + failure.getClass().getName()
+      + "): look for a null key or element, and for a constructor that rejects its collection, changes it, or"
+      + " derives a field from it");
+    named.initCause(failure);
+    return named;
+  }
+}

@@ -1,0 +1,144 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.rafty.vertx.service.json.Shape;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.TreeSet;
+
+/**
+ * Encodes the writes of a handler, each as an array: the operation, the id of the collection, the key or index, and the
+ * value. Values are encoded as they are when the handler has returned. A collection of the state within a value is
+ * moved by its id, unless it is also in another place: then it is copied, like the handler's own collections.
+ */
+final class WriteEncoder implements CollectionWriter {
+
+  /** It claims to have an order. */
+  private static final Class<?> SINGLETON = Collections.singleton(0).getClass();
+
+  private final Store store;
+  private final List<Write> writes;
+  private Optional<Placements> placements = Optional.empty();
+  /** Above 0 within a value whose collections must all be copied. */
+  private int copying;
+
+  WriteEncoder(Store store, List<Write> writes) {
+    this.store = store;
+    this.writes = writes;
+  }
+
+  void encode(JsonGenerator out, Shape.Rules rules) throws IOException {
+    for (Write write : writes.size() == 1 ? writes : withoutOverwritten()) {
+      if (write.target().id != StoredCollection.NO_ID) {
+        try {
+          encode(out, write, rules);
+        } catch (RuntimeException e) {
+          throw UnstorableException.naming(write.target().shape.field(), e);
+        }
+      }
+    }
+  }
+
+  /** Only the last write of a key or a cell counts, and none before its collection is cleared. */
+  private List<Write> withoutOverwritten() {
+    Map<StoredCollection, Set<Object>> keys = new HashMap<>();
+    Set<StoredCollection> cleared = new HashSet<>();
+    List<Write> needed = new ArrayList<>();
+    for (int i = writes.size() - 1; i >= 0; i--) {
+      Write write = writes.get(i);
+      StoredCollection target = write.target();
+      boolean keyed = target instanceof StoredMap || target.shape.kind() == CollectionShape.Kind.CELL;
+      if (write.operation() == Write.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
+        && (!keyed || keys.computeIfAbsent(target, first -> new TreeSet<>()).add(write.key()))) {
+        needed.add(write);
+      }
+    }
+    Collections.reverse(needed);
+    return needed;
+  }
+
+  private void encode(JsonGenerator out, Write write, Shape.Rules rules) throws IOException {
+    CollectionShape shape = write.target().shape;
+    out.writeStartArray();
+    out.writeString(write.operation().text);
+    out.writeNumber(write.target().id);
+    switch (write.operation()) {
+      case PUT -> shape.writeEntry(out, write.key(), write.value(), rules);
+      case REMOVE -> writeKey(out, shape.key(), write.key(), rules);
+      case SET, INSERT -> {
+        out.writeNumber((Integer) write.key());
+        shape.element().write(out, write.value(), rules);
+      }
+      case DELETE -> out.writeNumber((Integer) write.key());
+      case DELETE_ALL -> writeRanges(out, (BitSet) write.key());
+      default -> { }
+    }
+    out.writeEndArray();
+  }
+
+  private static void writeRanges(JsonGenerator out, BitSet indexes) throws IOException {
+    for (int from = indexes.nextSetBit(0); from >= 0; from = indexes.nextSetBit(indexes.nextClearBit(from))) {
+      out.writeNumber(from);
+      out.writeNumber(indexes.nextClearBit(from));
+    }
+  }
+
+  @Override
+  public void write(JsonGenerator out, CollectionShape shape, Object value, Shape.Rules rules) throws IOException {
+    StoredCollection stored = shape.stored(value);
+    boolean live = stored != null && stored.isLive();
+    boolean copies = stored != null && live && (copying > 0 || isShared(stored));
+    if (stored != null && live && !copies && stored.id != StoredCollection.NO_ID) {
+      out.writeNumber(stored.id);
+      return;
+    }
+    requireNaturalOrder(shape, value);
+    copying += copies ? 1 : 0;
+    shape.writeContent(out, shape.mayBeConstructorCopy(value) ? StoredCollection.NO_ID : store.newId(), value, rules);
+    copying -= copies ? 1 : 0;
+  }
+
+  /** The element of a set never changes, so it cannot own a collection of the state. */
+  @Override
+  public void writeKey(JsonGenerator out, Shape shape, Object key, Shape.Rules rules) throws IOException {
+    copying++;
+    shape.write(out, key, rules);
+    copying--;
+  }
+
+  private boolean isShared(StoredCollection stored) {
+    if (placements.isEmpty()) {
+      placements = Optional.of(new Placements(store, writes, false));
+    }
+    return placements.get().livePlaces(stored).size() > 1;
+  }
+
+  private static void requireNaturalOrder(CollectionShape shape, Object value) {
+    if (value instanceof Map<?, ?> map ? hasOwnOrder(map.keySet()) : value instanceof Set<?> set && hasOwnOrder(set)) {
+      throw new UnstorableException(shape.field() + " got a " + value.getClass().getName() + " with its own order, but"
+        + " the maps and sets of a state are in their natural order: use a List to keep the order, or else a HashMap"
+        + " or HashSet");
+    }
+  }
+
+  /** A spliterator also shows the order behind an unmodifiable view. */
+  private static boolean hasOwnOrder(Set<?> set) {
+    Spliterator<?> elements = set.spliterator();
+    if (!elements.hasCharacteristics(Spliterator.SORTED) && !(set instanceof SortedSet)) {
+      return elements.hasCharacteristics(Spliterator.ORDERED) && !set.getClass().equals(SINGLETON);
+    }
+    Comparator<?> order = set instanceof SortedSet<?> sorted ? sorted.comparator() : elements.getComparator();
+    return order != null && !order.equals(Comparator.naturalOrder());
+  }
+}

@@ -1,0 +1,93 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.transaction.Evaluation;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A leader's batch of transactions: turns commands into entries with their outcomes, each on the writes of those before
+ * it. It must begin when all earlier entries are applied, and must be closed in the same turn.
+ */
+public final class Evaluations implements AutoCloseable {
+
+  /** An entry for the log, and the exception of its handler. */
+  public record Evaluated(Envelope entry, Optional<Evaluation.Bug> bug) {
+  }
+
+  private record CommandId(SessionId session, long number) {
+  }
+
+  private static final byte[] NO_WRITES = {};
+  private static final Buffer NO_COMMAND = Buffer.buffer();
+
+  private final SessionMachine sessions;
+  private final long time;
+  private final int maxBytes;
+  /** The state machines with evaluations, and the index of the last evaluation. */
+  private final Map<Slot, Long> predecessors = new HashMap<>();
+  private final Set<CommandId> evaluated = new HashSet<>();
+
+  /** Begins a batch whose entries all get that cluster time. */
+  public Evaluations(SessionMachine sessions, long time, int maxCommandBytes) {
+    this.sessions = sessions;
+    this.time = time;
+    this.maxBytes = maxCommandBytes - TransactionEntry.OVERHEAD;
+  }
+
+  /** True if a scheduled command must come before the next command for that state machine. */
+  public boolean hasDueTimer(String machine) {
+    Slot slot = sessions.machines().get(machine);
+    return slot.acceptsVersion() && slot.transactions().hasDueTimer(time);
+  }
+
+  /** Evaluates that scheduled command, as the entry at {@code index}. */
+  public Evaluated scheduled(String machine, long index) {
+    return evaluate(new Envelope.Writer(machine).plain(NO_COMMAND), Optional.empty(), index);
+  }
+
+  /** Evaluates a command, as the entry at {@code index}. No handler runs for a duplicate. */
+  public Evaluated command(Envelope command, long index) {
+    Slot slot = sessions.machines().get(command.machine());
+    // a server that is too old for the reached version fails at the entry, as it does at any other
+    if (!slot.acceptsVersion() || isDuplicate(command)) {
+      return new Evaluated(entry(command, 0, Optional.empty(), NO_WRITES), Optional.empty());
+    }
+    return evaluate(command, Optional.of(command.command()), index);
+  }
+
+  /** Predicts the decision of the session table, without changing it. A wrong prediction only makes entries void. */
+  private boolean isDuplicate(Envelope command) {
+    if (command.isPlain()) {
+      return false;
+    }
+    Optional<Session> known = sessions.sessions().peek(command.session());
+    return (known.isPresent() && known.get().answer(command.number()).isPresent())
+      || command.since() < (known.isPresent() ? known.get().floor() : sessions.sessions().forgotten())
+      || !evaluated.add(new CommandId(command.session(), command.number()));
+  }
+
+  private Evaluated evaluate(Envelope envelope, Optional<Buffer> command, long index) {
+    Slot slot = sessions.machines().get(envelope.machine());
+    Long earlier = predecessors.put(slot, index);
+    Evaluation outcome = slot.transactions().evaluate(time, command, maxBytes);
+    Answer answer = outcome.refusal().isPresent() ? Answer.failed(outcome.refusal().get())
+      : Answer.given(outcome.result()).result();
+    return new Evaluated(entry(envelope, earlier == null ? slot.lastTransaction() : earlier, Optional.of(answer),
+      outcome.writes()), outcome.bug());
+  }
+
+  private Envelope entry(Envelope command, long predecessor, Optional<Answer> answer, byte[] writes) {
+    Buffer bytes = new TransactionEntry(predecessor, command.digest(), answer, writes).toBuffer(command.isKeyed());
+    return command.replacedBy(sessions.machines().get(command.machine()).entryWriter(), bytes);
+  }
+
+  /** Undoes all evaluations: queries, snapshots and a lost election never see uncommitted writes. */
+  @Override
+  public void close() {
+    predecessors.keySet().forEach(slot -> slot.transactions().discardEvaluations());
+  }
+}

@@ -1,0 +1,39 @@
+package io.rafty.vertx.transaction;
+
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/**
+ * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
+ * commands, and the state changes only when those are applied. All methods are called on the node's thread.
+ */
+public interface TransactionalMachine extends StateMachine {
+
+  /** A node calls this first. Without that call, the state machine is hidden in a wrapper, and refuses to work. */
+  void attach();
+
+  /** Whether a scheduled command is due at that time, after the evaluations so far. */
+  boolean hasDueTimer(long clusterMillis);
+
+  /**
+   * Runs the handler of a command on the applied state and the writes of the evaluations so far. Throws only if the
+   * state can no longer be trusted.
+   *
+   * @param command  empty for the earliest scheduled command, which must be due
+   * @param maxBytes the limit for the result and the writes together
+   */
+  Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes);
+
+  /** Undoes all evaluations. Called before the turn ends in which they were made. */
+  void discardEvaluations();
+
+  /** Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read. */
+  void applyWrites(long clusterMillis, byte[] writes);
+
+  /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of refusing it. */
+  void allowConversion(boolean allowed);
+
+  /** Whether the last {@link #restore} has converted a snapshot. */
+  boolean hasConverted();
+}

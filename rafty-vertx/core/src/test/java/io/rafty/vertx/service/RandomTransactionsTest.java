@@ -1,0 +1,110 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Depth;
+import io.rafty.vertx.service.RandomHandler.Tree;
+import io.rafty.vertx.transaction.Evaluation;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The leader, a follower and restored servers always equal a model that copies its whole state for each command. */
+class RandomTransactionsTest {
+
+  /** Fills more than a chunk, so that a snapshot reaches the tree only after further commands. */
+  record State(List<String> padding, Tree tree) {
+  }
+
+  record Change(long seed) implements Command<Void> {
+  }
+
+  record Pad(int count) implements Command<Void> {
+  }
+
+  private static final Service<State, Void> SERVICE = Service.create("random", State.class)
+    .command(Pad.class, (state, pad, step) -> {
+      state.padding.clear();
+      state.padding.addAll(Collections.nCopies(pad.count, "x".repeat(500)));
+      return null;
+    })
+    .command(Change.class, (state, change, step) -> {
+      RandomHandler.run(state.tree, change.seed);
+      return null;
+    });
+
+  private Replica<State> leader = new Replica<>(SERVICE);
+  private final Replica<State> follower = new Replica<>(SERVICE);
+  private Tree model = RandomHandler.emptyModel();
+  private RandomGenerator random;
+
+  static IntStream seeds() {
+    return IntStream.range(0, Integer.getInteger("rafty.sim.seeds", Depth.of(5, 40, 1000)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void allServersEqualTheModel(int seed) {
+    random = new SplittableRandom(seed);
+    for (int round = 0; round < 15; round++) {
+      // the end of the first chunk moves through the tree
+      follower.apply(leader.commit(new Pad(55 + random.nextInt(15))));
+      Buffer expected = follower.snapshot();
+      ChunkSource chunks = leader.beginSnapshot();
+      Buffer snapshot = Buffer.buffer();
+      List<Evaluation> since = new ArrayList<>();
+      do {
+        IntStream.range(0, 1 + random.nextInt(4)).forEach(each -> since.addAll(batch()));
+      } while (Replica.done(chunks.next()).map(snapshot::appendBuffer).isPresent());
+      chunks.close();
+      assertEquals(expected.toString(), snapshot.toString(), "the snapshot has the state of its beginning");
+
+      Replica<State> restored = new Replica<>(SERVICE).restore(snapshot);
+      since.forEach(restored::apply);
+      assertEqualsModel(restored);
+      assertEquals(leader.snapshot().toString(), restored.snapshot().toString());
+      leader = random.nextBoolean() ? restored : leader;
+    }
+  }
+
+  /** Returns the committed entries. Some batches are lost, as after an election. */
+  private List<Evaluation> batch() {
+    List<Evaluation> entries = new ArrayList<>();
+    Tree next = model;
+    for (int commands = 1 + random.nextInt(4); commands > 0; commands--) {
+      long seed = random.nextLong();
+      Evaluation outcome = leader.evaluate(new Change(seed));
+      entries.add(outcome);
+      try {
+        next = RandomHandler.after(next, seed);
+        outcome.bug().ifPresent(bug -> {
+          throw new AssertionError("only the service has failed", bug.cause());
+        });
+      } catch (RandomHandler.Abort planned) {
+        assertInstanceOf(RandomHandler.Abort.class, outcome.bug().orElseThrow().cause());
+      }
+    }
+    leader.machine.discardEvaluations();
+    assertEqualsModel(leader);
+    if (random.nextInt(8) == 0) {
+      return List.of();
+    }
+    model = next;
+    entries.forEach(entry -> follower.apply(leader.apply(entry)));
+    assertEqualsModel(leader);
+    assertEqualsModel(follower);
+    return entries;
+  }
+
+  private void assertEqualsModel(Replica<State> server) {
+    assertEquals(RandomHandler.describe(model), RandomHandler.describe(server.state().tree));
+  }
+}

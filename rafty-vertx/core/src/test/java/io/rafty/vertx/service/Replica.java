@@ -1,0 +1,81 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.transaction.Evaluation;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/** The state machine of {@link Service#create}, driven as a node drives it. */
+final class Replica<S> {
+
+  static final int MAX_BYTES = 1 << 20;
+
+  final TransactionMachine<S, ?> machine;
+  private final Service<S, ?> service;
+  private long time;
+
+  @SuppressWarnings("unchecked")
+  Replica(Service<S, ?> service) {
+    this.service = service;
+    this.machine = (TransactionMachine<S, ?>) service.newMachine();
+    machine.attach();
+  }
+
+  @SuppressWarnings("unchecked")
+  S state() {
+    return (S) machine.state();
+  }
+
+  void pass(long millis) {
+    time += millis;
+  }
+
+  Evaluation evaluate(Command<?> command) {
+    return machine.evaluate(time, Optional.of(service.commands().encode(command)), MAX_BYTES);
+  }
+
+  /** Evaluates a command as a batch of its own, and applies its entry. */
+  Evaluation commit(Command<?> command) {
+    return apply(evaluate(command));
+  }
+
+  Evaluation commitTimer() {
+    return apply(machine.evaluate(time, Optional.empty(), MAX_BYTES));
+  }
+
+  Evaluation apply(Evaluation outcome) {
+    machine.discardEvaluations();
+    machine.applyWrites(time, outcome.writes());
+    return outcome;
+  }
+
+  ChunkSource beginSnapshot() {
+    return done(machine.snapshot()).orElseThrow();
+  }
+
+  Buffer snapshot() {
+    ChunkSource chunks = beginSnapshot();
+    Buffer all = Buffer.buffer();
+    done(chunks.forEach(all::appendBuffer));
+    chunks.close();
+    return all;
+  }
+
+  Replica<S> restore(Buffer snapshot) {
+    done(machine.restore(1, ChunkSource.of(snapshot)));
+    return this;
+  }
+
+  /** Another server, which has restored the snapshot of this server. */
+  Replica<S> restored() {
+    return new Replica<>(service).restore(snapshot());
+  }
+
+  static <T> T done(Future<T> future) {
+    if (!future.succeeded()) {
+      throw new AssertionError("the call has not succeeded", future.cause());
+    }
+    return future.result();
+  }
+}

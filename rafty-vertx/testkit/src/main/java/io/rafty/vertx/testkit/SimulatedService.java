@@ -1,0 +1,80 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.transaction.Evaluation;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * Stands in for a service of {@code Service.create}. Its handlers run once, so there are no results to compare, and
+ * they need not be deterministic.
+ */
+final class SimulatedService extends SimulatedMachine implements TransactionalMachine {
+
+  private final Simulation simulation;
+
+  SimulatedService(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+    super(simulation, env, machine, random);
+    this.simulation = simulation;
+  }
+
+  private <T> T get(String method, Function<TransactionalMachine, T> call) {
+    return simulation.watching(() -> machine().get(method, own -> call.apply((TransactionalMachine) own)));
+  }
+
+  private void run(String method, Consumer<TransactionalMachine> call) {
+    get(method, own -> {
+      call.accept(own);
+      return true;
+    });
+  }
+
+  @Override
+  public void attach() {
+    run("attach()", TransactionalMachine::attach);
+  }
+
+  @Override
+  public boolean hasDueTimer(long clusterMillis) {
+    return get("the timers", own -> own.hasDueTimer(clusterMillis));
+  }
+
+  @Override
+  public Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes) {
+    Evaluation outcome = get("a handler", own -> own.evaluate(clusterMillis, command, maxBytes));
+    if (command.isPresent() && outcome.refusal().isEmpty()) {
+      history().accepted(machine().name());
+    }
+    outcome.bug().ifPresent(bug -> simulation.handlerFailed(Finding.of("On " + machine().server() + ", the handler of "
+      + bug.command() + " has failed: " + bug.cause() + command.map(bytes -> "\nIt got the command "
+        + history().command(machine().name(), 0, 0, 0, bytes).input() + ".").orElse("")
+      + "\nNothing was changed, and its caller gets the status 500. To refuse a command, throw a"
+      + " CommandFailedException.", bug.cause())));
+    return outcome;
+  }
+
+  @Override
+  public void discardEvaluations() {
+    run("the end of a batch", TransactionalMachine::discardEvaluations);
+  }
+
+  @Override
+  public void applyWrites(long clusterMillis, byte[] writes) {
+    simulation.saw(clusterMillis);
+    run("applying the writes of a command", own -> own.applyWrites(clusterMillis, writes));
+  }
+
+  @Override
+  public void allowConversion(boolean allowed) {
+    run("allowConversion()", own -> own.allowConversion(allowed));
+  }
+
+  @Override
+  public boolean hasConverted() {
+    return get("hasConverted()", TransactionalMachine::hasConverted);
+  }
+}

@@ -1,0 +1,248 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.testkit.StateMachineCheck;
+import io.rafty.vertx.testkit.StateMachineError;
+import io.rafty.vertx.testkit.TestCluster;
+import io.rafty.vertx.testkit.TestOptions;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How nodes run {@link Service#create}, and keep it apart from {@code Service.of}. */
+@Simulated
+@SuppressWarnings("deprecation") // Service.of is released
+class ServiceKindsTest {
+
+  record Notes(List<String> all, Map<String, Set<String>> tags) {
+  }
+
+  record Add(String text) implements Command<Integer> {
+  }
+
+  record AddLater(String text) implements Command<Boolean> {
+  }
+
+  record Label() implements Command<Boolean> {
+  }
+
+  record All() implements Query<List<String>> {
+  }
+
+  private static final List<String> IDS = List.of("a", "b", "c");
+
+  private final SimCluster cluster = SimCluster.of(3).unwrapped()
+    .limits(options -> options.setSessionTimeout(60_000));
+  private final List<String> handled = new ArrayList<>();
+  private final Service<Notes, Void> created = withHandlers(Service.create("notes", Notes.class));
+  private final Service<Notes, Void> replaying = withHandlers(Service.of("notes", Notes.class));
+
+  private Service<Notes, Void> withHandlers(Service<Notes, Void> service) {
+    return service
+      .command(Add.class, (notes, add, step) -> {
+        handled.add(add.text);
+        notes.all.add(add.text);
+        return notes.all.size() / add.text.length();
+      })
+      .command(AddLater.class, (notes, add, step) -> step.schedule("later", Duration.ofSeconds(1), new Add(add.text)))
+      .command(Label.class, (notes, label, step) -> notes.tags.put("a", new HashSet<>()) == null)
+      .query(All.class, (notes, all, now) -> notes.all);
+  }
+
+  private void start(Service<?, ?> service) {
+    cluster.machines(service::newMachine).start("a", "b", "c").run(5_000);
+    cluster.await(cluster.server("a").node().transferLeadership("a"));
+    cluster.run(500);
+  }
+
+  private ServiceNode<Void> on(String id) {
+    return created.on(cluster.server(id).node());
+  }
+
+  private Throwable failure(Future<?> request) {
+    cluster.runUntil("a response", 30_000, request::isComplete);
+    return request.cause();
+  }
+
+  private List<String> conditions() {
+    return cluster.server("a").node().conditions().stream().map(NodeCondition::kind).toList();
+  }
+
+  @Test
+  void aHandlerRunsOnceInTheClusterAndNeverInAReplay() {
+    start(created);
+    List<Future<Integer>> copies =
+      Stream.of("a", "a", "b", "c").map(id -> on(id).request("key", new Add("x"))).toList();
+    copies.forEach(copy -> assertEquals(1, cluster.await(copy)));
+    cluster.servers().forEach(SimServer::kill);
+    cluster.servers().forEach(SimServer::start);
+    cluster.run(5_000);
+
+    assertEquals(1, cluster.await(on("b").request("key", new Add("x"))));
+    assertEquals(List.of("x"), handled);
+    assertEquals(RejectedException.Reason.KEY_REUSED,
+      assertInstanceOf(RejectedException.class, failure(on("c").request("key", new Add("y")))).reason());
+  }
+
+  @Test
+  void theCommandsOfACallerKeepTheirOrderOverSeveralBatches() {
+    start(created);
+    List<String> texts = IntStream.range(0, 300).mapToObj(String::valueOf).toList();
+    for (String text : texts) {
+      on("a").request(new Add(text));
+      cluster.runMicros(100);
+    }
+    cluster.run(1_000);
+    assertEquals(texts, cluster.await(on("c").read(new All())));
+  }
+
+  @Test
+  void aFailedCommandStaysFailedAfterTheFix() {
+    start(created);
+    Throwable first = failure(on("b").request("key", new Add("")));
+    assertEquals(CommandFailedException.HANDLER_FAILED, assertInstanceOf(CommandFailedException.class, first).code());
+    assertEquals(500, Statuses.of(first));
+
+    cluster.machines(Service.create("notes", Notes.class).command(Add.class, (notes, add, step) -> 0)
+      .query(All.class, (notes, all, now) -> notes.all)::newMachine);
+    cluster.servers().forEach(SimServer::kill);
+    cluster.servers().forEach(SimServer::start);
+    cluster.run(5_000);
+    assertEquals(first.getMessage(), failure(on("c").request("key", new Add(""))).getMessage());
+    assertEquals(List.of(), cluster.await(on("c").read(new All())));
+  }
+
+  @Test
+  @Tag("full")
+  void aFailedTimerIsAConditionForAWhile() {
+    start(created);
+    cluster.await(on("b").request(new AddLater("")));
+    cluster.run(3_000);
+    assertEquals(List.of("timer-failed"), conditions());
+    assertEquals(1, cluster.await(on("b").request(new Add("x"))));
+    assertEquals(List.of("", "x"), handled);
+
+    cluster.run(16 * 60_000);
+    assertEquals(List.of(), conditions());
+  }
+
+  @Test
+  void aWitnessMakesTheMajority() {
+    cluster.machines(created::newMachine);
+    IDS.forEach(id -> cluster.add(id, IDS));
+    cluster.server("c").options(options -> options.setWitness(true));
+    cluster.servers().forEach(SimServer::start);
+    cluster.run(10_000);
+    cluster.await(on("a").request(new Add("x")));
+    cluster.server("b").kill();
+    cluster.run(10_000);
+    cluster.await(on("c").request(new Add("y")));
+    cluster.server("b").start();
+    cluster.run(5_000);
+    assertEquals(List.of("x", "y"), cluster.await(on("b").read(new All())));
+  }
+
+  @Test
+  void namedServicesOfBothKindsShareALog() {
+    try (TestCluster several = TestCluster.createWithMachines(new TestOptions(), server -> StateMachines
+      .of(replaying.newMachine()).with("first", created.newMachine()).with("second", created.newMachine()))) {
+      List<String> names = List.of("", "first", "second");
+      Function<String, ServiceNode<Void>> on = name -> created.on(several.node("s2").machine(name));
+      names.forEach(name -> on.apply(name).request(new Add("before " + name)).await());
+      several.snapshot("s2");
+      names.forEach(name -> on.apply(name).request(new Add("after " + name)).await());
+      several.crash("s2");
+      several.restart("s2");
+      names.forEach(name ->
+        assertEquals(List.of("before " + name, "after " + name), on.apply(name).read(new All()).await()));
+      names.forEach(several::assertSameState);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aServerOfTheOtherKindDoesNotJoin(boolean clusterUsesCreate) {
+    start(clusterUsesCreate ? created : replaying);
+    cluster.machines((clusterUsesCreate ? replaying : created)::newMachine).add("d", IDS).start();
+    cluster.run(10_000);
+    assertEquals(Optional.empty(), cluster.server("a").state().configuration().member("d"));
+    assertEquals(0, cluster.server("d").state().lastIndex());
+  }
+
+  @Test
+  void aWrapperIsRejected() {
+    StateMachine hidden = created.newMachine();
+    String message = assertThrows(IllegalStateException.class, hidden::commandCodec).getMessage();
+    assertTrue(message.contains("pass the result of newMachine() itself"), message);
+  }
+
+  @Test
+  void aCallerCannotSendWrites() {
+    start(created);
+    assertInstanceOf(CommandFailedException.class,
+      failure(cluster.request("a", "[[\"insert\",2,0,\"forged\"]]")));
+    assertInstanceOf(RejectedException.class,
+      failure(cluster.server("a").node().machine("tx:").request(Buffer.buffer("writes"))));
+    assertEquals(List.of(), cluster.await(on("a").read(new All())));
+  }
+
+  @Test
+  void aStateOfServiceOfThatCannotBeSavedIsReportedWithinSeconds() {
+    start(replaying);
+    cluster.await(on("a").request(new Label()));
+    cluster.run(4_000);
+    assertEquals(List.of("snapshots-failing"), conditions());
+  }
+
+  @Test
+  void theKitFindsARefusalThatChangesTheStateOfServiceOf() {
+    Function<Service<Notes, Void>, StateMachineCheck> check = empty -> {
+      Service<Notes, Void> service = empty.command(Add.class, (notes, add, step) -> {
+        notes.all.add(add.text + (empty.newMachine() instanceof TransactionalMachine ? UUID.randomUUID() : ""));
+        if (add.text.equals("0")) {
+          throw new CommandFailedException("NO", "too late");
+        }
+        return notes.all.size();
+      });
+      return StateMachineCheck.create(server -> service.newMachine()).seeds(1).commandsPerSeed(50)
+        .commands(service.commands(), random -> new Add(String.valueOf(random.nextInt(3))));
+    };
+    String message = assertThrows(StateMachineError.class, check.apply(Service.of("notes", Notes.class))::run)
+      .getMessage();
+    assertTrue(message.contains("after it had changed the state"), message);
+    // a transaction may refuse late, and may draw random numbers
+    check.apply(Service.create("notes", Notes.class)).run();
+  }
+}

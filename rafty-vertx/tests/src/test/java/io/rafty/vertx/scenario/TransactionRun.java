@@ -1,0 +1,228 @@
+package io.rafty.vertx.scenario;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.RandomHandler;
+import io.rafty.vertx.service.RandomHandler.Tree;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.sim.Network;
+import io.rafty.vertx.sim.Plant;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.sim.Violation;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+
+/**
+ * Random handlers, which differ in each process and each call, under crashes, partitions, leader changes and retries.
+ * The events give the order of the commands. All responses must fit a model that runs them in that order, and that
+ * order must respect the real time: so the history is linearizable, and no acknowledged outcome has changed.
+ */
+public final class TransactionRun {
+
+  public static final String OUTCOMES = "each outcome is final";
+
+  private static final List<String> IDS = List.of("a", "b", "c");
+  private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
+  private static final String REFUSED = "REFUSED";
+
+  record Change(int id) implements Command<Seen> {
+  }
+
+  record Look() implements Query<Seen> {
+  }
+
+  record Done(int id, long seed) {
+  }
+
+  /** The state after so many successful commands. */
+  record Seen(long position, int digest) {
+
+    static Seen of(Tree tree) {
+      return new Seen(tree.commands().get(), RandomHandler.describe(tree).hashCode());
+    }
+  }
+
+  /** A command, with the highest position that any response had when it was first sent, and its responses. */
+  private record Call(long after, Set<Object> outcomes) {
+  }
+
+  private final SimCluster cluster;
+  private final RandomGenerator dice;
+  private final Service<Tree, Done> client;
+  /** Sessions that expire at once make the session table drop entries, but keys cannot be repeated then. */
+  private final boolean shortSessions;
+  private final List<Call> calls = new ArrayList<>();
+  private final List<Seen> observed = new ArrayList<>();
+  private final List<String> flaws = new ArrayList<>();
+  private long highestPosition;
+
+  private TransactionRun(long seed, Plant plant) {
+    shortSessions = seed % 2 == 1;
+    cluster = SimCluster.of(seed).plant(plant).unwrapped().limits(options -> options.setTailBytes(0)
+      .setSessionTimeout(shortSessions ? 20 : 600_000).setSnapshots(options.getSnapshots().setLogBytes(20_000)));
+    dice = cluster.world().split("transactions");
+    client = service(0);
+    cluster.machines(() -> service(dice.nextLong()).newMachine());
+  }
+
+  /** Plays a seed; throws a {@link Violation} if a promise is broken. */
+  public static void run(long seed, Plant plant) {
+    new TransactionRun(seed, plant).play();
+  }
+
+  private static Service<Tree, Done> service(long code) {
+    RandomGenerator own = new SplittableRandom(code);
+    return Service.create("random", Tree.class, Done.class).command(Change.class, (tree, change, step) -> {
+      Seen before = Seen.of(tree);
+      long seed = own.nextLong();
+      step.emit(new Done(change.id, seed));
+      RandomHandler.run(tree, seed);
+      if (own.nextInt(10) == 0) {
+        throw new CommandFailedException(REFUSED, before.position + " " + before.digest);
+      }
+      return Seen.of(tree);
+    }).query(Look.class, (tree, look, now) -> Seen.of(tree));
+  }
+
+  private void play() {
+    cluster.start("a", "b", "c").run(3_000);
+    for (int round = 0; round < 150; round++) {
+      for (int burst = dice.nextInt(8); burst > 0; burst--) {
+        any().ifPresent(this::act);
+        cluster.runMicros(dice.nextInt(3) == 0 ? dice.nextInt(2000) : 0);
+      }
+      if (dice.nextInt(8) == 0) {
+        fault();
+      }
+      cluster.run(dice.nextInt(200));
+    }
+    repair();
+    cluster.run(30_000);
+    judge();
+  }
+
+  private Optional<SimServer> any() {
+    return Optional.of(cluster.server(IDS.get(dice.nextInt(IDS.size())))).filter(SimServer::running);
+  }
+
+  private void act(SimServer server) {
+    ServiceNode<Done> node = client.on(server.node());
+    if (dice.nextInt(6) == 0) {
+      long after = highestPosition;
+      node.read(new Look()).onSuccess(seen -> observe(seen, after));
+      return;
+    }
+    boolean repeats = !shortSessions && calls.size() > 10 && dice.nextInt(3) == 0;
+    // even ids have a key
+    int id = repeats ? (calls.size() - 1 - dice.nextInt(8)) / 2 * 2 : calls.size();
+    if (!repeats) {
+      calls.add(new Call(highestPosition, new HashSet<>()));
+    }
+    (id % 2 == 0 ? node.request("key" + id, new Change(id)) : node.request(new Change(id)))
+      .onComplete(seen -> succeeded(calls.get(id), seen), failure -> failed(id, failure));
+  }
+
+  private void succeeded(Call call, Seen seen) {
+    call.outcomes.add(seen);
+    observe(seen, call.after + 1);
+  }
+
+  private void failed(int id, Throwable failure) {
+    Call call = calls.get(id);
+    if (failure instanceof CommandFailedException refusal) {
+      call.outcomes.add(refusal.getMessage());
+      if (refusal.code().equals(REFUSED)) {
+        String[] numbers = refusal.getMessage().split(" ", 2);
+        observe(new Seen(Long.parseLong(numbers[0]), Integer.parseInt(numbers[1])), call.after);
+      }
+    } else if (failure instanceof RejectedException && id % 2 == 1) {
+      call.outcomes.add("rejected");
+    }
+  }
+
+  private void observe(Seen seen, long atLeast) {
+    if (seen.position < atLeast) {
+      flaws.add(seen + " is older than " + atLeast + ", which a response had before the request");
+    }
+    observed.add(seen);
+    highestPosition = Math.max(highestPosition, seen.position);
+  }
+
+  private void fault() {
+    Optional<SimServer> victim = cluster.leader().filter(leader -> dice.nextBoolean()).or(this::any);
+    switch (dice.nextInt(8)) {
+      case 0 -> victim.ifPresent(SimServer::kill);
+      case 1 -> victim.ifPresent(SimServer::crash);
+      case 2 -> victim.ifPresent(server -> cluster.isolate(server.id()));
+      case 3 -> cluster.network().weather(STORM);
+      case 4 -> victim.ifPresent(server -> server.node().transferLeadership(IDS.get(dice.nextInt(IDS.size()))));
+      default -> { }
+    }
+    for (int wait = dice.nextInt(10); wait > 0; wait--) {
+      any().ifPresent(this::act);
+      cluster.run(dice.nextInt(300));
+    }
+    repair();
+  }
+
+  private void repair() {
+    cluster.heal();
+    cluster.network().weather(Network.Weather.CALM);
+    cluster.servers().stream().filter(server -> !server.running()).forEach(SimServer::start);
+  }
+
+  private void judge() {
+    demand(flaws.isEmpty(), flaws.toString());
+    List<Done> order = new ArrayList<>();
+    client.on(cluster.server("a").node()).changes(0).handler(change -> order.add(change.event()));
+    cluster.run(2_000);
+    Tree model = RandomHandler.emptyModel();
+    List<Seen> states = new ArrayList<>(List.of(Seen.of(model)));
+    Map<Integer, Seen> results = new HashMap<>();
+    for (Done done : order) {
+      try {
+        model = RandomHandler.after(model, done.seed);
+      } catch (RandomHandler.Abort abort) {
+        demand(false, done + " has succeeded, but fails in the model");
+      }
+      Seen state = Seen.of(model);
+      states.add(state);
+      demand(results.put(done.id, state) == null, done + " has taken effect twice");
+      demand(state.position > calls.get(done.id).after, done + " has taken effect before it was sent");
+    }
+    Set<Seen> possible = Set.copyOf(states);
+    observed.forEach(seen -> demand(possible.contains(seen), "the model never has " + seen));
+    for (int id = 0; id < calls.size(); id++) {
+      Set<Object> outcomes = calls.get(id).outcomes;
+      Seen result = results.get(id);
+      demand(outcomes.size() <= 1 && outcomes.stream().allMatch(told -> result == null ? told instanceof String
+        : told.equals(result)), "command " + id + " got " + outcomes + ", but its effect is " + result);
+    }
+    for (SimServer server : cluster.servers()) {
+      Future<Seen> last = client.on(server.node()).readLocal(new Look());
+      cluster.run(100);
+      demand(Seen.of(model).equals(last.result()), server.id() + " ends with " + last);
+    }
+    if (order.size() < 100) {
+      throw new Violation("liveness", "only " + order.size() + " commands have succeeded");
+    }
+  }
+
+  private static void demand(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new Violation(OUTCOMES, otherwise);
+    }
+  }
+}
