@@ -38,6 +38,7 @@ public final class Benchmarks {
       recovery     opening a log: entries=1000000,10000000 rounds=1
       scaling      whether a log that grows makes commands slower: entries=10000000 contenders=...
       idle-groups  what groups cost that have nothing to do: groups=1000 seconds=20 slowdown=0
+      service      Service.create beside Service.of (needs a heap of 3 GB): records=100000,1000000 rounds=7
       limits       fsync, loopback, handoff
       jmh          JMH, with its arguments: Election and Replication (latency), Request (throughput), Parts
     """;
@@ -83,6 +84,7 @@ public final class Benchmarks {
       case "recovery" -> RecoveryRun.run(choices);
       case "scaling" -> ScalingRun.run(choices);
       case "idle-groups" -> IdleGroups.run(choices);
+      case "service" -> ServiceRun.run(choices);
       case "limits" -> {
         choices.check();
         try (Scratch scratch = Scratch.create()) {
