@@ -7,9 +7,9 @@ import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import java.io.IOException;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** A {@link Cell} outside the state, such as in a result. It is written as its value. */
+@SuppressWarnings("NullAway") // a cell may contain null
 record CellShape(Shape value) implements Shape {
 
   static final Shapes.Extension EXTENSION = (type, field, shapes) -> type.getRawType().equals(Cell.class)
@@ -27,16 +27,16 @@ record CellShape(Shape value) implements Shape {
 
   @Override
   public Object readValue(JsonParser in, Rules rules) throws IOException {
-    return Cell.<@Nullable Object>of(value.read(in, rules));
+    return Cell.of(value.read(in, rules));
   }
 
   @Override
   public Object empty() {
-    return Cell.<@Nullable Object>of(value.empty());
+    return Cell.of(value.empty());
   }
 
   @Override
   public Object copyValue(Object cell, Copy copy) {
-    return Cell.<@Nullable Object>of(copy.of(value, ((Cell<?>) cell).get()));
+    return Cell.of(copy.of(value, ((Cell<?>) cell).get()));
   }
 }

@@ -51,6 +51,7 @@ final class Placements {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // equal places are counted separately
   private void remove(StoredCollection nested, StoredCollection owner, Object slot) {
     List<Place> all = placesOf(nested);
     all.stream().filter(place -> place.owner == owner && place.clears == clearsOf(owner)
