@@ -53,6 +53,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.15.4</micrometer.version>
     <rocksdb.version>10.2.1</rocksdb.version>
+    <jackson-annotations.version>2.21</jackson-annotations.version>
+    <kotlin.version>2.3.0</kotlin.version>
     <jspecify.version>1.0.0</jspecify.version>
     <!-- Surefire's own properties. Modules with many tests raise forkCount, since tests mostly wait for elections. -->
     <excludedGroups>full,trials</excludedGroups>

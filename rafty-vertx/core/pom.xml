@@ -34,6 +34,13 @@
       <artifactId>netty-resolver-dns</artifactId>
     </dependency>
     <dependency>
+      <!-- only for a Service with Kotlin classes, whose application adds it -->
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <version>${kotlin.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web-client</artifactId>
       <scope>test</scope>
@@ -41,6 +48,12 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>${jackson-annotations.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -63,4 +76,37 @@
       </resource>
     </resources>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- the tests in Kotlin, whose compiler is large and slow -->
+      <id>full</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>kotlin-maven-plugin</artifactId>
+            <version>${kotlin.version}</version>
+            <executions>
+              <execution>
+                <!-- after the tests in Java, whose helpers they use -->
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>test-compile</goal>
+                </goals>
+                <configuration>
+                  <sourceDirs>src/test/kotlin</sourceDirs>
+                  <jvmTarget>17</jvmTarget>
+                  <useDaemon>false</useDaemon>
+                  <args>
+                    <arg>-Xannotation-default-target=first-only</arg>
+                  </args>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -16,6 +16,7 @@ module io.rafty.vertx {
   requires java.logging;
   requires java.management;
   requires static io.vertx.codegen.api;
+  requires static kotlin.reflect;
   requires static org.jspecify;
 
   exports io.rafty.vertx;
@@ -33,6 +34,7 @@ module io.rafty.vertx {
   exports io.rafty.vertx.conditions to io.rafty.vertx.ops;
   exports io.rafty.vertx.guard to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
+  exports io.rafty.vertx.http.events to io.rafty.vertx.ops;
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
@@ -41,5 +43,5 @@ module io.rafty.vertx {
   exports io.rafty.vertx.quorum to io.rafty.vertx.cluster, io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.server to io.rafty.vertx.cluster;
   exports io.rafty.vertx.session to io.rafty.vertx.ops;
-  exports io.rafty.vertx.transaction to io.rafty.vertx.testkit;
+  exports io.rafty.vertx.transaction to io.rafty.vertx.client, io.rafty.vertx.testkit;
 }

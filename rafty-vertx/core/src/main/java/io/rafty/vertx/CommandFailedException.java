@@ -6,7 +6,8 @@ package io.rafty.vertx;
  * command would fail again in the same state.
  *
  * <p>{@link StateMachine#apply} throws it, or its Future fails with it; the caller gets it with the same message, on
- * any server, and over HTTP as status 422. A command that was skipped with {@link RaftNode#skip} ends in the same way.
+ * any server, and over HTTP with its {@link #status()}. A command that was skipped with {@link RaftNode#skip} ends in
+ * the same way.
  */
 public final class CommandFailedException extends RaftException {
 
@@ -17,7 +18,9 @@ public final class CommandFailedException extends RaftException {
   public static final String HANDLER_FAILED = "RAFTY_HANDLER_FAILED";
 
   private static final int MAX_CODE = 64;
+  private static final int DEFAULT_STATUS = 422;
 
+  private final int status;
   private final String code;
   private final boolean unreadable;
 
@@ -30,15 +33,28 @@ public final class CommandFailedException extends RaftException {
    * A refusal with a code for programs, such as {@code SOLD_OUT}. The caller gets its first 64 characters.
    */
   public CommandFailedException(String code, String message) {
-    this(code, message, false);
+    this(DEFAULT_STATUS, code, message, false);
+  }
+
+  /**
+   * A refusal with its own HTTP status, such as 404 or 409.
+   *
+   * @throws IllegalArgumentException unless the status is from 400 to 499
+   */
+  public CommandFailedException(int status, String code, String message) {
+    this(status, code, message, false);
   }
 
   CommandFailedException(String message, boolean unreadable) {
-    this("", message, unreadable);
+    this(DEFAULT_STATUS, "", message, unreadable);
   }
 
-  private CommandFailedException(String code, String message, boolean unreadable) {
+  private CommandFailedException(int status, String code, String message, boolean unreadable) {
     super(message);
+    if (status < 400 || status > 499) {
+      throw new IllegalArgumentException("the status of a refusal is " + status + "; allowed: 400 to 499");
+    }
+    this.status = status;
     String shown = Printable.of(code);
     this.code = shown.substring(0, Math.min(shown.length(), MAX_CODE));
     this.unreadable = unreadable;
@@ -47,6 +63,11 @@ public final class CommandFailedException extends RaftException {
   /** The code of the refusal, over HTTP the field {@code code}; empty if it has none. */
   public String code() {
     return code;
+  }
+
+  /** The HTTP status: 422 unless another was given, and 500 for {@link #HANDLER_FAILED}. */
+  public int status() {
+    return code.equals(HANDLER_FAILED) ? 500 : status;
   }
 
   /** True if {@link Codec#command} has thrown this very exception. The copy that a caller gets does not tell. */

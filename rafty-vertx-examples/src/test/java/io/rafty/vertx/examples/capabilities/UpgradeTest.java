@@ -114,8 +114,9 @@ class UpgradeTest {
         step.emit(post);
         return id;
       });
-    assertThrows(StateMachineError.class, StateMachineCheck.create(server -> old.newMachine())
+    String message = assertThrows(StateMachineError.class, StateMachineCheck.create(server -> old.newMachine())
       .upgradeTo(server -> hasty.newMachine()).commands(hasty.commands(), random -> new Old.Post("hello"))
-      .commandsPerSeed(20)::run);
+      .commandsPerSeed(20)::run).getMessage();
+    assertTrue(message.contains("the new version gives old commands another effect"), message);
   }
 }

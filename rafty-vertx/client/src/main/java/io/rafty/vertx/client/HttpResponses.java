@@ -60,10 +60,11 @@ final class HttpResponses {
 
   /** The result that a response means. */
   static AttemptResult of(ClientRequest message, Head head, Buffer body) {
-    if (head.status() == 422 || head.status() == 500) {
+    if (head.status() >= 400 && head.status() <= 500) {
       JsonObject json = parse(body);
       if (text(json, "error").equals(Statuses.COMMAND_FAILED)) {
-        return new Refused(new CommandFailedException(text(json, "code"), text(json, "reason")), head.index());
+        return new Refused(new CommandFailedException(head.status() == 500 ? 422 : head.status(), text(json, "code"),
+          text(json, "reason")), head.index());
       }
     }
     if (head.status() != 200) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.client;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
+import io.rafty.vertx.transaction.QueryBytes;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.Function;
@@ -58,6 +59,7 @@ public final class ServiceClient {
   }
 
   private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> way) {
-    return way.apply(service.queries().encode(query)).map(service.answerTo(query)::decode);
+    return way.apply(QueryBytes.askingForAllFields(service.queries().encode(query)))
+      .map(service.answerTo(query)::decode);
   }
 }

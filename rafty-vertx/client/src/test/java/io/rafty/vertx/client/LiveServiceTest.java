@@ -80,7 +80,7 @@ class LiveServiceTest {
       .keepChanges(1 << 20)
       .command(Say.class, (lines, say, step) -> {
         if (say.times() < 1) {
-          throw new CommandFailedException("SILENT", "say it once at least");
+          throw new CommandFailedException(409, "SILENT", "say it once at least");
         }
         lines.byIndex().put(step.newId(), say.text());
         IntStream.range(0, say.times()).forEach(each -> step.emit(say.text()));
@@ -135,8 +135,10 @@ class LiveServiceTest {
     assertEquals(1, remote.request("key", new Say("hello", 1)).await());
     assertEquals(1, chat.request("key", new Say("hello", 1)).await());
     assertEquals(1, remote.read(new Count()).await());
-    assertEquals("SILENT",
-      assertThrows(CommandFailedException.class, () -> remote.request(new Say("", 0)).await()).code());
+    CommandFailedException refusal =
+      assertThrows(CommandFailedException.class, () -> remote.request(new Say("", 0)).await());
+    assertEquals("409 SILENT say it once at least",
+      refusal.status() + " " + refusal.code() + " " + refusal.getMessage());
     client.close().await();
   }
 
@@ -166,7 +168,8 @@ class LiveServiceTest {
   void aBrowserSendsAndGetsJson() {
     String json = "application/json";
     assertEquals("200 application/json 1", lines(HttpMethod.POST, json, "{\"text\":\"hello\",\"times\":1}"));
-    assertTrue(lines(HttpMethod.POST, json, "{\"text\":\"hello\"}").contains("\"code\":\"SILENT\""));
+    assertTrue(lines(HttpMethod.POST, json, "{\"text\":\"hello\"}").matches("400 .*'/times' is missing.*"));
+    assertTrue(lines(HttpMethod.POST, json, "{\"text\":\"a\",\"times\":0}").matches("409 .*\"code\":\"SILENT\".*"));
     assertTrue(lines(HttpMethod.POST, "text/plain", "{\"times\":1}").startsWith("415 "));
     Stream.of("", "null", "[]", "{\"times\":1} 2", "{\"times\":1,\"txet\":\"a\"}")
       .forEach(wrong -> assertTrue(lines(HttpMethod.POST, json, wrong).startsWith("400 "), wrong));

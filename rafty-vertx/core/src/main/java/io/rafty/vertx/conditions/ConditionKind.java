@@ -36,13 +36,16 @@ public enum ConditionKind {
   PEER_FAILING(Note.CAUSE, Log.NONE),
   DIVERGED(Note.NONE, Log.ALARM),
   OTHER_CLUSTER(Note.NONE, Log.ADVICE),
+  MIGRATION_FAILED(Note.NONE, Log.ADVICE),
+  CONSUMER_BEHIND(Note.NONE, Log.ADVICE),
   TIMER_FAILED(Note.NONE, Log.NONE),
   KEYS_FAILING(Note.NONE, Log.ALARM),
   REMOVED(Note.NONE, Log.INFO),
   ISOLATED(Note.NONE, Log.WARNING),
   FOLLOWER_LOST(Note.NONE, Log.WARNING),
   FOLLOWER_BEHIND(Note.NONE, Log.WARNING),
-  FOLLOWER_SET_BACK(Note.NONE, Log.ADVICE);
+  FOLLOWER_SET_BACK(Note.NONE, Log.ADVICE),
+  MIGRATING(Note.NONE, Log.ADVICE);
 
   /** The part of a condition in the node's note. */
   enum Note {

@@ -108,6 +108,11 @@ public final class Bodies {
     answerAs(context, HttpHeaderValues.APPLICATION_JSON, json);
   }
 
+  /** Responds with the status 204, which has no body. */
+  public static void answerNoContent(RoutingContext context) {
+    context.response().setStatusCode(204).end();
+  }
+
   private static void answerAs(RoutingContext context, CharSequence type, Buffer body) {
     context.response().putHeader(HttpHeaderNames.CONTENT_TYPE, type).putHeader("X-Content-Type-Options", "nosniff");
     if (HttpMethod.GET.equals(context.request().method())) {

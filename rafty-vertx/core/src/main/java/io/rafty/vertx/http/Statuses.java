@@ -32,7 +32,8 @@ import java.util.Optional;
  * changes that a reader needs are lost
  * <li>413: the request is too large
  * <li>421: the message is for another server, or for this one before it lost its data
- * <li>422: the state machine has refused the command; or the {@code Idempotency-Key} was used for another command
+ * <li>422: the state machine has refused the command, and named no other status; or the {@code Idempotency-Key} was
+ * used for another command
  * <li>500: any other failure, which is an error of the server
  * <li>501: the state machine does not answer queries, or not this one
  * <li>503 with {@code Retry-After}, and with {@code X-Raft-Leader} if the leader is known: certainly not applied,
@@ -86,7 +87,7 @@ public final class Statuses {
         return new Answer(own.httpStatus(), own.httpError());
       }
       if (failure instanceof CommandFailedException failed) {
-        return new Answer(failed.code().equals(CommandFailedException.HANDLER_FAILED) ? 500 : 422, COMMAND_FAILED);
+        return new Answer(failed.status(), COMMAND_FAILED);
       }
       if (failure instanceof ChangesLostException) {
         return new Answer(410, "CHANGES_LOST");

@@ -9,22 +9,27 @@ import io.rafty.vertx.Printable;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.service.json.Digest;
+import io.rafty.vertx.service.json.InputCheck;
+import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import io.rafty.vertx.service.json.UnknownKindException;
+import io.rafty.vertx.transaction.BackgroundWork;
+import io.rafty.vertx.transaction.QueryBytes;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** What both kinds of services do alike: versions, the check of commands, queries, alarms and events. */
 abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permits ServiceMachine, TransactionMachine {
 
   /** As a command, it only brings the time. As a query, it asks for the number of the last event. */
-  static final Buffer NOTHING = Buffer.buffer("{}");
+  static final Buffer NOTHING = Buffer.buffer(BackgroundWork.NO_COMMAND);
 
   static final Shape LEDGER = Shapes.withoutVersions(Ledger.class);
 
@@ -47,9 +52,36 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
 
   abstract Shape stateShape();
 
-  Command<?> decode(Buffer bytes) {
+  /** Decodes a command that a leader has accepted, or a handler has scheduled. */
+  final Command<?> decode(Buffer bytes) {
     return (Command<?>) Objects.requireNonNull(Json.decode(service.commandShape(), bytes,
       new Shape.Rules(ledger.version(), Shape.Use.REQUEST)));
+  }
+
+  /** Decodes a new command with all checks. */
+  Object decodeNew(Buffer bytes) {
+    return Json.decodeInput(service.commandShape(), bytes, ledger.version(), Shape.View.STORED,
+      InputCheck.ofCommand(service.isTransactional()));
+  }
+
+  /** True while timers that have met a migration must wait. */
+  boolean isMigrating() {
+    return false;
+  }
+
+  /** Runs the handler of a request. */
+  Buffer guarded(Supplier<Buffer> handler) {
+    return handler.get();
+  }
+
+  /** Old clients expect the status 422 from {@code Service.of} for a request that it has never been able to read. */
+  private CommandFailedException refusal(Exception failure) {
+    String why = "the command cannot be read: " + failure.getMessage();
+    if (failure instanceof InvalidInputException invalid && (invalid.kind() == InvalidInputException.Kind.UNSAFE
+      || invalid.kind() == InvalidInputException.Kind.TOO_LARGE)) {
+      return new CommandFailedException(invalid.status(), "", why);
+    }
+    return service.isTransactional() ? new CommandFailedException(400, "", why) : new CommandFailedException(why);
   }
 
   @Override
@@ -81,7 +113,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
 
   @Override
   public Optional<Alarm> nextAlarm() {
-    return ledger.nextDue().map(due -> new Alarm(due, NOTHING));
+    return ledger.nextDue(isMigrating()).map(due -> new Alarm(due, NOTHING));
   }
 
   @Override
@@ -99,8 +131,24 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
     if (NOTHING.equals(bytes)) {
       return Future.succeededFuture(Buffer.buffer(Long.toString(ledger.lastChange())));
     }
-    return Guard.call(() -> Future.succeededFuture(service.answer(state(), service.queries().command(bytes),
-      new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange()))));
+    return Guard.call(() -> {
+      Query<?> query = decodeQuery(bytes);
+      Moment now = new Moment(Math.max(clusterMillis, ledger.time()), ledger.version(), ledger.lastChange());
+      Shape.View view = QueryBytes.asksForAllFields(bytes) ? Shape.View.STORED : Shape.View.REDACTED;
+      Object state = state();
+      return Future.succeededFuture(guarded(() -> service.answer(state, query, now, view)));
+    });
+  }
+
+  private Query<?> decodeQuery(Buffer bytes) {
+    try {
+      return (Query<?>) Json.decodeInput(service.queryShape(), bytes, Integer.MAX_VALUE, Shape.View.STORED,
+        InputCheck.ofQuery(service.isTransactional()));
+    } catch (Exception e) {
+      throw e instanceof CommandFailedException own && service.isTransactional() ? own
+        : e instanceof UnknownKindException ? new CommandFailedException(Service.UNKNOWN_COMMAND,
+          "the command cannot be read: " + e.getMessage()) : refusal(e);
+    }
   }
 
   /** The results of scheduled commands are left out, since another version may give other ones. */
@@ -117,9 +165,9 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
   /** Reads the first value of a snapshot. */
   Ledger readLedger(JsonParser in) throws IOException {
     Ledger read = (Ledger) Objects.requireNonNull(Json.next(in, LEDGER, Shape.Rules.LENIENT));
-    if (read.format() != Ledger.REPLAYING_FORMAT && read.format() != Ledger.NEWEST_FORMAT) {
+    if (read.format() < Ledger.REPLAYING_FORMAT || read.format() > Ledger.NEWEST_FORMAT) {
       throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
-        + ", but this release reads " + Ledger.REPLAYING_FORMAT + " and " + Ledger.NEWEST_FORMAT
+        + ", but this release reads " + Ledger.REPLAYING_FORMAT + " to " + Ledger.NEWEST_FORMAT
         + ": upgrade rafty-vertx on this server");
     }
     requireVersion(read.version());
@@ -140,7 +188,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
 
     @Override
     public Object decode(Buffer bytes) {
-      return NOTHING.equals(bytes) ? bytes : logged.decode(bytes);
+      return NOTHING.equals(bytes) ? bytes : decodeNew(bytes);
     }
 
     @Override
@@ -152,7 +200,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
       } catch (CommandFailedException own) {
         throw own;
       } catch (Exception e) {
-        return Codec.super.command(bytes);
+        throw refusal(e);
       }
     }
   }

@@ -6,6 +6,7 @@ import io.rafty.vertx.service.json.Copy;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /** A {@link Cell} outside the state, such as in a result. It is written as its value. */
@@ -33,6 +34,16 @@ record CellShape(Shape value) implements Shape {
   @Override
   public Object empty() {
     return Cell.of(value.empty());
+  }
+
+  @Override
+  public int compare(Object one, Object other) {
+    return value.compareNullable(((Cell<?>) one).get(), ((Cell<?>) other).get());
+  }
+
+  @Override
+  public List<Shape> children() {
+    return List.of(value);
   }
 
   @Override

@@ -4,24 +4,29 @@ import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.service.state.FrozenMap;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a service replicates beside the application's state: the version, the scheduled commands, and the latest events.
- * It is the first value of each snapshot, so the names of its fields are a format.
+ * What a service replicates beside the application's state: the version, the scheduled commands, the latest events,
+ * and the positions of consumers and migrations. It is the first value of each snapshot, so the names of its fields are
+ * a format.
  */
 final class Ledger {
 
   static final int REPLAYING_FORMAT = 1;
-  /** The format of {@link Service#create}, in which the timers and events follow the ledger. */
-  static final int NEWEST_FORMAT = 2;
+  /** The first format of {@link Service#create}, in which the timers and events follow the ledger. */
+  static final int FORMAT_WITHOUT_POSITIONS = 2;
+  /** The same with {@link TaskPositions}. */
+  static final int NEWEST_FORMAT = 3;
 
   /** About what an event takes in the heap besides its text. */
   private static final long EVENT_OVERHEAD = 100;
@@ -31,6 +36,8 @@ final class Ledger {
   }
 
   private record Due(long at, String key) {
+
+    private static final Comparator<Due> ORDER = Comparator.comparingLong(Due::at).thenComparing(Due::key);
 
     private long hash() {
       return mix(mix(0, at), key.hashCode());
@@ -44,10 +51,15 @@ final class Ledger {
   private long lastChange;
   /** Of all events since the version was reached. Those that are kept depend on a setting. */
   private long changeHash;
-  private final NavigableMap<String, Timer> timers = new TreeMap<>();
-  private final NavigableMap<Long, String> changes = new TreeMap<>();
-  private final transient NavigableSet<Due> order =
-    new TreeSet<>(Comparator.comparingLong(Due::at).thenComparing(Due::key));
+  // not final, because a restore sets them by reflection
+  private NavigableMap<String, Timer> timers = new TreeMap<>();
+  private NavigableMap<Long, String> changes = new TreeMap<>();
+  private final transient NavigableSet<Due> order = new TreeSet<>(Due.ORDER);
+  /** The timers that have met a migration on this server. They are not in {@link #order}. */
+  private final transient NavigableSet<Due> postponed = new TreeSet<>(Due.ORDER);
+  private transient TaskPositions positions = TaskPositions.NONE;
+  /** The weight of the events that some consumer has not handled. */
+  private transient long backlogBytes;
   private transient long changeBytes;
   private transient long timerHash;
   private transient Optional<Frozen> frozen = Optional.empty();
@@ -65,6 +77,7 @@ final class Ledger {
     numbers.lastId = lastId;
     numbers.lastChange = lastChange;
     numbers.changeHash = changeHash;
+    numbers.positions = positions;
     frozen = Optional.of(new Frozen(numbers, new FrozenMap<>(timers), new FrozenMap<>(changes)));
     return frozen.get();
   }
@@ -118,7 +131,7 @@ final class Ledger {
 
   /** A hash of the ids, timers and events; of the events' texts only if they are comparable. */
   long digest(boolean withTexts) {
-    return mix(mix(mix(mix(0, lastId), lastChange), timerHash), withTexts ? changeHash : 0);
+    return mix(mix(mix(mix(0, lastId), lastChange), timerHash), withTexts ? changeHash : 0) + positions.digest();
   }
 
   private static long mix(long hash, long value) {
@@ -148,6 +161,7 @@ final class Ledger {
     Optional<Timer> timer = Optional.ofNullable(timers.remove(key));
     timer.map(known -> new Due(known.due(), key)).ifPresent(due -> {
       order.remove(due);
+      postponed.remove(due);
       timerHash -= due.hash();
     });
     return timer;
@@ -157,26 +171,78 @@ final class Ledger {
     return Optional.ofNullable(timers.get(key));
   }
 
-  Optional<Long> nextDue() {
-    return order.isEmpty() ? Optional.empty() : Optional.of(order.first().at());
+  /** Lets a timer wait for the end of a migration. */
+  void postpone(String key) {
+    Due due = new Due(timer(key).orElseThrow().due(), key);
+    order.remove(due);
+    postponed.add(due);
   }
 
-  /** The key of the earliest timer, if that is due. */
-  Optional<String> dueKey() {
-    return order.isEmpty() || order.first().at() > time ? Optional.empty() : Optional.of(order.first().key());
+  private Optional<Due> earliest(boolean migrating) {
+    if (migrating || postponed.isEmpty()) {
+      return order.isEmpty() ? Optional.empty() : Optional.of(order.first());
+    }
+    return Optional.of(order.isEmpty() || Due.ORDER.compare(postponed.first(), order.first()) < 0 ? postponed.first()
+      : order.first());
+  }
+
+  /** The time of the earliest timer that need not wait. */
+  Optional<Long> nextDue(boolean migrating) {
+    return earliest(migrating).map(Due::at);
+  }
+
+  /** The key of that timer, if it is due. */
+  Optional<String> dueKey(boolean migrating) {
+    return earliest(migrating).filter(due -> due.at <= time).map(Due::key);
+  }
+
+  TaskPositions positions() {
+    return positions;
+  }
+
+  /** Sets the positions, and drops the old events that no consumer needs any more. */
+  void positions(TaskPositions next, long keptBytes) {
+    long before = consumedByAll();
+    positions = next;
+    long after = consumedByAll();
+    for (String event : changes.subMap(Math.min(before, after), false, Math.max(before, after), true).values()) {
+      backlogBytes += after < before ? weight(event) : -weight(event);
+    }
+    if (after > before) {
+      dropOldEvents(keptBytes);
+    }
+  }
+
+  long consumedByAll() {
+    return positions.consumers().isEmpty() ? lastChange : Collections.min(positions.consumers().values());
+  }
+
+  long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** An event that is kept. */
+  String event(long number) {
+    return Objects.requireNonNull(changes.get(number), "the event is not kept");
   }
 
   long lastChange() {
     return lastChange;
   }
 
-  /** The latest event is kept whatever its size. */
   void emit(String event, long keptBytes) {
     saveEvent(lastChange + 1);
     changes.put(++lastChange, event);
     changeHash = mix(changeHash, event.hashCode());
     changeBytes += weight(event);
-    while (changeBytes > keptBytes && changes.size() > 1) {
+    backlogBytes += positions.consumers().isEmpty() ? 0 : weight(event);
+    dropOldEvents(keptBytes);
+  }
+
+  /** The latest event is kept whatever its size. */
+  private void dropOldEvents(long keptBytes) {
+    long consumed = consumedByAll();
+    while (changeBytes > keptBytes && changes.size() > 1 && changes.firstKey() <= consumed) {
       saveEvent(changes.firstKey());
       changeBytes -= weight(changes.pollFirstEntry().getValue());
     }
@@ -188,7 +254,7 @@ final class Ledger {
     }
   }
 
-  private static long weight(String event) {
+  static long weight(String event) {
     return EVENT_OVERHEAD + event.length();
   }
 

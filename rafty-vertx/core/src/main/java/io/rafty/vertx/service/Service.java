@@ -10,12 +10,16 @@ import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import io.rafty.vertx.service.state.Store;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * command that throws changes nothing, and no later code changes an outcome. A handler must not block, and must have no
  * side effects, because it may run more than once.
  *
- * <p>All types consist of records, enums, sealed interfaces, {@code int}, {@code long}, {@code double}, {@code
- * boolean}, {@code String}, {@code BigDecimal}, {@code UUID}, {@code Instant}, {@code LocalDate}, {@code Duration},
- * {@code Optional}, {@link Cell}, {@code List}, {@code Deque}, and sets and maps in their natural order. Outside the
- * state, final classes with a constructor without arguments work too. Any other type is refused with an {@link
- * IllegalArgumentException} when it is added. A missing field is zero, false or empty. An unknown field is ignored in
- * results and events; elsewhere it is refused, unless it is null or {@link Removed}.
+ * <p>All types consist of records, Kotlin data classes, enums, sealed interfaces, primitives, {@code String}, {@code
+ * BigDecimal}, {@code BigInteger}, {@code UUID}, {@code URI}, the values of {@code java.time}, {@code byte[]}, {@code
+ * Buffer}, {@code JsonObject}, {@code JsonArray}, {@code Optional}, {@link Cell}, {@code List}, {@code Deque}, sets and
+ * maps. Any other type needs a {@link ValueCodec}, or is refused with an {@link IllegalArgumentException} when it is
+ * added. A request must have each field that is neither optional nor {@linkplain Since new}. An unknown field is
+ * ignored in results and events; elsewhere it is refused, unless it is null or {@link Removed}.
  *
  * @param <S> the type of the state: a record of collections and cells, which the commands change
  * @param <E> the type of the events
@@ -78,49 +82,63 @@ public final class Service<S, E> {
     @Nullable A answer(S state, Q query, Moment now);
   }
 
-  /** The function for one class, and the shape of what it returns. */
-  private record Handling<F>(F function, Shape outcome) {
+  /** What a consumer does with an event, such as sending an email. */
+  @FunctionalInterface
+  public interface EventHandler<E> {
+
+    /**
+     * Handles an event. It is called on the event loop of the leader, so it must not block.
+     *
+     * @param idempotencyKey the same whenever this consumer gets this event, and never that of another event
+     * @return a Future that succeeds when the work is done. After a failure or a minute, the event comes again
+     */
+    Future<?> handle(E event, String idempotencyKey);
   }
 
-  /** The commands, or the queries. */
-  private record Table<F>(Choice shape, Map<Class<?>, Handling<F>> byType) {
+  /** What a migration does with one element. The rules of an {@link Applier} hold. */
+  @FunctionalInterface
+  public interface Migrator<S, T, E> {
 
-    Table<F> with(Shapes shapes, Class<?> type, Class<?> marker, F function) {
-      Choice more = shape;
-      Map<Class<?>, Handling<F>> all = new HashMap<>(byType);
-      for (Class<?> kind : Shapes.kinds(type)) {
-        more = more.with(kind, shapes.of(kind), shapes.since(kind));
-        all.put(kind, new Handling<>(function, shapes.ofArgument(kind, marker)));
-      }
-      return new Table<>(more, all);
-    }
-
-    Handling<F> of(Object request) {
-      Handling<F> found = byType.get(request instanceof Enum<?> one ? one.getDeclaringClass() : request.getClass());
-      if (found == null) {
-        throw new IllegalArgumentException(request.getClass().getName() + " has no function: add it to the service");
-      }
-      return found;
-    }
+    /** Changes the state. In the source, it may only replace this element, or remove it from a map or set. */
+    void migrate(S state, T element, Step<E> step);
   }
 
-  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, Shape eventShape,
-    boolean transactional) {
+  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, Output events,
+    DeclaredTypes declared) {
+  }
+
+  /** The consumers by their names, and the migrations by their versions. */
+  private record Tasks<S, E>(Map<String, EventHandler<E>> consumers,
+    SortedMap<Integer, Migrations.Definition<S, E>> migrations) {
   }
 
   private final Types<S> types;
-  private final Table<Applier<S, Object, Object, E>> commands;
-  private final Table<Answerer<S, Object, Object>> queries;
+  private final Handlers<Applier<S, Object, Object, E>> commands;
+  private final Handlers<Answerer<S, Object, Object>> queries;
+  private final Tasks<S, E> tasks;
   private final int version;
   private final long keptBytes;
+  private final List<String> warnings;
 
-  private Service(Types<S> types, Table<Applier<S, Object, Object, E>> commands,
-    Table<Answerer<S, Object, Object>> queries, int version, long keptBytes) {
+  private Service(Types<S> types, Handlers<Applier<S, Object, Object, E>> commands,
+    Handlers<Answerer<S, Object, Object>> queries, Tasks<S, E> tasks, int version, long keptBytes,
+    List<String> warnings) {
     this.types = types;
     this.commands = commands;
     this.queries = queries;
+    this.tasks = tasks;
     this.version = version;
     this.keptBytes = keptBytes;
+    this.warnings = warnings;
+  }
+
+  private static <S, E> Service<S, E> empty(String name, Class<S> state, Class<E> events, DeclaredTypes declared) {
+    Shapes shapes = declared.newShapes();
+    Shape stateShape = shapes.of(state);
+    Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
+      Output.of(events, shapes), declared);
+    return new Service<>(types, Handlers.none(), Handlers.none(), new Tasks<>(Map.of(), new TreeMap<>()),
+      shapes.newest(), DEFAULT_KEPT_BYTES, List.copyOf(shapes.warnings()));
   }
 
   /** A service without events. Otherwise as {@link #create(String, Class, Class)}. */
@@ -137,14 +155,15 @@ public final class Service<S, E> {
    * @throws IllegalArgumentException if a type cannot be stored; the message names the field
    */
   public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events) {
-    Objects.requireNonNull(name, "name");
+    return create(name, state, events, new ValueCodec[0]);
+  }
+
+  /** The same with codecs for further types. For a service without events, pass {@code Void.class}. */
+  public static <S, E> Service<S, E> create(String name, Class<S> state, Class<E> events, ValueCodec... codecs) {
+    DeclaredTypes declared = new DeclaredTypes(false, List.of(codecs));
     // refuses a state whose changes could not be replicated
-    new Store(state, StoredCell.TYPE, Service::newShapes);
-    Shapes shapes = newShapes(CellShape.EXTENSION);
-    Shape stateShape = shapes.of(state);
-    Types<S> types = new Types<>(name, state, stateShape, shapes.newest(), shapes.of(events), true);
-    return new Service<>(types, new Table<>(new Choice(), Map.of()), new Table<>(new Choice(), Map.of()),
-      shapes.newest(), DEFAULT_KEPT_BYTES);
+    declared.newStore(state);
+    return empty(name, state, events, declared);
   }
 
   /**
@@ -161,7 +180,7 @@ public final class Service<S, E> {
    * A service whose handlers run on every server, and again when a server replays its log. They must be deterministic,
    * and must refuse a command before they change anything. The state may also be a final class with fields. No object
    * that can change may be in two places, and sets and maps must be {@code TreeSet} and {@code TreeMap} without a
-   * comparator. Otherwise snapshots fail, and name the field.
+   * comparator. Otherwise snapshots fail, and name the field. A field that a request lacks is zero, false or empty.
    *
    * @param name its {@link StateMachine#application()}, which must never change
    * @deprecated a refusal undoes nothing, an exception stops all servers, and a changed handler rewrites the past. Use
@@ -170,52 +189,100 @@ public final class Service<S, E> {
    */
   @Deprecated
   public static <S, E> Service<S, E> of(String name, Class<S> state, Class<E> events) {
-    Shapes shapes = newShapes(Shapes.Extension.NONE);
-    Shape stateShape = shapes.of(state);
-    Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
-      shapes.of(events), false);
-    if (state.isInterface() || !types.stateShape().isMutable()) {
+    Service<S, E> service = empty(name, state, events, new DeclaredTypes(true, List.of()));
+    if (state.isInterface() || !service.stateShape().isMutable()) {
       throw new IllegalArgumentException("no command could change a state of " + state.getName() + ": use a record with"
         + " collections, or a final class with fields");
     }
-    Service<S, E> service = new Service<>(types, new Table<>(new Choice(), Map.of()),
-      new Table<>(new Choice(), Map.of()), shapes.newest(), DEFAULT_KEPT_BYTES);
     // refuses an initial value that cannot be stored
     service.newState();
     return service;
   }
 
-  private Shapes shapes() {
-    return newShapes(types.transactional() ? CellShape.EXTENSION : Shapes.Extension.NONE);
-  }
-
-  private static Shapes newShapes(Shapes.Extension extension) {
-    return new Shapes(element -> Optional.ofNullable(element.getAnnotation(Since.class)).map(Since::value).orElse(0),
-      type -> type.isAnnotationPresent(Removed.class) ? List.of(type.getAnnotation(Removed.class).value()) : List.of(),
-      extension);
-  }
-
   /** This service with another command, or with all commands of a sealed interface. */
   public <C extends Command<R>, R> Service<S, E> command(Class<C> type, Applier<S, C, R, E> apply) {
     Objects.requireNonNull(apply, "apply");
-    Shapes shapes = shapes();
-    Table<Applier<S, Object, Object, E>> more = commands.with(shapes, type, Command.class,
-      (state, command, step) -> apply.apply(state, type.cast(command), step));
-    return new Service<>(types, more, queries, Math.max(version, shapes.newest()), keptBytes);
+    Shapes shapes = types.declared.newShapes();
+    return with(commands.with(shapes, type, Command.class,
+      (state, command, step) -> apply.apply(state, type.cast(command), step)), queries, shapes);
   }
 
   /** This service with another query, or with all queries of a sealed interface. */
   public <Q extends Query<A>, A> Service<S, E> query(Class<Q> type, Answerer<S, Q, A> answer) {
     Objects.requireNonNull(answer, "answer");
-    Shapes shapes = shapes();
-    Table<Answerer<S, Object, Object>> more = queries.with(shapes, type, Query.class,
-      (state, query, now) -> answer.answer(state, type.cast(query), now));
-    return new Service<>(types, commands, more, Math.max(version, shapes.newest()), keptBytes);
+    Shapes shapes = types.declared.newShapes();
+    return with(commands, queries.with(shapes, type, Query.class,
+      (state, query, now) -> answer.answer(state, type.cast(query), now)), shapes);
+  }
+
+  private Service<S, E> with(Handlers<Applier<S, Object, Object, E>> allCommands,
+    Handlers<Answerer<S, Object, Object>> allQueries, Shapes added) {
+    return new Service<>(types, allCommands, allQueries, tasks, Math.max(version, added.newest()), keptBytes,
+      Stream.concat(warnings.stream(), added.warnings().stream()).distinct().toList());
+  }
+
+  /**
+   * This service with a consumer, which gets each event in order, at least once, on the leader. It begins with the
+   * first event that a leader with this code emits. After a change of the leader, recent events come again, and a call
+   * on the old leader may overlap the calls on the new leader.
+   *
+   * <p>No event is dropped before all consumers have handled it. When such events take eight times {@link
+   * #keepChanges}, commands that emit events are rejected. That also holds for a consumer that the code no longer has,
+   * until {@link ServiceNode#removeConsumer} is called.
+   *
+   * @param name 1 to 40 letters, digits, hyphens and underscores. Its position is stored under that name
+   * @throws IllegalStateException for a service of {@code Service.of}, or without events
+   */
+  public Service<S, E> consumer(String name, EventHandler<E> handler) {
+    requireTransactions("consumers");
+    if (types.events.isVoid()) {
+      throw new IllegalStateException("'" + name() + "' has no events for a consumer: pass their class to"
+        + " Service.create");
+    }
+    Map<String, EventHandler<E>> more = new TreeMap<>(tasks.consumers);
+    if (more.put(Consumers.requireName(name), Objects.requireNonNull(handler, "handler")) != null) {
+      throw new IllegalArgumentException("there are two consumers named '" + name + "': rename the new consumer");
+    }
+    return new Service<>(types, commands, queries, new Tasks<>(more, tasks.migrations), version, keptBytes, warnings);
+  }
+
+  /**
+   * This service in at least that version, with a migration that runs once when all members have reached it. The leader
+   * passes each element of the source to the function, in a series of short transactions. A transaction that fails is
+   * rolled back, reported, and tried again, so corrected code resumes there.
+   *
+   * <p>Until the end, the migration has its collections to itself: the source, the fields of the state that are new in
+   * this version, and any field that it has changed. Requests that use them are rejected, and timers wait.
+   *
+   * @param source returns a set, list or queue in a field of the state, or the {@code keySet()}, {@code values()} or
+   *               {@code entrySet()} of a map there
+   * @throws IllegalArgumentException if the source is anything else, or the version has a migration already
+   * @throws IllegalStateException    for a service of {@code Service.of}
+   */
+  public <T> Service<S, E> migration(int inVersion, Function<S, Collection<T>> source, Migrator<S, T, E> migrate) {
+    requireTransactions("migrations");
+    Migrations.Definition<S, E> migration = Migrations.Definition.of(inVersion, source, migrate);
+    // refuses a wrong source
+    migration.traverse(newStore(), this);
+    SortedMap<Integer, Migrations.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
+    if (inVersion < 1 || more.put(inVersion, migration) != null) {
+      throw new IllegalArgumentException("a migration cannot have version " + inVersion + ": give each migration a"
+        + " version of its own, from 1 on. One deploy may raise the version by several steps");
+    }
+    return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, more), Math.max(version, inVersion),
+      keptBytes, warnings);
+  }
+
+  void requireTransactions(String feature) {
+    if (!isTransactional()) {
+      throw new IllegalStateException("Service.of has no " + feature + ": move to Service.create, as Upgrades in the"
+        + " manual describes");
+    }
   }
 
   /** This service in that version, or in the highest that a {@link Since} names: for a change that needs no type. */
   public Service<S, E> version(int atLeast) {
-    return new Service<>(types, commands, queries, Math.max(version, atLeast), keptBytes);
+    return new Service<>(types, commands, queries, tasks, Math.max(version, atLeast), keptBytes, warnings);
   }
 
   /** Its {@link StateMachine#machineVersion()}; 0 at first. */
@@ -232,7 +299,7 @@ public final class Service<S, E> {
     if (bytes < 1) {
       throw new IllegalArgumentException("keepChanges is " + bytes + " bytes; allowed: 1 or more");
     }
-    return new Service<>(types, commands, queries, version, bytes);
+    return new Service<>(types, commands, queries, tasks, version, bytes, warnings);
   }
 
   /** The name of the application. */
@@ -242,7 +309,7 @@ public final class Service<S, E> {
 
   /** A state machine with a new state, for one start of one node. Pass it on as it is, without a wrapper. */
   public StateMachine newMachine() {
-    return types.transactional() ? new TransactionMachine<>(this) : new ServiceMachine<>(this);
+    return isTransactional() ? new TransactionMachine<>(this) : new ServiceMachine<>(this);
   }
 
   /** The requests to this service, on a node that runs it, or on its {@link RaftNode#machine} of that name. */
@@ -262,17 +329,17 @@ public final class Service<S, E> {
 
   /** The codec of the events. */
   public Codec<E> events() {
-    return codec(types.eventShape(), Shape.Rules.LENIENT);
+    return codec(types.events.shape(), Shape.Rules.LENIENT);
   }
 
   /** The codec of a command's result. */
   public <R> Codec<R> resultOf(Command<R> command) {
-    return codec(commands.of(command).outcome(), Shape.Rules.LENIENT);
+    return codec(outputOf(command).shape(), Shape.Rules.LENIENT);
   }
 
   /** The codec of a query's answer. */
   public <A> Codec<A> answerTo(Query<A> query) {
-    return codec(queries.of(query).outcome(), Shape.Rules.LENIENT);
+    return codec(outputOf(query).shape(), Shape.Rules.LENIENT);
   }
 
   @SuppressWarnings({"unchecked", "NullAway"}) // the shape was made for this type, and a result may be null
@@ -281,15 +348,43 @@ public final class Service<S, E> {
   }
 
   Buffer apply(Object state, Command<?> command, Step<E> step) {
-    Handling<Applier<S, Object, Object, E>> handling = commands.of(command);
-    return Json.encode(handling.outcome(), handling.function().apply(types.state().cast(state), command, step),
+    Handlers.Entry<Applier<S, Object, Object, E>> handler = commands.of(command);
+    return Json.encode(handler.output().shape(), handler.function().apply(cast(state), command, step),
       Shape.Rules.LENIENT);
   }
 
-  Buffer answer(Object state, Query<?> query, Moment now) {
-    Handling<Answerer<S, Object, Object>> handling = queries.of(query);
-    return Json.encode(handling.outcome(), handling.function().answer(types.state().cast(state), query, now),
-      Shape.Rules.LENIENT);
+  Buffer answer(Object state, Query<?> query, Moment now, Shape.View view) {
+    Handlers.Entry<Answerer<S, Object, Object>> handler = queries.of(query);
+    return Json.encode(handler.output().shape(), handler.function().answer(cast(state), query, now),
+      Shape.Rules.LENIENT.in(view));
+  }
+
+  S cast(Object state) {
+    return types.state.cast(state);
+  }
+
+  Output outputOf(Command<?> command) {
+    return commands.of(command).output();
+  }
+
+  Output outputOf(Query<?> query) {
+    return queries.of(query).output();
+  }
+
+  boolean isTransactional() {
+    return !types.declared.isReplaying();
+  }
+
+  Map<String, EventHandler<E>> consumers() {
+    return tasks.consumers;
+  }
+
+  SortedMap<Integer, Migrations.Definition<S, E>> migrations() {
+    return tasks.migrations;
+  }
+
+  List<String> warnings() {
+    return warnings;
   }
 
   Object newState() {
@@ -297,7 +392,7 @@ public final class Service<S, E> {
   }
 
   Store newStore() {
-    return new Store(types.state(), StoredCell.TYPE, Service::newShapes);
+    return types.declared.newStore(types.state);
   }
 
   /** The highest version in which a part of the state is new. */
@@ -309,8 +404,12 @@ public final class Service<S, E> {
     return types.stateShape();
   }
 
-  Shape eventShape() {
-    return types.eventShape();
+  Output eventOutput() {
+    return types.events;
+  }
+
+  Choice queryShape() {
+    return queries.shape();
   }
 
   Choice commandShape() {

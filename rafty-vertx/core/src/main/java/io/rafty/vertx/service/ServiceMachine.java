@@ -86,10 +86,10 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
       return Future.succeededFuture(Buffer.buffer());
     }
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
-    while (context.isEmpty() && ledger.dueKey().isPresent()) {
+    while (context.isEmpty() && ledger.dueKey(false).isPresent()) {
       applyDue();
     }
-    if (ledger.dueKey().isEmpty()) {
+    if (ledger.dueKey(false).isEmpty()) {
       return Future.succeededFuture(run(command.get(), false));
     }
     return Future.future(result -> catchUp(context.orElseThrow().owner(), command.get(), result));
@@ -99,7 +99,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
   private void catchUp(Vertx vertx, Command<?> command, Promise<Buffer> result) {
     vertx.timer(1).onComplete(later -> Guard.run(() -> {
       applyDue();
-      if (ledger.dueKey().isPresent()) {
+      if (ledger.dueKey(false).isPresent()) {
         catchUp(vertx, command, result);
       } else {
         result.complete(run(command, false));
@@ -108,8 +108,8 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
   }
 
   private void applyDue() {
-    for (int i = 0; i < DUE_AT_ONCE && ledger.dueKey().isPresent(); i++) {
-      String key = ledger.dueKey().orElseThrow();
+    for (int i = 0; i < DUE_AT_ONCE && ledger.dueKey(false).isPresent(); i++) {
+      String key = ledger.dueKey(false).orElseThrow();
       String json = ledger.cancel(key).orElseThrow().command();
       Guard.run(() -> run(logged.decode(Buffer.buffer(json)), true)).ifPresent(thrown -> {
         if (thrown instanceof OutOfMemoryError error) {
@@ -151,6 +151,11 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
       sample.of(service.stateShape(), state);
       sample.requireFaithful();
     }).isPresent();
+  }
+
+  @Override
+  public List<String> warnings() {
+    return service.warnings();
   }
 
   private Image copy() {

@@ -3,12 +3,16 @@ package io.rafty.vertx.service;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.NumberedChange;
 import io.rafty.vertx.ReplicatedMachine;
+import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.Bodies;
 import io.rafty.vertx.http.IdempotencyKey;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.service.json.InputCheck;
+import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.transaction.QueryBytes;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -16,6 +20,7 @@ import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.HttpException;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The requests to a {@link Service} on one server. May be called from any thread. A method throws an {@link
@@ -75,22 +80,37 @@ public final class ServiceNode<E> {
   }
 
   private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> way) {
-    return way.apply(service.queries().encode(query)).map(service.answerTo(query)::decode);
+    return way.apply(encode(query)).map(service.answerTo(query)::decode);
   }
 
-  /** Answers an HTTP request with the JSON of a command's result, or as {@link Statuses#fail} does. Uses its key. */
+  private Buffer encode(Query<?> query) {
+    Buffer bytes = service.queries().encode(query);
+    return service.outputOf(query).differsInHttp() ? QueryBytes.askingForAllFields(bytes) : bytes;
+  }
+
+  /**
+   * Responds to an HTTP request with the JSON of a command's result, or as {@link #serveFailure} does. Uses its key.
+   * With {@link Service#create}, {@code Void} gives 204, and an empty {@code Optional} or null gives 404. If a field of
+   * the command is null, such as a missing parameter, the status is 400.
+   */
   public void serve(RoutingContext context, Command<?> command) {
-    answer(context, IdempotencyKey.request(context, machine, service.commands().encode(command)));
+    respond(context, service.outputOf(command),
+      () -> IdempotencyKey.request(context, machine, service.commands().encode(command)));
   }
 
   /** The same for the answer to a query, as {@link #read} gives it. */
   public void serve(RoutingContext context, Query<?> query) {
-    answer(context, machine.read(service.queries().encode(query)));
+    respond(context, service.outputOf(query), () -> machine.read(encode(query)));
+  }
+
+  private void respond(RoutingContext context, Output output, Supplier<Future<Buffer>> request) {
+    Responses.respond(context, Guard.call(request), output, service.isTransactional());
   }
 
   /**
-   * The same for a command of that class, whose fields are the body: a JSON object of 1 MiB at most. Answers 415 for
-   * another content type, and 400 if the body is no such command.
+   * The same for a command of that class, whose fields are the body: a JSON object of 1 MiB at most. Responds with 415
+   * for another content type, with 413 if the body is too large or too deep, and with 400 and the path of the field if
+   * it is no such command.
    */
   public void serveBody(RoutingContext context, Class<? extends Command<?>> type) {
     Shape shape = service.commandShape().of(type);
@@ -99,22 +119,27 @@ public final class ServiceNode<E> {
       if (!Bodies.isJson(context)) {
         throw new HttpException(415, "send the body with the content type application/json");
       }
-      serve(context, command(shape, body));
+      Guard.run(() -> serve(context, command(shape, body))).ifPresent(failure -> serveFailure(context, failure));
     });
   }
 
-  private static Command<?> command(Shape shape, String body) {
+  private Command<?> command(Shape shape, String body) {
     try {
-      return (Command<?>) Objects.requireNonNull(Json.decode(shape, Buffer.buffer(body), Shape.Rules.STRICT));
-    } catch (CommandFailedException refusal) {
+      return (Command<?>) Json.decodeInput(shape, Buffer.buffer(body), Integer.MAX_VALUE, Shape.View.HTTP,
+        InputCheck.ofCommand(service.isTransactional()));
+    } catch (CommandFailedException | InvalidInputException refusal) {
       throw refusal;
     } catch (RuntimeException e) {
       throw new MalformedMessageException("the body cannot be read: " + e.getMessage());
     }
   }
 
-  private static void answer(RoutingContext context, Future<Buffer> json) {
-    json.onComplete(body -> Bodies.answerJson(context, body), failure -> Statuses.fail(context, failure));
+  /**
+   * Responds with the status of a failure as {@link Statuses#fail} does, for a route that writes its own result. The
+   * caller gets the message of a refusal, but neither advice for operators nor the text of any other exception.
+   */
+  public void serveFailure(RoutingContext context, Throwable failure) {
+    Responses.fail(context, failure);
   }
 
   /** As {@link ReplicatedMachine#reachedVersion}: tells whether what has a {@link Since} can be used. */
@@ -139,7 +164,19 @@ public final class ServiceNode<E> {
    * lost} and ends; the browser then continues from the latest one.
    */
   public void serveChanges(RoutingContext context) {
-    ServerSentEvents.serve(context, machine, this::lastChange);
+    ChangesResponse.serve(context, this, service.eventOutput());
+  }
+
+  /**
+   * Removes the position of a consumer that is retired for good. The events that it has not handled are discarded.
+   * Fails with a {@link CommandFailedException} while the leader's code still has that consumer.
+   *
+   * @return false if no consumer of that name had a position
+   * @throws IllegalStateException for a service of {@code Service.of}
+   */
+  public Future<Boolean> removeConsumer(String name) {
+    service.requireTransactions("consumers");
+    return machine.request(new Consumers.Removal(name).encode()).map(had -> Boolean.valueOf(had.toString()));
   }
 
   /** The same state machine, with commands and results as bytes. */

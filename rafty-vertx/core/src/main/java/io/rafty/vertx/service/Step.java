@@ -53,7 +53,7 @@ public final class Step<E> {
 
   /** Adds an event, as it is now, to those that {@link ServiceNode#changes} streams. */
   public void emit(E event) {
-    stored(service.eventShape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
+    stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
       .ifPresent(json -> add(new Effect.Emit(json)));
   }
 

@@ -2,34 +2,30 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Codec;
-import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.service.json.UnknownKindException;
 import io.rafty.vertx.service.state.Store;
-import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.transaction.BackgroundWork;
 import io.rafty.vertx.transaction.Evaluation;
 import io.rafty.vertx.transaction.TransactionalMachine;
 import io.rafty.vertx.transaction.WrongKindException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a service of {@link Service#create} on one server. */
 final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implements TransactionalMachine {
 
-  private static final byte[] NO_WRITES = {};
-  private static final Buffer NO_RESULT = Buffer.buffer();
-
-  /** Undoes what the evaluations have done to the ledger, in reverse order. */
-  private final Deque<Runnable> ledgerUndo = new ArrayDeque<>();
+  private final Consumers<E> consumers;
+  private final Migrations<S, E> migrations;
   private Store store;
+  private Evaluator<S, E> evaluator;
   private boolean attached;
   private boolean conversionAllowed;
   private boolean converted;
@@ -40,7 +36,16 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
 
   TransactionMachine(Service<S, E> service) {
     super(service);
+    this.consumers = new Consumers<>(service);
+    this.migrations = new Migrations<>(service);
     this.store = service.newStore();
+    this.evaluator = new Evaluator<>(service, store, ledger, consumers, migrations);
+  }
+
+  private void replaceState(Store nextStore, Ledger nextLedger) {
+    store = nextStore;
+    ledger = nextLedger;
+    evaluator = new Evaluator<>(service, store, ledger, consumers, migrations);
   }
 
   @Override
@@ -98,112 +103,74 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
   }
 
   @Override
-  Command<?> decode(Buffer bytes) {
+  Command<?> decodeNew(Buffer bytes) {
     checkedBytes = null;
-    Command<?> command = super.decode(bytes);
+    Optional<Consumers.Removal> removal = Consumers.Removal.decode(bytes);
+    Command<?> command = removal.isPresent() ? removal.get() : (Command<?>) super.decodeNew(bytes);
     checkedBytes = bytes;
     checkedCommand = command;
     return command;
   }
 
-  @Override
-  public boolean hasDueTimer(long clusterMillis) {
-    return ledger.nextDue().filter(due -> due <= Math.max(clusterMillis, ledger.time())).isPresent();
-  }
-
-  @Override
-  public Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes) {
-    if (ledgerUndo.isEmpty()) {
-      long lastId = ledger.lastId();
-      long time = ledger.time();
-      ledgerUndo.push(() -> ledger.reset(lastId, time));
-    }
-    ledger.advance(clusterMillis);
-    if (command.isPresent() && NOTHING.equals(command.get())) {
-      return new Evaluation(NO_RESULT, Optional.empty(), NO_WRITES, Optional.empty());
-    }
-    Optional<String> timer = command.isEmpty() ? ledger.dueKey() : Optional.empty();
-    Buffer bytes = command.orElseGet(() -> Buffer.buffer(timer.flatMap(ledger::timer).orElseThrow().command()));
-    int mark = store.mark();
-    long lastId = ledger.lastId();
-    String name = "a command";
-    try {
-      Command<?> decoded = takeDecoded(bytes);
-      name = decoded.getClass().getSimpleName();
-      return run(decoded, timer, maxBytes);
-    } catch (Throwable thrown) {
-      store.undo(mark);
-      ledger.reset(lastId, ledger.time());
-      return failed(name, timer, thrown);
-    }
-  }
-
   @SuppressWarnings("ReferenceEquality")
   private Command<?> takeDecoded(Buffer bytes) {
-    Command<?> command = checkedBytes == bytes ? Objects.requireNonNull(checkedCommand) : decode(bytes);
+    Command<?> command = checkedBytes == bytes ? Objects.requireNonNull(checkedCommand) : decodeNew(bytes);
     checkedBytes = null;
     checkedCommand = null;
     return command;
   }
 
-  private Evaluation run(Command<?> command, Optional<String> timer, int maxBytes) {
-    int mark = store.mark();
-    long lastId = ledger.lastId();
-    Step<E> step = new Step<>(service, ledger, timer.isPresent());
-    timer.ifPresent(step::cancel);
-    Buffer result;
-    try {
-      result = store.handle(() -> service.apply(store.state(), command, step));
-    } finally {
-      step.end();
-    }
-    Buffer logged = timer.isPresent() ? NO_RESULT : result;
-    byte[] writes = Writes.encode(store, mark, rules(ledger), ledger.lastId() == lastId ? 0 : ledger.lastId(),
-      step.effects(), maxBytes - logged.length());
-    store.undo(mark);
-    List<Effect> effects = Writes.apply(writes, store, ledger);
-    store.endTrial(mark);
-    effects.forEach(this::tryEffect);
-    return new Evaluation(logged, Optional.empty(), writes, Optional.empty());
+  @Override
+  boolean isMigrating() {
+    return migrations.current(ledger) > 0;
   }
 
-  /** Handlers cannot see events, so only timers are changed on trial. */
-  private void tryEffect(Effect effect) {
-    if (!(effect instanceof Effect.Emit)) {
-      String key = effect instanceof Effect.Schedule schedule ? schedule.key() : ((Effect.Cancel) effect).key();
-      Optional<Ledger.Timer> old = ledger.timer(key);
-      ledgerUndo.push(() -> old.ifPresentOrElse(timer -> ledger.schedule(key, timer.due(), timer.command()),
-        () -> ledger.cancel(key)));
-      effect.applyTo(ledger, service.keptBytes());
-    }
+  @Override
+  Buffer guarded(Supplier<Buffer> handler) {
+    return evaluator.besideMigration(handler, why -> new RejectedException(RejectedException.Reason.OVERLOADED, why));
   }
 
-  /** A timer is removed even if its command fails, or it would be due forever. */
-  private Evaluation failed(String name, Optional<String> timer, Throwable thrown) {
-    List<Effect> effects = timer.<Effect>map(Effect.Cancel::new).stream().toList();
-    effects.forEach(this::tryEffect);
-    byte[] writes = Writes.encode(store, store.mark(), rules(ledger), 0, effects, Integer.MAX_VALUE);
-    if (thrown instanceof CommandFailedException refusal) {
-      return new Evaluation(NO_RESULT, Optional.of(refusal), writes, Optional.empty());
+  @Override
+  public boolean hasDueTimer(long clusterMillis) {
+    long now = Math.max(clusterMillis, ledger.time());
+    return migrations.isFirstStepDue(ledger, now) || ledger.nextDue(isMigrating()).orElse(Long.MAX_VALUE) <= now;
+  }
+
+  @Override
+  public Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime) {
+    evaluator.advance(clusterMillis);
+    if (command.isPresent() ? NOTHING.equals(command.get()) : migrations.isFirstStepDue(ledger, ledger.time())) {
+      return evaluator.background(maxBytes, hasTime);
+    } else if (command.isPresent()) {
+      return evaluator.command(() -> takeDecoded(command.get()), Optional.empty(), maxBytes);
     }
-    if (thrown instanceof UnknownKindException tooNew && timer.isEmpty()) {
-      return new Evaluation(NO_RESULT, Optional.of(new CommandFailedException(Service.UNKNOWN_COMMAND,
-        String.valueOf(tooNew.getMessage()))), writes, Optional.empty());
-    }
-    // the text of an exception may contain anything, and the caller may be anyone
-    String why = thrown instanceof UnstorableException ? thrown.getMessage() : "the leader has logged the exception";
-    return new Evaluation(NO_RESULT, Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED,
-      "the handler of " + name + " has failed, and nothing was changed: " + why)), writes,
-      Optional.of(new Evaluation.Bug(name + timer.map(key -> ", scheduled as '" + shown(key) + "',").orElse(""),
-        thrown)));
+    Optional<String> timer = ledger.dueKey(isMigrating());
+    String scheduled = timer.flatMap(ledger::timer).orElseThrow().command();
+    return evaluator.command(() -> decode(Buffer.buffer(scheduled)), timer, maxBytes);
   }
 
   @Override
   public void discardEvaluations() {
-    store.undo(0);
-    while (!ledgerUndo.isEmpty()) {
-      ledgerUndo.pop().run();
+    evaluator.discard();
+  }
+
+  @Override
+  public BackgroundWork backgroundWork(long clusterMillis) {
+    if (ledger.positions().consumers().isEmpty() && !isMigrating()) {
+      return BackgroundWork.NONE;
     }
+    return new BackgroundWork(consumers.states(ledger), migrations.state(ledger),
+      migrations.isStepDue(ledger, Math.max(clusterMillis, ledger.time())) || !consumers.progress(ledger).isEmpty());
+  }
+
+  @Override
+  public Future<?> consume(String consumer, long number, String idempotencyKey) {
+    return consumers.call(consumer, ledger.event(number), idempotencyKey);
+  }
+
+  @Override
+  public void consumed(String consumer, long number) {
+    consumers.handled(consumer, number);
   }
 
   @Override
@@ -238,8 +205,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
     requireAttached();
     restoring = true;
     store.closeSnapshot();
-    store = service.newStore();
-    ledger = new Ledger();
+    replaceState(service.newStore(), new Ledger());
     Store next = service.newStore();
     boolean mayConvert = conversionAllowed;
     return SnapshotStream.read(chunks, in -> {
@@ -250,8 +216,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
       TransactionSnapshot.read(in, read, next);
       return read;
     }).map(read -> {
-      ledger = (Ledger) read;
-      store = next;
+      replaceState(next, (Ledger) read);
       converted = ledger.format() == Ledger.REPLAYING_FORMAT;
       restoring = false;
       return true;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.state.SnapshotWriter;
 import io.rafty.vertx.service.state.Store;
@@ -12,11 +13,13 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The snapshot of {@link Service#create}: five JSON values. They are the numbers of the {@link Ledger}, the id of the
- * next collection, the timers, the events, and the state. The arrays of timers and events begin with 0.
+ * The snapshot of {@link Service#create}: six JSON values. They are the numbers of the {@link Ledger}, the id of the
+ * next collection, the timers, the events, the {@link TaskPositions}, and the state. The arrays of timers and events
+ * begin with 0.
  */
 final class TransactionSnapshot implements ChunkSource {
 
@@ -38,6 +41,7 @@ final class TransactionSnapshot implements ChunkSource {
       out.writeNumber(store.nextId());
       snapshot.writeArray(out, snapshot::writeTimer);
       snapshot.writeArray(out, snapshot::writeEvent);
+      TaskPositions.SHAPE.write(out, snapshot.frozen.numbers().positions(), Shape.Rules.LENIENT);
       store.writeState(out, AbstractServiceMachine.rules(ledger));
     });
     return snapshot;
@@ -80,7 +84,7 @@ final class TransactionSnapshot implements ChunkSource {
     ledger.release(frozen);
   }
 
-  /** Reads the values after the ledger, of this format or that of {@code Service.of}. */
+  /** Reads the values after the ledger, of any format. */
   static void read(JsonParser in, Ledger ledger, Store store) throws IOException {
     long nextCollection = 0;
     if (ledger.format() == Ledger.REPLAYING_FORMAT) {
@@ -95,6 +99,10 @@ final class TransactionSnapshot implements ChunkSource {
       while (in.nextToken() != JsonToken.END_ARRAY) {
         ledger.load(in.getLongValue(), in.nextTextValue());
       }
+    }
+    if (ledger.format() > Ledger.FORMAT_WITHOUT_POSITIONS) {
+      ledger.positions((TaskPositions) Objects.requireNonNull(Json.next(in, TaskPositions.SHAPE, Shape.Rules.LENIENT)),
+        Long.MAX_VALUE);
     }
     store.restore(in, nextCollection, AbstractServiceMachine.rules(ledger));
   }

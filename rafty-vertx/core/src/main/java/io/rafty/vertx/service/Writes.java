@@ -10,18 +10,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The writes of one command in the log: a JSON array of operations, or no bytes if there is none. Each operation is an
- * array that begins with its name. {@link Store} has the operations on collections, and this class all others.
+ * array that begins with its name. {@link Store} has the operations on collections, and {@link Effect} most others.
  */
 final class Writes {
 
   private static final String LAST_ID = "lastId";
   private static final String NEXT_COLLECTION = "nextCollection";
-  private static final String EMIT = "emit";
-  private static final String SCHEDULE = "schedule";
-  private static final String CANCEL = "cancel";
 
   private Writes() {
   }
@@ -61,17 +59,12 @@ final class Writes {
 
   private static void write(JsonGenerator out, Effect effect) throws IOException {
     out.writeStartArray();
-    if (effect instanceof Effect.Emit emit) {
-      out.writeString(EMIT);
-      out.writeString(emit.event());
-    } else if (effect instanceof Effect.Schedule schedule) {
-      out.writeString(SCHEDULE);
-      out.writeString(schedule.key());
-      out.writeNumber(schedule.due());
-      out.writeString(schedule.command());
-    } else if (effect instanceof Effect.Cancel cancel) {
-      out.writeString(CANCEL);
-      out.writeString(cancel.key());
+    for (Object part : effect.operation()) {
+      if (part instanceof Number number) {
+        out.writeNumber(number.longValue());
+      } else {
+        out.writeString((String) part);
+      }
     }
     out.writeEndArray();
   }
@@ -90,12 +83,13 @@ final class Writes {
         switch (name) {
           case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
           case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
-          case EMIT -> effects.add(new Effect.Emit(text(in)));
-          case SCHEDULE -> effects.add(new Effect.Schedule(text(in), in.nextLongValue(0), text(in)));
-          case CANCEL -> effects.add(new Effect.Cancel(text(in)));
           default -> {
-            store.apply(in, name, rules);
-            continue;
+            Optional<Effect> effect = Effect.read(name, in);
+            if (effect.isEmpty()) {
+              store.apply(in, name, rules);
+              continue;
+            }
+            effects.add(effect.get());
           }
         }
         in.nextToken();
@@ -108,7 +102,7 @@ final class Writes {
     return effects;
   }
 
-  private static String text(JsonParser in) throws IOException {
+  static String text(JsonParser in) throws IOException {
     in.nextToken();
     Shape.expect(in, JsonToken.VALUE_STRING, "a text");
     return in.getText();

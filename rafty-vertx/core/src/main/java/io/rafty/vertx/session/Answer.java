@@ -4,6 +4,8 @@ import io.rafty.vertx.CommandFailedException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The answer to an envelope: one byte for the outcome, then the result of the command. Immutable. */
@@ -31,6 +33,9 @@ public final class Answer {
   /** No reason contains it, since messages are printable. A release without codes shows it as a part of the reason. */
   private static final char BEFORE_CODE = 0;
 
+  /** Precedes a status of three digits at the end of the reason, unless the refusal has its usual status. */
+  private static final char BEFORE_STATUS = 1;
+  private static final Pattern STATUS = Pattern.compile(BEFORE_STATUS + "(4[0-9]{2})$");
   private static final Kind[] KINDS = Kind.values();
 
   /** Replaces an answer that is not known, or no longer known. */
@@ -78,6 +83,7 @@ public final class Answer {
   static Answer failed(CommandFailedException failure) {
     String why = Objects.requireNonNullElse(failure.getMessage(), "");
     return read(of(Kind.FAILED).toBuffer().appendString(why.substring(0, Math.min(why.length(), MAX_REASON)))
+      .appendString(failure.status() == 422 || failure.status() == 500 ? "" : "" + BEFORE_STATUS + failure.status())
       .appendString(failure.code().isEmpty() ? "" : BEFORE_CODE + failure.code()));
   }
 
@@ -125,8 +131,11 @@ public final class Answer {
   public CommandFailedException failure() {
     String text = result().toString();
     int end = text.indexOf(BEFORE_CODE);
-    return end < 0 ? new CommandFailedException(text)
-      : new CommandFailedException(text.substring(end + 1), text.substring(0, end));
+    String code = end < 0 ? "" : text.substring(end + 1);
+    String why = end < 0 ? text : text.substring(0, end);
+    Matcher status = STATUS.matcher(why);
+    return status.find() ? new CommandFailedException(Integer.parseInt(status.group(1)), code,
+      why.substring(0, status.start())) : new CommandFailedException(code, why);
   }
 
   /** For {@link Kind#EXPIRED}, the index of that entry. Everything that was forgotten was applied before it. */

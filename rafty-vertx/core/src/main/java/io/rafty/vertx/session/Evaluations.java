@@ -1,5 +1,6 @@
 package io.rafty.vertx.session;
 
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.transaction.Evaluation;
 import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
@@ -7,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * A leader's batch of transactions: turns commands into entries with their outcomes, each on the writes of those before
@@ -14,8 +16,8 @@ import java.util.Set;
  */
 public final class Evaluations implements AutoCloseable {
 
-  /** An entry for the log, and the exception of its handler. */
-  public record Evaluated(Envelope entry, Optional<Evaluation.Bug> bug) {
+  /** An entry for the log, and the exception of its handler. With a rejection, the entry must not be used. */
+  public record Evaluated(Envelope entry, Optional<Evaluation.Bug> bug, Optional<RejectedException> rejection) {
   }
 
   private record CommandId(SessionId session, long number) {
@@ -27,14 +29,16 @@ public final class Evaluations implements AutoCloseable {
   private final SessionMachine sessions;
   private final long time;
   private final int maxBytes;
+  private final BooleanSupplier hasTime;
   /** The state machines with evaluations, and the index of the last evaluation. */
   private final Map<Slot, Long> predecessors = new HashMap<>();
   private final Set<CommandId> evaluated = new HashSet<>();
 
   /** Begins a batch whose entries all get that cluster time. */
-  public Evaluations(SessionMachine sessions, long time, int maxCommandBytes) {
+  public Evaluations(SessionMachine sessions, long time, int maxCommandBytes, BooleanSupplier hasTime) {
     this.sessions = sessions;
     this.time = time;
+    this.hasTime = hasTime;
     this.maxBytes = maxCommandBytes - TransactionEntry.OVERHEAD;
   }
 
@@ -54,7 +58,7 @@ public final class Evaluations implements AutoCloseable {
     Slot slot = sessions.machines().get(command.machine());
     // a server that is too old for the reached version fails at the entry, as it does at any other
     if (!slot.acceptsVersion() || isDuplicate(command)) {
-      return new Evaluated(entry(command, 0, Optional.empty(), NO_WRITES), Optional.empty());
+      return new Evaluated(entry(command, 0, Optional.empty(), NO_WRITES), Optional.empty(), Optional.empty());
     }
     return evaluate(command, Optional.of(command.command()), index);
   }
@@ -73,11 +77,16 @@ public final class Evaluations implements AutoCloseable {
   private Evaluated evaluate(Envelope envelope, Optional<Buffer> command, long index) {
     Slot slot = sessions.machines().get(envelope.machine());
     Long earlier = predecessors.put(slot, index);
-    Evaluation outcome = slot.transactions().evaluate(time, command, maxBytes);
+    Evaluation outcome = slot.transactions().evaluate(time, command, maxBytes, hasTime);
+    long predecessor = earlier == null ? slot.lastTransaction() : earlier;
+    if (outcome.rejection().isPresent()) {
+      predecessors.put(slot, predecessor);
+      return new Evaluated(envelope, Optional.empty(), outcome.rejection());
+    }
     Answer answer = outcome.refusal().isPresent() ? Answer.failed(outcome.refusal().get())
       : Answer.given(outcome.result()).result();
-    return new Evaluated(entry(envelope, earlier == null ? slot.lastTransaction() : earlier, Optional.of(answer),
-      outcome.writes()), outcome.bug());
+    return new Evaluated(entry(envelope, predecessor, Optional.of(answer), outcome.writes()), outcome.bug(),
+      Optional.empty());
   }
 
   private Envelope entry(Envelope command, long predecessor, Optional<Answer> answer, byte[] writes) {

@@ -65,6 +65,14 @@ public interface RaftMeasurements {
   default void handlerFailed() {
   }
 
+  /**
+   * A consumer of a {@code Service} has so many events after its replicated position. Called often, on every server.
+   *
+   * @param machine the name of the state machine; empty for the state machine without a name
+   */
+  default void consumerLag(String machine, String consumer, long events) {
+  }
+
   /** The node has handled an event. Called often: at least whenever a timer of the node fires. */
   default void turned(NodeVitals vitals) {
   }

@@ -1,10 +1,14 @@
 package io.rafty.vertx.transaction;
 
 import io.rafty.vertx.StateMachine;
+import java.util.List;
 
 /** The state machine of {@code Service.of}, whose handlers run on every server. */
 public interface ReplayingService extends StateMachine {
 
   /** Looks at a bounded sample of the state, and returns true if a snapshot will probably fail. */
   boolean mayBeUnsavable();
+
+  /** What {@code Service.create} would have refused in its definition. */
+  List<String> warnings();
 }

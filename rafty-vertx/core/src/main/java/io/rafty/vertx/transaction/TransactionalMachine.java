@@ -1,8 +1,10 @@
 package io.rafty.vertx.transaction;
 
 import io.rafty.vertx.StateMachine;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A state machine whose handlers run only on the leader. The log carries their outcomes and writes instead of the
@@ -13,23 +15,33 @@ public interface TransactionalMachine extends StateMachine {
   /** A node calls this first. Without that call, the state machine is hidden in a wrapper, and refuses to work. */
   void attach();
 
-  /** Whether a scheduled command is due at that time, after the evaluations so far. */
+  /** Whether a scheduled command or the first step of a migration is due at that time, after the evaluations so far. */
   boolean hasDueTimer(long clusterMillis);
 
   /**
    * Runs the handler of a command on the applied state and the writes of the evaluations so far. Throws only if the
    * state can no longer be trusted.
    *
-   * @param command  empty for the earliest scheduled command, which must be due
+   * @param command  empty for the work that {@link #hasDueTimer} has announced
    * @param maxBytes the limit for the result and the writes together
+   * @param hasTime  false once the step of a migration should end
    */
-  Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes);
+  Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime);
 
   /** Undoes all evaluations. Called before the turn ends in which they were made. */
   void discardEvaluations();
 
   /** Applies the writes of a committed entry. Throws an {@link IllegalArgumentException} if they cannot be read. */
   void applyWrites(long clusterMillis, byte[] writes);
+
+  /** The state of its consumers and migrations. Not called during a batch of evaluations. */
+  BackgroundWork backgroundWork(long clusterMillis);
+
+  /** Passes an event to a consumer. The Future may complete on any thread. */
+  Future<?> consume(String consumer, long number, String idempotencyKey);
+
+  /** The consumer has handled that event. A later entry stores its position. */
+  void consumed(String consumer, long number);
 
   /** Sets whether {@link #restore} converts a snapshot of {@code Service.of}, instead of refusing it. */
   void allowConversion(boolean allowed);

@@ -1,6 +1,7 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.transaction.BackgroundWork;
 import io.rafty.vertx.transaction.Evaluation;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +33,7 @@ final class Replica<S> {
   }
 
   Evaluation evaluate(Command<?> command) {
-    return machine.evaluate(time, Optional.of(service.commands().encode(command)), MAX_BYTES);
+    return machine.evaluate(time, Optional.of(service.commands().encode(command)), MAX_BYTES, () -> true);
   }
 
   /** Evaluates a command as a batch of its own, and applies its entry. */
@@ -41,7 +42,32 @@ final class Replica<S> {
   }
 
   Evaluation commitTimer() {
-    return apply(machine.evaluate(time, Optional.empty(), MAX_BYTES));
+    return apply(machine.evaluate(time, Optional.empty(), MAX_BYTES, () -> true));
+  }
+
+  /** Commits the entry without a command. A migration has time for so many elements after its first. */
+  Evaluation commitBackground(int moreElements) {
+    int[] left = {moreElements};
+    return apply(machine.evaluate(time, Optional.of(AbstractServiceMachine.NOTHING), MAX_BYTES, () -> left[0]-- > 0));
+  }
+
+  <R> R request(Command<R> command) {
+    Evaluation outcome = commit(command);
+    outcome.bug().ifPresent(bug -> {
+      throw new AssertionError(bug.command(), bug.cause());
+    });
+    outcome.refusal().<RuntimeException>map(refusal -> refusal).or(outcome::rejection).ifPresent(failure -> {
+      throw failure;
+    });
+    return service.resultOf(command).decode(outcome.result());
+  }
+
+  <A> A read(Query<A> query) {
+    return service.answerTo(query).decode(machine.query(service.queries().encode(query)).await());
+  }
+
+  BackgroundWork work() {
+    return machine.backgroundWork(time);
   }
 
   Evaluation apply(Evaluation outcome) {

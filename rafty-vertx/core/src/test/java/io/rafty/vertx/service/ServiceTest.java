@@ -137,7 +137,7 @@ class ServiceTest {
   @Test
   void aSnapshotOfANewerVersionOrFormatIsRefused() {
     for (String newer : List.of(SNAPSHOT.replace("\"version\":0", "\"version\":3"),
-      SNAPSHOT.replace("\"format\":1", "\"format\":3"))) {
+      SNAPSHOT.replace("\"format\":1", "\"format\":4"))) {
       assertTrue(machine.restore(3, ChunkSource.of(Buffer.buffer(newer))).cause().getMessage().contains("upgrade"));
     }
   }

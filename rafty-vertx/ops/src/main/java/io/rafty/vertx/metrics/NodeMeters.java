@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** The meters of a node, except those of its peers. */
@@ -37,6 +38,7 @@ final class NodeMeters {
   private final DistributionSummary writeEntries;
   private final DistributionSummary writeBytes;
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
+  private final Map<List<String>, AtomicLong> consumerLags = new ConcurrentHashMap<>();
   private final Set<String> conditionKinds = ConcurrentHashMap.newKeySet();
   private volatile List<NodeCondition> damage = List.of();
   private volatile NodeVitals vitals;
@@ -166,6 +168,15 @@ final class NodeMeters {
 
   void handlerFailed() {
     handlerFailures.increment();
+  }
+
+  void consumerLag(String machine, String consumer, long events) {
+    consumerLags.computeIfAbsent(List.of(machine, consumer), first -> {
+      AtomicLong lag = new AtomicLong();
+      meters.gauge("rafty.consumer.lag", "", "Events of a service that a consumer has not handled yet", lag::get,
+        "machine", machine, "consumer", consumer);
+      return lag;
+    }).set(events);
   }
 
   void turned(NodeVitals now) {

@@ -3,6 +3,7 @@ package io.rafty.vertx.page;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.http.events.ServerSentEvents;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.ServerStatus;
@@ -201,7 +202,7 @@ final class ClusterPoller {
 
   /** A server-sent event. The JSON has no line breaks, which would end the event. */
   static Buffer message(String event, JsonObject data) {
-    return Buffer.buffer("event: " + event + "\ndata: " + data.encode() + "\n\n");
+    return ServerSentEvents.event("", event, data.toBuffer());
   }
 
   private static Buffer message(JsonObject view) {

@@ -1,7 +1,6 @@
 package io.rafty.vertx.page;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
+import io.rafty.vertx.http.events.ServerSentEvents;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
@@ -13,13 +12,9 @@ import java.util.function.Consumer;
  */
 final class EventStream {
 
-  private static final int QUEUE_BYTES = 64 << 10;
-  private static final int MAX_SKIPPED = 10;
-
   private final Context connection;
-  private final HttpServerResponse response;
+  private final ServerSentEvents browser;
   private final Consumer<EventStream> leave;
-  private int skipped;
 
   /**
    * Creates the stream.
@@ -28,35 +23,21 @@ final class EventStream {
    */
   EventStream(Context connection, HttpServerResponse response, Consumer<EventStream> leave) {
     this.connection = connection;
-    this.response = response;
+    this.browser = new ServerSentEvents(response);
     this.leave = leave;
     response.exceptionHandler(lost -> leave.accept(this)).closeHandler(closed -> leave.accept(this));
   }
 
   /** Begins the response with a message about what this viewer may do. */
   void begin(Buffer you) {
-    connection.runOnContext(hop -> {
-      if (!response.closed()) {
-        response.setWriteQueueMaxSize(QUEUE_BYTES).setChunked(true)
-          .putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_EVENT_STREAM)
-          .putHeader("X-Accel-Buffering", "no")
-          .write(you);
-      }
-    });
+    connection.runOnContext(hop -> browser.send(you));
   }
 
   void show(Buffer message) {
     connection.runOnContext(hop -> {
-      if (response.closed() || response.ended()) {
-        return;
-      }
-      if (!response.writeQueueFull()) {
-        skipped = 0;
-        response.write(message);
-      } else if (++skipped > MAX_SKIPPED) {
-        // Vert.x closes the connection only once the browser has read what was sent, which may be never
+      browser.offer(message);
+      if (browser.isStalled()) {
         leave.accept(this);
-        response.reset();
       }
     });
   }

@@ -17,6 +17,10 @@ enum Cause {
   SNAPSHOT_LEAKS("the snapshot contains commands that were applied after it began",
     "The node reads the chunks while it applies commands. Copy the state in snapshot(), and read the chunks from that"
       + " copy, never from the live state."),
+  CHANGED_PAST("the new version gives old commands another effect",
+    "Each server replays its log with its own code. Raise the version, and keep the old behaviour until it is reached:"
+      + " ask step.version() in a Service, and otherwise implement versionReached(). With Service.create, no code"
+      + " changes an earlier outcome."),
   FOLDER("after a crash, the state in the folder does not match its stored index",
     "Store the index of the last command in one atomic write with its changes, also in restore(), and return it from"
       + " open() or lastApplied(). A crash loses what only close() writes.");

@@ -99,6 +99,15 @@ final class Host implements AutoCloseable {
     return REPLAY + ++replays;
   }
 
+  /** The same for an instance of the code before any upgrade. */
+  String nextOldReplay() {
+    return "old-" + nextReplay();
+  }
+
+  boolean hasUpgraded() {
+    return !upgraded.isEmpty();
+  }
+
   /** Makes a call on a context, and waits for its Future. */
   <T> AsyncResult<T> await(Context context, Supplier<String> what, Supplier<Future<T>> call) {
     BlockingQueue<AsyncResult<T>> end = new ArrayBlockingQueue<>(1);

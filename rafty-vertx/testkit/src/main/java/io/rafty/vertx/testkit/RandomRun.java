@@ -145,7 +145,8 @@ final class RandomRun {
     replays.refusalThatChanges().ifPresent(change -> {
       throw Finding.of(change);
     });
-    replays.probe().ifPresent(cause -> {
+    UpgradeReplay versions = new UpgradeReplay(simulation.host(), simulation.history().commands(name), queries, random);
+    versions.changedPast(false).or(replays::probe).ifPresent(cause -> {
       throw Finding.of("Replicas" + (name.isEmpty() ? "" : " of '" + name + "'") + " can differ, as a replay of the"
         + " cluster's commands shows.\n\n" + cause);
     });

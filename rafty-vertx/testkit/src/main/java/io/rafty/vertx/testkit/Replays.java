@@ -87,8 +87,12 @@ final class Replays {
     }
     List<Integer> cuts = Stream.concat(resumptions.stream().map(this::position), Stream.of(commands.size() / 2))
       .filter(cut -> cut > 0).distinct().limit(MOST_CUTS).toList();
-    return thoroughly(cuts).or(() -> cuts.stream().filter(snapshots::containsKey).map(this::overOtherStates)
-      .flatMap(Optional::stream).findFirst());
+    return thoroughly(cuts).or(() -> {
+      // hundreds of replays follow, so each has only a few looks at the state
+      states.keySet().removeIf(at -> !cuts.contains(at) && at < commands.size());
+      return cuts.stream().filter(snapshots::containsKey).map(this::overOtherStates).flatMap(Optional::stream)
+        .findFirst();
+    });
   }
 
   /** Only some old states have something that the snapshot lacks. */

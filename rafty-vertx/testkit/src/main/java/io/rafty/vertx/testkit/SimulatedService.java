@@ -1,10 +1,13 @@
 package io.rafty.vertx.testkit;
 
 import io.rafty.vertx.sim.SimEnv;
+import io.rafty.vertx.transaction.BackgroundWork;
 import io.rafty.vertx.transaction.Evaluation;
 import io.rafty.vertx.transaction.TransactionalMachine;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -14,6 +17,8 @@ import java.util.random.RandomGenerator;
  * they need not be deterministic.
  */
 final class SimulatedService extends SimulatedMachine implements TransactionalMachine {
+
+  private static final Buffer NO_COMMAND = Buffer.buffer(BackgroundWork.NO_COMMAND);
 
   private final Simulation simulation;
 
@@ -44,9 +49,10 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
   }
 
   @Override
-  public Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes) {
-    Evaluation outcome = get("a handler", own -> own.evaluate(clusterMillis, command, maxBytes));
-    if (command.isPresent() && outcome.refusal().isEmpty()) {
+  public Evaluation evaluate(long clusterMillis, Optional<Buffer> command, int maxBytes, BooleanSupplier hasTime) {
+    Evaluation outcome = get("a handler", own -> own.evaluate(clusterMillis, command, maxBytes, hasTime));
+    if (command.filter(bytes -> !bytes.equals(NO_COMMAND)).isPresent() && outcome.refusal().isEmpty()
+      && outcome.rejection().isEmpty()) {
       history().accepted(machine().name());
     }
     outcome.bug().ifPresent(bug -> simulation.handlerFailed(Finding.of("On " + machine().server() + ", the handler of "
@@ -66,6 +72,22 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
   public void applyWrites(long clusterMillis, byte[] writes) {
     simulation.saw(clusterMillis);
     run("applying the writes of a command", own -> own.applyWrites(clusterMillis, writes));
+  }
+
+  @Override
+  public BackgroundWork backgroundWork(long clusterMillis) {
+    return get("the consumers and migrations", own -> own.backgroundWork(clusterMillis));
+  }
+
+  @Override
+  public Future<?> consume(String consumer, long number, String idempotencyKey) {
+    return later(CALL_MICROS, () -> machine().attempt("the consumer '" + consumer + "'",
+      own -> ((TransactionalMachine) own).consume(consumer, number, idempotencyKey).mapEmpty()));
+  }
+
+  @Override
+  public void consumed(String consumer, long number) {
+    run("the position of a consumer", own -> own.consumed(consumer, number));
   }
 
   @Override

@@ -26,8 +26,10 @@ record Verdict(Host host, World world, History history, String replay) {
 
   private String cause(String machine, List<Input> queries) {
     try {
-      return new Replays(host, history.commands(machine), queries, world.split("replays"))
-        .explain(history.resumptions()).orElse(UNKNOWN);
+      List<Command> commands = history.commands(machine);
+      return new UpgradeReplay(host, commands, queries, world.split("upgrade")).changedPast(true)
+        .or(() -> new Replays(host, commands, queries, world.split("replays")).explain(history.resumptions()))
+        .orElse(UNKNOWN);
     } catch (Finding another) {
       return "The search for the cause has met another mistake. " + another.getMessage();
     }

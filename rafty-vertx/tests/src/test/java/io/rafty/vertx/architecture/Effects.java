@@ -23,8 +23,9 @@ final class Effects {
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 
   /** They read the types that an application has declared. */
-  private static final String RECORDS =
-    ".service.json.(Shapes|Composite) .service.Service .service.CellShape .service.state.(StateTypes|CollectionShape)";
+  private static final String RECORDS = ".service.json.(Shapes|Composite|ClassLayout|KotlinClasses|Generics"
+    + "|JacksonAnnotations|TypeSettings|Choice) .service.(DeclaredTypes|CellShape|Output|Handlers|Service) "
+    + ".service.state.(StateTypes|CollectionShape)";
 
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))
     .should().accessTargetWhere(member("java.lang.System.(nanoTime|currentTimeMillis).*|java.time.\\w+.now\\(.*"

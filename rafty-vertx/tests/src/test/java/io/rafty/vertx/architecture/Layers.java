@@ -35,7 +35,7 @@ final class Layers {
   /** The children of released packages. Of their parent they may use only values, interfaces and exceptions. */
   private static final List<Row> CHILDREN = Stream.of(
     children(".http", HTTP + ".http.(MalformedMessageException|PeerAddress|RouteAnswer|RouteRequest)",
-      "names", "wire", "exchange", "link"),
+      "names", "wire", "exchange", "link", "events"),
     children(".log", BASE + ".log.(Disk|FileReport|Finding)", "files", "segments", "snapshots", "journal"),
     children(".shared", BASE + ".node.Env .log.InMemorySnapshots .options.* .shared.(Candidacy|Election|FencedLock"
         + "|Map(Change|State)|Raft(Map|Semaphore)|Registration|Service(Instance|Registry)"
@@ -66,13 +66,15 @@ final class Layers {
     new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", HTTP + ".http.."),
     new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits"),
-    new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* com.fasterxml.jackson.core.*"),
+    new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
+      + "com.fasterxml.jackson.core.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
-    new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* .(Codec"
+    new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
+      + ".transaction.QueryBytes .(Codec"
       + "|CommandFailedException|MemberRole|RaftNode|RaftOptions|RejectedException|SecurityOptions|StateMachines"
       + "|UnknownOutcomeException)"),
     new Row(".shared.*", BASE + ".shared.. .node.Env .http.Statuses .log.InMemorySnapshots .options.*"),
@@ -87,7 +89,7 @@ final class Layers {
     new Row(".tool.migration.*", BASE + ".log.* .session.(MigratedCommand|SessionId)"),
     new Row(".metrics.*", API + VERTX + "java.util.. java.time.Duration io.micrometer.core.instrument.."),
     new Row(".health.*", API + VERTX + "java.util.. io.vertx.ext.healthchecks.."),
-    new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .node.Env"),
+    new Row(".page.*", BASE + WEB + HEADERS + ".http.(Routes|Bodies|BrowserGate|Statuses) .http.events.* .node.Env"),
     new Row(".sim.*", BASE + ".sim.. .node.Env .log.Disk .http.(WireCodec|MessageKind)"),
     new Row(".sim.story.*", JDK),
     new Row(".testkit.*", BASE + ".sim.. .node..(Env|LocalNode) .log.(Disk|FileLog|FileSnapshots) "
@@ -112,6 +114,8 @@ final class Layers {
     new Row(".round.Round", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
     // leaves the context of a request for that of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
+    // only this may need the optional kotlin-reflect
+    new Row("..KotlinClasses", "kotlin.."),
     // asks DNS
     new Row("..(NameLookup|DnsCall)",
       "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),

@@ -33,6 +33,12 @@ class ServiceDaysTest {
     TransactionRun.run(seed, Plant.NONE);
   }
 
+  @ParameterizedTest
+  @MethodSource("transactionSeeds")
+  void aConsumerMissesNoEventAndAMigrationNoElement(int seed) {
+    BackgroundRun.run(seed, Plant.NONE);
+  }
+
   static IntStream transactionSeeds() {
     return IntStream.range(0, Integer.getInteger("rafty.sim.service.seeds", Depth.of(1, 6, 100)));
   }

@@ -3,6 +3,7 @@ package io.rafty.vertx.node.changes;
 import io.rafty.vertx.ChangePage;
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.NumberedChange;
+import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Context;
@@ -16,7 +17,9 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,10 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     Future<Void> run(Consumer<Feed> task);
   }
 
+  /** A reader that is behind and never pauses gets ever more pages at once, or a burst of events would outrun it. */
+  private static final int MAX_PAGES = 64;
+  private static final int PAGES_GROWTH = 4;
+
   private final Env env;
   private final Door onNode;
   private final String machine;
@@ -41,12 +48,18 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
   private final AtomicLong demand = new AtomicLong(Long.MAX_VALUE);
   private volatile @Nullable Handler<NumberedChange<E>> handler;
   private volatile @Nullable Handler<Throwable> exceptionHandler;
+  private volatile @Nullable Handler<Void> endHandler;
+  /** A failure that no handler has got yet. Vert.x sets the exception handler of a blocking stream last. */
+  private final AtomicReference<@Nullable Throwable> untold = new AtomicReference<>();
+  private final AtomicBoolean over = new AtomicBoolean();
+  private Optional<Env.Timer> closeHook = Optional.empty();
+  private int pages = 1;
   private Iterator<Buffer> page = Collections.emptyIterator();
   private @Nullable Promise<ChangePage> awaited;
+  private Feed.Place place;
   private long after;
   /** On a virtual thread, other tasks run while a handler waits. */
   private boolean working;
-  private boolean failed;
 
   public ChangeStream(Env env, Door onNode, String machine, long after, Codec<E> codec) {
     if (after < 0) {
@@ -56,6 +69,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     this.onNode = onNode;
     this.machine = machine;
     this.after = after;
+    this.place = new Feed.Place(machine, after, pages);
     this.codec = Objects.requireNonNull(codec, "codec");
   }
 
@@ -69,11 +83,15 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
   @Override
   public ChangeStream<E> exceptionHandler(@Nullable Handler<Throwable> taker) {
     exceptionHandler = taker;
+    if (untold.get() != null) {
+      atHome(this::tellFailure);
+    }
     return this;
   }
 
   @Override
-  public ChangeStream<E> endHandler(@Nullable Handler<Void> never) {
+  public ChangeStream<E> endHandler(@Nullable Handler<Void> taker) {
+    endHandler = taker;
     return this;
   }
 
@@ -98,27 +116,60 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     return this;
   }
 
-  /** Once Vert.x is closed, there is nobody to tell. */
+  /** Once Vert.x is closed, only the current thread can tell a blocking reader. */
   private void atHome(Runnable task) {
-    Guard.run(() -> home.ifPresentOrElse(context -> context.runOnContext(now -> task.run()), () -> env.execute(task)));
+    if (Guard.run(() -> home.ifPresentOrElse(context -> context.runOnContext(now -> task.run()),
+      () -> env.execute(task))).isPresent()) {
+      if (over.compareAndSet(false, true)) {
+        untold.set(new RejectedException(RejectedException.Reason.STOPPED, "Vert.x is closed"));
+      }
+      tellFailure();
+    }
   }
 
   private void work() {
-    if (working || failed) {
+    if (working || over.get()) {
       return;
     }
     working = true;
     Optional<Throwable> thrown = Guard.run(this::deliver);
     working = false;
-    Promise<ChangePage> open = awaited;
+    if (demand.get() != Long.MAX_VALUE || handler == null) {
+      // a paused stream holds one page at most
+      pages = 1;
+      page = place.pages() > 1 ? Collections.emptyIterator() : page;
+    }
     if (thrown.isPresent()) {
       fail(thrown.get());
-    } else if (handler == null && open != null) {
-      long place = after;
-      awaited = null;
-      onNode.run(feed -> feed.cancel(machine, place, open));
-    } else if (handler != null && open == null && !page.hasNext() && demand.get() > 0) {
-      ask();
+    } else if (handler == null) {
+      release();
+    } else if (!over.get()) {
+      if (closeHook.isEmpty()) {
+        closeHook = home.map(context -> Env.of(context.owner()).whenOver(this::end));
+      }
+      if (awaited == null && !page.hasNext() && demand.get() > 0) {
+        ask();
+      }
+    }
+  }
+
+  private void release() {
+    closeHook.ifPresent(Env.Timer::cancel);
+    closeHook = Optional.empty();
+    Promise<ChangePage> open = awaited;
+    Feed.Place waitingAt = place;
+    awaited = null;
+    if (open != null) {
+      onNode.run(feed -> feed.cancel(waitingAt, open));
+    }
+  }
+
+  /** The reader's verticle is undeployed. */
+  private void end() {
+    if (over.compareAndSet(false, true)) {
+      page = Collections.emptyIterator();
+      release();
+      Optional.ofNullable(endHandler).ifPresent(taker -> taker.handle(null));
     }
   }
 
@@ -134,15 +185,18 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
 
   private void ask() {
     Promise<ChangePage> asked = Promise.promise();
-    long place = after;
+    Feed.Place next = new Feed.Place(machine, after, pages);
+    place = next;
     page = Collections.emptyIterator();
     awaited = asked;
-    onNode.run(feed -> feed.await(machine, place, asked)).onFailure(asked::tryFail);
+    onNode.run(feed -> feed.await(next, asked)).onFailure(asked::tryFail);
     asked.future().onComplete(end -> atHome(() -> {
       if (asked.equals(awaited)) {
         awaited = null;
         if (end.succeeded()) {
           page = end.result().events().iterator();
+          boolean behind = after + end.result().events().size() < end.result().last();
+          pages = behind && demand.get() == Long.MAX_VALUE ? Math.min(MAX_PAGES, PAGES_GROWTH * pages) : pages;
           work();
         } else {
           fail(end.cause());
@@ -152,12 +206,21 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
   }
 
   private void fail(Throwable cause) {
-    failed = true;
     page = Collections.emptyIterator();
+    release();
+    if (over.compareAndSet(false, true)) {
+      untold.set(cause);
+      if (exceptionHandler == null) {
+        env.log(Env.Level.WARNING, "a stream of changes without an exception handler has failed", Optional.of(cause));
+      }
+      tellFailure();
+    }
+  }
+
+  private void tellFailure() {
     Handler<Throwable> taker = exceptionHandler;
-    if (taker == null) {
-      env.log(Env.Level.WARNING, "a stream of changes without an exception handler has failed", Optional.of(cause));
-    } else {
+    Throwable cause = taker == null ? null : untold.getAndSet(null);
+    if (taker != null && cause != null) {
       taker.handle(cause);
     }
   }

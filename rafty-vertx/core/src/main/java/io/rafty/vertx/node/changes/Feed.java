@@ -10,6 +10,7 @@ import io.rafty.vertx.protocol.RaftCore;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,7 +24,8 @@ import java.util.Set;
  */
 public final class Feed {
 
-  private record Place(String machine, long after) {
+  /** Where a reader waits; of a service, it takes up to so many {@code pages} at once. */
+  public record Place(String machine, long after, int pages) {
   }
 
   /** The readers at one place. */
@@ -44,6 +46,8 @@ public final class Feed {
   private final Commands commands;
   private final Reads reads;
   private final Map<Place, Group> groups = new LinkedHashMap<>();
+  private final List<String> services;
+  private final List<String> replayingServices;
   private boolean confirming;
   /** When the readers are sent away, unless a leader is known by then. */
   private long deadline = Long.MAX_VALUE;
@@ -53,18 +57,20 @@ public final class Feed {
     this.core = core;
     this.commands = commands;
     this.reads = reads;
+    this.services = context.machine().kinds().services();
+    this.replayingServices = services.stream().filter(name -> !context.machines().isTransactional(name)).toList();
   }
 
   /** Completes {@code reader} with the page that begins after that number, as soon as there is one. */
-  public void await(String machine, long after, Promise<ChangePage> reader) {
-    reads.refuseWithoutState(machine);
-    groups.computeIfAbsent(new Place(machine, after), place -> new Group()).readers.add(reader);
+  public void await(Place place, Promise<ChangePage> reader) {
+    reads.refuseWithoutState(place.machine);
+    groups.computeIfAbsent(place, first -> new Group()).readers.add(reader);
     context.wake();
   }
 
   /** A reader waits no longer. */
-  public void cancel(String machine, long after, Promise<ChangePage> reader) {
-    groups.computeIfPresent(new Place(machine, after), (place, group) -> {
+  public void cancel(Place place, Promise<ChangePage> reader) {
+    groups.computeIfPresent(place, (same, group) -> {
       group.readers.remove(reader);
       return group.readers.isEmpty() ? null : group;
     });
@@ -101,12 +107,46 @@ public final class Feed {
     new LinkedHashMap<>(groups).forEach((place, group) -> {
       boolean confirmed = group.confirmedBy <= core.lastApplied();
       if (!group.asking && (group.askedAt != applied || confirmed)) {
-        group.asking = true;
-        group.askedAt = applied;
-        context.ask(() -> context.machines().read(place.machine(), "changesAfter()",
-            machine -> machine.changesAfter(place.after())).map(Objects::requireNonNull),
-          page -> found(place, group, page, confirmed), failure -> end(place, group, Future.failedFuture(failure)));
+        ask(place, group);
       }
+    });
+  }
+
+  /**
+   * A command of {@code Service.of} first waits for all due timers, which may emit more events than the state keeps.
+   * That state can be read between two timers, so its readers keep pace.
+   */
+  public void serveDuring(Future<?> command) {
+    if (!replayingServices.isEmpty() && !command.isComplete()) {
+      new LinkedHashMap<>(groups).forEach((place, group) -> {
+        if (!group.asking && replayingServices.contains(place.machine)) {
+          ask(place, group);
+        }
+      });
+      context.after(1, () -> serveDuring(command));
+    }
+  }
+
+  private void ask(Place place, Group group) {
+    boolean confirmed = group.confirmedBy <= core.lastApplied();
+    group.asking = true;
+    group.askedAt = context.machine().commands();
+    context.ask(() -> read(place.machine, place.after, services.contains(place.machine) ? place.pages : 1),
+      page -> found(place, group, page, confirmed), failure -> end(place, group, Future.failedFuture(failure)));
+  }
+
+  /** Joins further pages only while they come at once, so that no command can be applied between them. */
+  private Future<ChangePage> read(String name, long after, int pages) {
+    Future<ChangePage> first = context.machines().read(name, "changesAfter()", machine -> machine.changesAfter(after))
+      .map(Objects::requireNonNull);
+    if (pages == 1 || !first.succeeded() || first.result().first() != after + 1
+      || after + first.result().events().size() >= first.result().last()) {
+      return first;
+    }
+    List<Buffer> events = new ArrayList<>(first.result().events());
+    return read(name, after + events.size(), pages - 1).map(rest -> {
+      events.addAll(rest.events());
+      return new ChangePage(after + 1, events, rest.last());
     });
   }
 

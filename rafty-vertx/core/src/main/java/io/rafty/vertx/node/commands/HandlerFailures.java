@@ -41,9 +41,12 @@ public final class HandlerFailures {
     }
   }
 
-  /** No caller learns of this failure, so it is also a condition. */
-  void timerFailed(String machine, Evaluation.Bug bug) {
+  /** No caller learns that a timer has failed, so that is also a condition. */
+  void failed(String machine, Evaluation.Bug bug) {
     commandFailed(bug);
+    if (!bug.ofTimer()) {
+      return;
+    }
     lastTimerFailures.put(machine, context.now());
     conditions.set(ConditionKind.TIMER_FAILED, machine, describe(bug) + " (" + bug.cause().getClass().getName()
       + "), and its timer is gone: the log of this server has the exception");

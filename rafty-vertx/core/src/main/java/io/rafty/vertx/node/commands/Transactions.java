@@ -96,8 +96,8 @@ final class Transactions {
     long end = now + Math.max(1, context.options().getHeartbeatInterval() / BATCHES_PER_HEARTBEAT);
     long bytes = 0;
     int entries = 0;
-    try (Evaluations evaluations =
-           new Evaluations(context.machine(), batch.time(), context.options().getMaxCommandBytes())) {
+    try (Evaluations evaluations = new Evaluations(context.machine(), batch.time(),
+      context.options().getMaxCommandBytes(), () -> context.now() < end)) {
       while (!queue.isEmpty() && voided.isEmpty()) {
         Waiting next = queue.element();
         boolean transactional = context.machines().isTransactional(next.command.envelope().machine());
@@ -118,23 +118,30 @@ final class Transactions {
     }
   }
 
-  /** Adds one entry, for a due timer or else for the first command, and returns its size. */
+  /** Evaluates a due timer or else the first command, and returns the size of its entry. */
   private int evaluate(Evaluations evaluations, EntryBatch batch) {
-    lastTerm = core.term();
-    lastIndex = batch.nextIndex();
     String machine = queue.element().command.envelope().machine();
     if (evaluations.hasDueTimer(machine)) {
-      Evaluations.Evaluated timer = evaluations.scheduled(machine, lastIndex);
+      Evaluations.Evaluated timer = evaluations.scheduled(machine, batch.nextIndex());
       Optional<Evaluation.Bug> bug = timer.bug();
-      batch.add(timer.entry(), (answer, failure) -> bug.filter(any -> failure == null && answer != Answer.VOID)
-        .ifPresent(failed -> failures.timerFailed(machine, failed)));
-      return timer.entry().length();
+      return timer.rejection().isPresent() ? 0 : add(batch, timer, (answer, failure) ->
+        bug.filter(any -> failure == null && answer != Answer.VOID).ifPresent(own -> failures.failed(machine, own)));
     }
     Waiting first = queue.remove();
-    Evaluations.Evaluated command = evaluations.command(first.command.envelope(), lastIndex);
+    Evaluations.Evaluated command = evaluations.command(first.command.envelope(), batch.nextIndex());
+    if (command.rejection().isPresent()) {
+      batch.reject(first.command, command.rejection().get());
+      return 0;
+    }
     first.bug = command.bug();
-    batch.add(command.entry(), first);
-    return command.entry().length();
+    return add(batch, command, first);
+  }
+
+  private int add(EntryBatch batch, Evaluations.Evaluated evaluated, Completable<Answer> handler) {
+    lastTerm = core.term();
+    lastIndex = batch.nextIndex();
+    batch.add(evaluated.entry(), handler);
+    return evaluated.entry().length();
   }
 
   private RejectedException waitedTooLong() {

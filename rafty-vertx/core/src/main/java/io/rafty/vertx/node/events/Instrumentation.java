@@ -88,6 +88,10 @@ public final class Instrumentation {
     tell(RaftMeasurements::handlerFailed);
   }
 
+  public void consumerLag(String machine, String consumer, long events) {
+    tell(to -> to.consumerLag(machine, consumer, events));
+  }
+
   /** Begins the span of a request, on the caller's thread. */
   public Env.Span span(RequestKind kind) {
     return env.span(OPERATIONS.get(kind.ordinal()), tags);

@@ -25,6 +25,7 @@ import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.machine.Applier;
+import io.rafty.vertx.node.machine.ServiceTasks;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
@@ -95,7 +96,9 @@ final class NodeLoop {
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
     this.repair = new Repair(context, core, snapshots, reads, announcer, beginning.repair());
-    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection);
+    this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection,
+      context.machines().transactional().keySet().stream().map(name ->
+        new ServiceTasks(context, core, commands, announcer.conditions(), instrumentation, name)).toList());
     this.farewell = new Farewell(context, core, commands);
     Feature store = this::store;
     this.features = new Feature[] {peers, store, snapshots, repair, replies, applier, commands, reads, events,

@@ -61,6 +61,7 @@ public final class Applier implements Feature {
   private final VersionSurvey survey;
   private final SaveCheck saveCheck;
   private final Feed feed;
+  private final List<ServiceTasks> serviceTasks;
   private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
   private final Guard.ForEntry<EntryRun, Answer> applyOne;
@@ -80,7 +81,7 @@ public final class Applier implements Feature {
   private boolean slowWrites = true;
 
   public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, Commands commands, Reads reads,
-                 Snapshots snapshots, Events events, Inspection inspection) {
+                 Snapshots snapshots, Events events, Inspection inspection, List<ServiceTasks> serviceTasks) {
     this.context = context;
     this.core = core;
     this.proposals = commands.proposals();
@@ -95,6 +96,7 @@ public final class Applier implements Feature {
     this.survey = new VersionSurvey(context, core, inspection);
     this.saveCheck = new SaveCheck(context, snapshots);
     this.feed = new Feed(context, core, commands, reads);
+    this.serviceTasks = serviceTasks;
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
     this.batchEnds = (run, index) -> failedMachine.parts(index) || digests.dueBefore(run, index);
@@ -139,6 +141,7 @@ public final class Applier implements Feature {
     if (!busy) {
       saveCheck.tick(now);
     }
+    serviceTasks.forEach(ServiceTasks::look);
     feed.tick(now);
   }
 
@@ -403,6 +406,7 @@ public final class Applier implements Feature {
     }
     busy = false;
     alarms.look();
+    serviceTasks.forEach(ServiceTasks::look);
     feed.serve();
     endBatch();
     if (appliedTo < core.applicable()) {
@@ -420,6 +424,7 @@ public final class Applier implements Feature {
 
   private void await(EntryRun run, long index, Future<Answer> result) {
     inARow = 0;
+    feed.serveDuring(result);
     context.back(context.watch(APPLY, result), given -> {
       context.machine().settle();
       reached(run, index);

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Finds a state of {@code Service.of} that cannot be saved long before its first snapshot is due. A sample raises the
- * suspicion, and one real snapshot confirms and reports it.
+ * suspicion, and one real snapshot confirms and reports it. Also logs the warnings about its definition.
  */
 final class SaveCheck {
 
@@ -25,6 +25,7 @@ final class SaveCheck {
     this.snapshots = snapshots;
     this.services = context.machines().names().stream().map(context.machines()::named)
       .filter(ReplayingService.class::isInstance).map(ReplayingService.class::cast).toList();
+    services.forEach(service -> service.warnings().forEach(context.lines()::advise));
   }
 
   /** Called at each tick of the node at which no command is being applied. */

@@ -97,7 +97,7 @@ public final class Copy {
       return value;
     }
     boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum
-      || shape instanceof Choice || FROZEN.contains(value.getClass()));
+      || shape instanceof Choice || !shape.isMutable() || isFrozen(value.getClass()));
     String first = changes ? seen.put(value, field) : null;
     if (first != null) {
       note("holds an object that " + first + " holds too, and a restore would make two of it: keep it in one place, and"
@@ -133,17 +133,22 @@ public final class Copy {
     }
     Class<?> type = value.getClass();
     int size = value instanceof Map<?, ?> map ? map.size() : ((Collection<?>) value).size();
-    boolean harmless = SEQUENCES.contains(type) || (FROZEN.contains(type) && (value instanceof List || size < 2))
-      || (initial && (FROZEN.contains(type) || type == HashMap.class || type == HashSet.class));
+    boolean harmless = SEQUENCES.contains(type) || (isFrozen(type) && (value instanceof List || size < 2))
+      || (initial && (isFrozen(type) || type == HashMap.class || type == HashSet.class));
     if (harmless) {
       return;
     }
     if (!order(value).equals(order(copied))) {
-      note("has an order that a restore would lose: use a TreeMap or TreeSet without a comparator");
+      note("has an order that a restore would lose: use a TreeMap or TreeSet without a comparator, and keys"
+        + " that are Comparable");
     } else if (type != copied.getClass()) {
       note("holds a " + type.getName() + ", which a restore would turn into a " + copied.getClass().getName()
         + ": create it as that");
     }
+  }
+
+  private static boolean isFrozen(Class<?> type) {
+    return FROZEN.contains(type) || type.getName().startsWith("kotlin.collections.Empty");
   }
 
   private static Optional<Class<?>> order(Object collection) {

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Whole documents. */
@@ -33,6 +34,10 @@ public final class Json {
     .streamReadConstraints(FACTORY.streamReadConstraints().rebuild().maxNestingDepth(Integer.MAX_VALUE).build())
     .build();
 
+  private static final JsonFactory INPUT = FACTORY.rebuild()
+    .streamReadConstraints(FACTORY.streamReadConstraints().rebuild().maxNestingDepth(InputCheck.MAX_DEPTH).build())
+    .build();
+
   private Json() {
   }
 
@@ -46,6 +51,20 @@ public final class Json {
   /** Throws an {@link IllegalArgumentException} unless the bytes are one value of that shape. */
   public static @Nullable Object decode(Shape shape, Buffer bytes, Shape.Rules rules) {
     return read(List.of(bytes.getBytes()), in -> next(in, shape, rules));
+  }
+
+  /** The same for a new request, which must also pass the checks. */
+  public static Object decodeInput(Shape shape, Buffer bytes, int version, Shape.View view, InputCheck check) {
+    Shape.Rules rules = new Shape.Rules(version, Shape.Use.REQUEST, view, check);
+    try (JsonParser in = INPUT.createParser(bytes.getBytes())) {
+      try {
+        return Objects.requireNonNull(toEnd(in, all -> next(all, shape, rules)));
+      } catch (IOException e) {
+        throw InputCheck.notJson(in, e);
+      }
+    } catch (IOException e) {
+      throw new InvalidInputException(InvalidInputException.Kind.MALFORMED, "the value is not JSON in UTF-8");
+    }
   }
 
   /** Reads values. */
@@ -106,17 +125,21 @@ public final class Json {
     return read(() -> DEEP.createParser(bytes), reading);
   }
 
+  private static @Nullable Object toEnd(JsonParser in, Reading reading) throws IOException {
+    Object value = reading.from(in);
+    if (in.nextToken() != null) {
+      throw Shape.wrong(in, "the end of the text");
+    }
+    return value;
+  }
+
   private interface Opening {
     JsonParser parser() throws IOException;
   }
 
   private static @Nullable Object read(Opening opening, Reading reading) {
     try (JsonParser in = opening.parser()) {
-      Object value = reading.from(in);
-      if (in.nextToken() != null) {
-        throw Shape.wrong(in, "the end of the text");
-      }
-      return value;
+      return toEnd(in, reading);
     } catch (IOException e) {
       throw new IllegalArgumentException(e instanceof JsonProcessingException json ? json.getOriginalMessage()
         : e.getMessage(), e);

@@ -4,7 +4,14 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** How the values of one declared type are written, read and copied. Equal values have equal bytes. */
@@ -20,18 +27,43 @@ public interface Shape {
     OUTPUT
   }
 
+  /** For whom a value is written, or from whom it comes. */
+  enum View {
+    /** All fields, under their stored names. */
+    STORED,
+    /** The same without the fields that responses must not have. */
+    REDACTED,
+    /** A body or a response of the application's routes. */
+    HTTP
+  }
+
   /**
    * The rules of one reading or writing.
    *
    * @param version what is newer than this is unknown, as it is to an older server
+   * @param input   the further checks of a new request; null for a value that has already been accepted
    */
-  record Rules(int version, Use use) {
+  record Rules(int version, Use use, View view, @Nullable InputCheck input) {
 
     public static final Rules LENIENT = new Rules(Integer.MAX_VALUE, Use.OUTPUT);
     public static final Rules STRICT = new Rules(Integer.MAX_VALUE, Use.REQUEST);
 
+    /** The rules for stored values. */
+    public Rules(int version, Use use) {
+      this(version, use, View.STORED, null);
+    }
+
+    /** These rules for another view. */
+    public Rules in(View other) {
+      return new Rules(version, use, other, input);
+    }
+
     boolean strict() {
       return use == Use.REQUEST;
+    }
+
+    boolean requiresFields() {
+      return input != null && input.requiresFields();
     }
   }
 
@@ -72,12 +104,54 @@ public interface Shape {
     return value;
   }
 
+  /** The order of keys that are not {@code Comparable}. It depends only on what is stored. */
+  int compare(Object one, Object other);
+
+  /** The same with null, which comes first. */
+  default int compareNullable(@Nullable Object one, @Nullable Object other) {
+    return one == null || other == null ? Boolean.compare(one != null, other != null) : compare(one, other);
+  }
+
+  /** The shapes of its fields, elements or subtypes. */
+  default List<Shape> children() {
+    return List.of();
+  }
+
+  /** True if this shape or a shape within it matches. Must not be called before the shapes are complete. */
+  default boolean contains(Predicate<Shape> wanted) {
+    Set<Shape> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Deque<Shape> open = new ArrayDeque<>(List.of(this));
+    while (!open.isEmpty()) {
+      Shape next = open.pop();
+      if (wanted.test(next)) {
+        return true;
+      }
+      next.children().stream().filter(seen::add).forEach(open::push);
+    }
+    return false;
+  }
+
+  /** True for a value that can change unnoticed, such as an array of bytes. */
+  default boolean isMutableValue() {
+    return false;
+  }
+
+  /** A value in which each {@linkplain #isMutableValue mutable value} is a copy; the argument if it has none. */
+  default Object isolate(Object value) {
+    return value;
+  }
+
+  /** True if this shape itself has other names or fields in {@link View#HTTP}. */
+  default boolean differsInHttp() {
+    return false;
+  }
+
   default void write(JsonGenerator out, @Nullable Object value, Rules rules) throws IOException {
     if (value != null) {
       writeValue(out, value, rules);
     } else if (rules.strict()) {
-      throw new IllegalArgumentException("'" + out.getOutputContext().pathAsPointer() + "' is null: give it a value, or"
-        + " declare it as an Optional");
+      throw new InvalidInputException(InvalidInputException.Kind.MISSING, InputCheck.path(out.getOutputContext())
+        + " is null", "give it a value, or declare it as an Optional");
     } else {
       out.writeNull();
     }
@@ -87,7 +161,7 @@ public interface Shape {
     if (in.currentToken() != JsonToken.VALUE_NULL) {
       return readValue(in, rules);
     }
-    Object instead = rules.strict() ? empty() : null;
+    Object instead = rules.strict() && !rules.requiresFields() ? empty() : null;
     if (instead == null && rules.strict()) {
       throw wrong(in, "a value");
     }
@@ -101,6 +175,7 @@ public interface Shape {
   }
 
   static IllegalArgumentException wrong(JsonParser in, String expected) {
-    return new IllegalArgumentException("'" + in.getParsingContext().pathAsPointer() + "' must be " + expected);
+    return new InvalidInputException(InvalidInputException.Kind.MALFORMED,
+      InputCheck.path(in.getParsingContext()) + " must be " + expected);
   }
 }

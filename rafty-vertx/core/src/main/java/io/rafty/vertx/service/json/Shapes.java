@@ -3,29 +3,27 @@ package io.rafty.vertx.service.json;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** Finds the shapes of declared types. A type that cannot be stored is refused here, before any command needs it. */
@@ -39,8 +37,8 @@ public final class Shapes {
     /** The shape for a type of that field; empty for the usual shape. */
     Optional<Shape> shapeOf(ParameterizedType type, String field, Shapes shapes);
 
-    /** Throws an {@link IllegalArgumentException} if a record or a class with fields must not be used. */
-    default void check(Class<?> type, String field) {
+    /** Called for a class whose fields can be assigned. Throws an {@link IllegalArgumentException} to refuse it. */
+    default void checkMutable(Class<?> type, String field) {
     }
 
     /** Skips the value of a field that this version has removed. */
@@ -53,31 +51,51 @@ public final class Shapes {
   private static final List<Class<?>> QUEUES = List.of(Deque.class, ArrayDeque.class);
   private static final List<Class<?>> SETS = List.of(Set.class, SortedSet.class, NavigableSet.class, TreeSet.class);
   private static final List<Class<?>> MAPS = List.of(Map.class, SortedMap.class, NavigableMap.class, TreeMap.class);
+  /** Ends the search in a generic record that contains itself with ever larger arguments. */
+  private static final int MAX_TYPE_DEPTH = 12;
 
-  private final ToIntFunction<AnnotatedElement> versions;
-  private final Function<Class<?>, List<String>> removed;
-  private final Map<Class<?>, Shape> known = new HashMap<>();
+  private final TypeSettings settings;
   private final Extension extension;
+  private final JacksonAnnotations jackson;
+  private final Map<Type, Shape> known = new HashMap<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+  /** They need complete shapes, so they wait until the outermost type has been examined. */
+  private final List<Runnable> pendingChecks = new ArrayList<>();
+  private int openTypes;
   private int newest;
   /** The field whose type is being examined. */
   private String currentField = "the state";
+  private boolean inKotlinClass;
 
-  /**
-   * Knows no shapes yet.
-   *
-   * @param versions tells in which version a class, field or constant is new; 0 if it has always been there
-   * @param removed  names the fields that a class has lost
-   */
-  public Shapes(ToIntFunction<AnnotatedElement> versions, Function<Class<?>, List<String>> removed,
-    Extension extension) {
+  /** Knows no shapes yet. */
+  public Shapes(TypeSettings settings, Extension extension) {
+    this.settings = settings;
     this.extension = extension;
-    this.removed = removed;
-    this.versions = versions;
+    this.jackson = new JacksonAnnotations(settings.isReplaying(), this::refuseOrWarn);
   }
 
-  /** The shape of a class in which nothing is marked as new. */
+  /** The shape of a class of the library, which has no annotations. */
   public static Shape withoutVersions(Class<?> type) {
-    return new Shapes(element -> 0, any -> List.of(), Extension.NONE).of(type);
+    return new Shapes(new TypeSettings() { }, Extension.NONE).of(type);
+  }
+
+  /** True if the library has a format of its own for the class, which a codec must not replace. */
+  public static boolean isBuiltIn(Class<?> type) {
+    return Scalar.of(type).isPresent() || JsonTree.of(type, false).isPresent() || type == Optional.class
+      || Stream.of(LISTS, QUEUES, SETS, MAPS).anyMatch(types -> types.contains(type));
+  }
+
+  /** A released program must still start. */
+  private void refuseOrWarn(String fault) {
+    if (!settings.isReplaying()) {
+      throw new IllegalArgumentException(fault);
+    }
+    warnings.add(fault);
+  }
+
+  /** What {@code Service.create} would have refused in the types so far. */
+  public Set<String> warnings() {
+    return warnings;
   }
 
   /** The highest version that any type so far has named. */
@@ -85,55 +103,66 @@ public final class Shapes {
     return newest;
   }
 
-  /** The version in which something is new. */
-  public int since(AnnotatedElement element) {
-    int since = versions.applyAsInt(element);
+  /** True while the field of a Kotlin class is being examined. */
+  public boolean isInKotlinClass() {
+    return inKotlinClass;
+  }
+
+  private int since(AnnotatedElement element) {
+    int since = settings.since(element);
     newest = Math.max(newest, since);
     return since;
   }
 
-  /** The class itself or, for a sealed interface, all that implement it. */
+  /** The class itself or, for a sealed type, all that implement it. */
   public static List<Class<?>> kinds(Class<?> type) {
-    return !type.isSealed() || !type.isInterface() ? List.of(type)
-      : Stream.of(type.getPermittedSubclasses()).flatMap(each -> kinds(each).stream()).distinct().toList();
+    List<Class<?>> subclasses = ClassLayout.subclasses(type);
+    return subclasses.isEmpty() ? List.of(type)
+      : subclasses.stream().flatMap(each -> kinds(each).stream()).distinct().toList();
   }
 
-  /** The shape of the type argument with which a class implements a generic interface. */
-  public Shape ofArgument(Class<?> type, Class<?> generic) {
-    for (Type each : type.getGenericInterfaces()) {
-      if (each instanceof ParameterizedType with && with.getRawType().equals(generic)) {
-        return of(with.getActualTypeArguments()[0]);
-      } else if (each instanceof Class<?> parent && generic.isAssignableFrom(parent)) {
-        return ofArgument(parent, generic);
-      }
-    }
-    throw new IllegalArgumentException(type.getName() + " names no type for its result: let it implement "
-      + generic.getSimpleName() + "<Void>, for example");
+  Choice.Kind kind(Type type) {
+    Class<?> raw = Generics.raw(type);
+    Names names = new Names(settings.storedName(raw).orElse(raw.getSimpleName()), raw.getSimpleName(), List.of(), false,
+      false);
+    return new Choice.Kind(raw, names, of(type), since(raw));
+  }
+
+  /** The type argument with which a class implements a generic interface. */
+  public static Type argument(Class<?> type, Class<?> generic) {
+    return Generics.argumentsFor(type, generic).stream().findFirst().orElseThrow(() -> new IllegalArgumentException(
+      type.getName() + " names no type for its result: let it implement " + generic.getSimpleName() + "<Void>, for"
+        + " example"));
   }
 
   /** Throws an {@link IllegalArgumentException} if the type cannot be stored. */
   public Shape of(Type type) {
-    if (type instanceof ParameterizedType generic) {
-      return extension.shapeOf(generic, currentField, this).orElseGet(() -> container(generic));
-    } else if (type instanceof Class<?> plain) {
-      return ofClass(plain);
+    openTypes++;
+    Shape shape = examine(type);
+    if (--openTypes == 0) {
+      pendingChecks.forEach(Runnable::run);
+      pendingChecks.clear();
     }
-    throw unfit(type);
+    return shape;
   }
 
-  private Shape ofClass(Class<?> plain) {
-    Shape found = Scalar.of(plain).map(Shape.class::cast).orElse(known.get(plain));
-    if (found != null) {
-      return found;
-    } else if (plain.isEnum()) {
-      return constants(plain);
-    } else if (plain.isSealed() && plain.isInterface()) {
-      Choice choice = new Choice();
-      known.put(plain, choice);
-      kinds(plain).forEach(kind -> choice.add(kind, of(kind), since(kind)));
-      return choice;
+  private Shape examine(Type type) {
+    Class<?> raw = Generics.raw(type);
+    Optional<Shape> simple = Optional.ofNullable(known.get(type)).or(() -> Scalar.of(raw))
+      .or(() -> JsonTree.of(raw, settings.isReplaying()))
+      .or(() -> settings.textForm(raw).map(form -> Scalar.custom(raw, form.format(), form.parser())));
+    if (simple.isPresent()) {
+      return simple.get();
+    } else if (Generics.depth(type) > MAX_TYPE_DEPTH) {
+      throw new IllegalArgumentException(currentField + " has type arguments that are nested more than "
+        + MAX_TYPE_DEPTH + " levels deep: use a record for a part of it");
+    } else if (type instanceof ParameterizedType generic) {
+      Optional<Shape> special = extension.shapeOf(generic, currentField, this);
+      if (special.isPresent() || raw.getClassLoader() == null) {
+        return special.orElseGet(() -> container(generic));
+      }
     }
-    return composite(plain);
+    return raw.isEnum() ? constants(raw) : ClassLayout.subclasses(raw).isEmpty() ? composite(type) : choice(type);
   }
 
   /** The shape of an {@code Optional} or a collection, without the extension. */
@@ -141,84 +170,96 @@ public final class Shapes {
     Type raw = type.getRawType();
     Type first = type.getActualTypeArguments()[0];
     if (raw.equals(Optional.class)) {
-      return new Containers.Maybe(of(first));
+      return new OptionalShape(of(first));
     } else if (LISTS.contains(raw) || QUEUES.contains(raw)) {
-      return new Containers.Many(of(first), LISTS.contains(raw) ? ArrayList::new : ArrayDeque::new, false);
-    } else if (SETS.contains(raw) && first instanceof Class<?> element && Comparable.class.isAssignableFrom(element)) {
-      return new Containers.Many(of(first), TreeSet::new, true);
-    } else if (MAPS.contains(raw) && of(first) instanceof Scalar key) {
-      return new Containers.Keyed(key, of(type.getActualTypeArguments()[1]));
+      return new ListShape(of(first), LISTS.contains(raw) ? ArrayList::new : ArrayDeque::new);
+    } else if (!SETS.contains(raw) && !MAPS.contains(raw)) {
+      throw unfit(type);
     }
-    throw unfit(type);
+    Shape key = of(first);
+    return SETS.contains(raw) ? new SetShape(key, order(first, key), raw != Set.class, settings.isReplaying())
+      : new MapShape(key, of(type.getActualTypeArguments()[1]), order(first, key), raw != Map.class,
+        settings.isReplaying());
+  }
+
+  /** The order of a map or set whose keys have that type and shape. */
+  public KeyOrder order(Type type, Shape key) {
+    KeyOrder order = new KeyOrder(Generics.raw(type), key);
+    String field = currentField;
+    pendingChecks.add(() -> {
+      if (order.comparator() != null
+        && key.contains(shape -> shape instanceof Composite fields && fields.hasRemovedFields())) {
+        throw new IllegalArgumentException("the keys of " + field + " have a @Removed field, so different keys could"
+          + " become equal: keep the field, or migrate the entries to a new collection with another type of keys");
+      }
+    });
+    return order;
   }
 
   private Shape constants(Class<?> type) {
-    Map<String, Object> constants = new HashMap<>();
-    Map<String, Integer> since = new HashMap<>();
-    Stream.of(type.getEnumConstants()).forEach(each -> constants.put(Scalar.text(each), each));
-    Stream.of(type.getFields()).forEach(field -> since.put(field.getName(), since(field)));
-    return new Scalar((name, version) -> {
-      Object constant = constants.get(name);
-      if (constant == null || since.getOrDefault(name, 0) > version) {
-        throw new UnknownKindException(name, since.getOrDefault(name, 0), version);
-      }
-      return constant;
-    }, true, null);
+    jackson.check(type, List.of());
+    Map<String, Field> fields = new HashMap<>();
+    Stream.of(type.getFields()).forEach(field -> fields.put(field.getName(), field));
+    return new EnumShape(type, Stream.of(type.getEnumConstants()).map(constant -> {
+      Field field = Objects.requireNonNull(fields.get(((Enum<?>) constant).name()));
+      return new EnumShape.Constant(constant, jackson.names(field, storedName(field), List.of()), since(field));
+    }).toList());
   }
 
-  private Shape composite(Class<?> type) {
-    if (!type.isRecord() && (!Object.class.equals(type.getSuperclass()) || type.getClassLoader() == null
-      || !Modifier.isFinal(type.getModifiers()))) {
-      throw unfit(type);
-    }
-    extension.check(type, currentField);
-    try {
-      List<Field> fields = fields(type);
-      Constructor<?> constructor = !type.isRecord() ? type.getDeclaredConstructor()
-        : type.getDeclaredConstructor(fields.stream().map(Field::getType).toArray(Class<?>[]::new));
-      if (!constructor.trySetAccessible() || !fields.stream().allMatch(Field::trySetAccessible)) {
-        throw new IllegalArgumentException(type.getName() + " cannot be read: add 'opens " + type.getPackageName()
-          + " to io.rafty.vertx;' to its module");
-      }
-      Composite composite = new Composite(constructor, removed.apply(type), extension);
-      known.put(type, composite);
-      composite.complete(fields.stream().map(this::part).toList());
-      return composite;
-    } catch (ReflectiveOperationException e) {
-      throw unfit(type);
-    }
+  private String storedName(Field field) {
+    return settings.storedName(field).orElse(field.getName());
   }
 
-  /** Only the components of a record have an order that all JVMs keep. */
-  private static List<Field> fields(Class<?> type) throws NoSuchFieldException {
-    if (!type.isRecord()) {
-      return Stream.of(type.getDeclaredFields()).filter(field -> !field.isSynthetic()
-          && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-        .sorted(Comparator.comparing(Field::getName)).toList();
-    }
-    List<Field> fields = new ArrayList<>();
-    for (RecordComponent component : type.getRecordComponents()) {
-      fields.add(type.getDeclaredField(component.getName()));
-    }
-    return fields;
+  private Shape choice(Type type) {
+    Choice choice = new Choice();
+    known.put(type, choice);
+    kinds(Generics.raw(type)).forEach(each -> choice.add(kind(Generics.subtype(each, type))));
+    return choice;
   }
 
-  private Composite.Part part(Field field) {
-    String outer = currentField;
-    currentField = field.getDeclaringClass().getSimpleName() + "." + field.getName();
-    Composite.Part part = new Composite.Part(currentField, field, of(field.getGenericType()), since(field));
-    currentField = outer;
-    if (part.since() > 0 && part.shape().empty() == null) {
-      throw new IllegalArgumentException("the new field '" + field.getName() + "' of "
-        + field.getDeclaringClass().getName() + " has no value in older data: declare it as an Optional");
+  private Shape composite(Type type) {
+    Class<?> raw = Generics.raw(type);
+    ClassLayout layout = ClassLayout.of(raw, settings.isReplaying()).orElseThrow(() -> unfit(type));
+    if (!layout.isImmutable()) {
+      extension.checkMutable(raw, currentField);
     }
-    return part;
+    jackson.check(raw, layout.properties().stream().map(ClassLayout.Property::field).toList());
+    Composite composite = new Composite(layout, settings.removedFields(raw), extension);
+    known.put(type, composite);
+    // only the parameters of a constructor have an order that all JVMs keep
+    composite.complete(layout.properties().stream()
+      .sorted(Comparator.comparing(property -> layout.setsFields() ? storedName(property.field()) : ""))
+      .map(property -> part(type, layout, property)).toList());
+    return composite;
   }
 
-  private static IllegalArgumentException unfit(Type type) {
-    return new IllegalArgumentException(type.getTypeName() + " cannot be stored: use a record, an enum, a sealed"
-      + " interface, a final class with a constructor without arguments, int, long, double, boolean, String,"
-      + " BigDecimal, UUID, Instant, LocalDate, Duration, Optional, List, Deque, a Set of comparable values, or a Map"
-      + " whose keys are single values");
+  private Composite.Part part(Type owner, ClassLayout layout, ClassLayout.Property property) {
+    Field field = property.field();
+    String label = layout.type().getSimpleName() + "." + field.getName();
+    if (layout.setsFields() && Modifier.isFinal(field.getModifiers()) && !settings.isReplaying()) {
+      throw new IllegalArgumentException(label + " is final, and newer JDKs forbid setting it by reflection: make "
+        + layout.type().getName() + " a record, or remove the modifier");
+    }
+    String outerField = currentField;
+    boolean outerKotlin = inKotlinClass;
+    currentField = label;
+    inKotlinClass = ClassLayout.isKotlin(layout.type());
+    Shape shape = of(Generics.resolve(field.getGenericType(), owner));
+    currentField = outerField;
+    inKotlinClass = outerKotlin;
+    int since = since(field);
+    if (since > 0 && !property.nullable() && !property.hasDefault() && shape.empty() == null) {
+      throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
+        + " has no value in older data: declare it as an Optional");
+    }
+    return new Composite.Part(label, property,
+      jackson.names(field, storedName(field), layout.parameterAnnotations(property)), shape, since);
+  }
+
+  private IllegalArgumentException unfit(Type type) {
+    return new IllegalArgumentException(type.getTypeName() + " cannot be stored" + (openTypes > 1 ? " in "
+      + currentField : "") + ": use a record, a Kotlin data class, an enum, a sealed interface, a primitive, String,"
+      + " BigDecimal, BigInteger, UUID, URI, a value of java.time, byte[], Buffer, JsonObject, JsonArray, Optional,"
+      + " List, Deque, Set or Map. For any other class, pass a ValueCodec to Service.create");
   }
 }

@@ -6,7 +6,8 @@ public final class UnknownKindException extends IllegalArgumentException {
   private static final int MAX_SHOWN = 100;
 
   UnknownKindException(String name, int since, int version) {
-    this(name, since, version, "check the name, and upgrade all servers");
+    this(name, since, version, "check the name, and upgrade all servers. If it was renamed, give its old name in"
+      + " @StoredAs");
   }
 
   UnknownKindException(String name, int since, int version, String ifUnknown) {

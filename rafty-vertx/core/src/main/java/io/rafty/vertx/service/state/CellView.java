@@ -25,12 +25,13 @@ public abstract class CellView implements Supplier<Object>, StoredCollection.Vie
 
   @Override
   public final Object get() {
-    return stored.get(0);
+    stored.requireUnlocked();
+    return stored.shape.isolatedElement(stored.get(0));
   }
 
   /** Replaces the value. */
   public final void set(Object value) {
     stored.requireWritable();
-    stored.set(0, value);
+    stored.set(0, stored.shape.isolatedElement(value));
   }
 }

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.rafty.vertx.service.json.Copy;
 import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.KeyOrder;
 import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.Shapes;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,11 +46,18 @@ final class CollectionShape implements Shape {
   private final Shape element;
   /** The same type as {@code Service.of} stores it. */
   private final Shape plain;
+  /** Null unless it is a map or a set. */
+  private final @Nullable KeyOrder order;
+  /** True if Kotlin has declared it, whose usual maps and sets are linked. */
+  private final boolean ofKotlin;
+  /** Whether its keys or elements contain a mutable value; null until the first use, when all shapes are complete. */
+  private @Nullable Boolean copiesValues;
   /** Whether the constructor around this field has last kept its argument. It affects only what a leader logs. */
   private boolean keptByConstructor;
 
   /** Creates the shape; {@code parts} are the shapes of the type arguments. */
-  CollectionShape(Store store, Kind kind, String field, List<Type> arguments, List<Shape> parts, Shape plain) {
+  CollectionShape(Store store, Kind kind, String field, List<Type> arguments, List<Shape> parts, Shape plain,
+    Shapes shapes) {
     this.store = store;
     this.kind = kind;
     this.field = field;
@@ -55,6 +65,8 @@ final class CollectionShape implements Shape {
     this.key = parts.get(0);
     this.element = parts.get(parts.size() - 1);
     this.plain = plain;
+    this.order = kind == Kind.MAP || kind == Kind.SET ? shapes.order(arguments.get(0), key) : null;
+    this.ofKotlin = shapes.isInKotlinClass();
   }
 
   Store store() {
@@ -79,6 +91,63 @@ final class CollectionShape implements Shape {
 
   Shape plain() {
     return plain;
+  }
+
+  /** The order of a map or set. */
+  KeyOrder order() {
+    return Objects.requireNonNull(order);
+  }
+
+  NavigableMap<Object, @Nullable Object> newTree() {
+    return new TreeMap<>(order().comparator());
+  }
+
+  boolean isOfKotlin() {
+    return ofKotlin;
+  }
+
+  boolean copiesValues() {
+    if (copiesValues == null) {
+      copiesValues = contains(Shape::isMutableValue);
+    }
+    return copiesValues;
+  }
+
+  /** An element as it passes between the state and a handler: nothing that can change unnoticed is shared. */
+  @Nullable Object isolatedElement(@Nullable Object value) {
+    return value == null || !copiesValues() ? value : element.isolate(value);
+  }
+
+  @Nullable Object isolatedKey(@Nullable Object value) {
+    return value == null || !copiesValues() ? value : key.isolate(value);
+  }
+
+  /** A view copies its elements itself, but the immutable collection of a constructor does not. */
+  @Override
+  public Object isolate(Object value) {
+    if (!copiesValues() || value instanceof StoredCollection.View || !isImmutable(value)) {
+      return value;
+    } else if (kind == Kind.LIST) {
+      return ((List<?>) value).stream().<@Nullable Object>map(this::isolatedElement).toList();
+    }
+    NavigableMap<Object, @Nullable Object> tree = newTree();
+    if (kind == Kind.SET) {
+      ((Set<?>) value).forEach(each -> tree.put(key.isolate(each), true));
+      return Collections.unmodifiableNavigableSet(tree.navigableKeySet());
+    }
+    ((Map<?, ?>) value).forEach((name, each) -> tree.put(key.isolate(name), isolatedElement(each)));
+    return Collections.unmodifiableNavigableMap(tree);
+  }
+
+  @Override
+  public int compare(Object one, Object other) {
+    return kind == Kind.CELL ? plain.compareNullable(((Supplier<?>) one).get(), ((Supplier<?>) other).get())
+      : plain.compare(one, other);
+  }
+
+  @Override
+  public List<Shape> children() {
+    return List.of(key, element);
   }
 
   /** True if the elements may contain collections that can change. Those in an element of a set cannot. */
@@ -125,7 +194,7 @@ final class CollectionShape implements Shape {
     }
     Collection<?> elements = (Collection<?>) Objects.requireNonNull(content);
     if (kind == Kind.SET) {
-      NavigableMap<Object, @Nullable Object> keys = new TreeMap<>();
+      NavigableMap<Object, @Nullable Object> keys = newTree();
       elements.forEach(each -> keys.put(each, true));
       return new StoredMap(this, id, keys);
     }
@@ -211,7 +280,7 @@ final class CollectionShape implements Shape {
 
   private StoredCollection readContent(JsonParser in, long id, Rules rules) throws IOException {
     if (kind == Kind.MAP || kind == Kind.SET) {
-      NavigableMap<Object, @Nullable Object> entries = new TreeMap<>();
+      NavigableMap<Object, @Nullable Object> entries = newTree();
       while (in.nextToken() != JsonToken.END_ARRAY) {
         entries.put(Objects.requireNonNull(key.read(in, rules)), kind == Kind.SET ? StoredMap.PRESENT
           : Json.next(in, element, rules));

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 
 /** A queue of the state, as handlers see it. Like an {@code ArrayDeque}, it rejects null. */
 @SuppressWarnings("NullAway") // poll and peek return null for an empty queue
-final class DequeView extends AbstractCollection<Object> implements Deque<Object>, StoredCollection.View {
+final class DequeView extends AbstractCollection<Object>
+  implements Deque<Object>, StoredCollection.View, Traversal.View {
 
   private final ListView list;
 
@@ -23,6 +24,21 @@ final class DequeView extends AbstractCollection<Object> implements Deque<Object
   @Override
   public StoredCollection whole() {
     return list.whole();
+  }
+
+  @Override
+  public Traversal.Source source() {
+    return list.source();
+  }
+
+  @Override
+  public boolean contains(Object element) {
+    return list.contains(element);
+  }
+
+  @Override
+  public boolean remove(Object element) {
+    return list.remove(element);
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A set gets a copy of each new element that contains a collection or a cell. If the handler could change an element
+ * A set or map gets a copy of each new element or key that contains a collection or a cell. If the handler could change an element
  * within the tree, the order would break, and its write could not be undone.
  */
 final class ElementCopies {
@@ -29,12 +29,14 @@ final class ElementCopies {
 
   /** The key or element that the tree of that collection may keep. */
   Object safeKey(CollectionShape shape, Object key) {
-    if (FrozenMap.compare(key, key) != 0) {
+    if (shape.order().compare(key, key) != 0) {
       throw new UnstorableException(shape.field() + " got an element that could never be found again: its compareTo"
         + " must return 0 for equal elements");
     }
     if (!shape.key().isMutable()) {
       return key;
+    } else if (shape.key().isMutableValue()) {
+      return shape.key().isolate(key);
     }
     Buffer json = json(shape, key);
     added.add(new Added(shape, key, json));
@@ -55,7 +57,7 @@ final class ElementCopies {
     added.clear();
   }
 
-  private Buffer json(CollectionShape shape, Object key) {
+  Buffer json(CollectionShape shape, Object key) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     store.write(WITHOUT_IDS, bytes, out -> shape.key().write(out, key, Shape.Rules.LENIENT));
     return Buffer.buffer(bytes.toByteArray());

@@ -1,5 +1,6 @@
 package io.rafty.vertx.service.state;
 
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -11,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * Reads a sorted map as it was when this object was created, while the map changes. A write ahead of the reader first
  * saves the old entry, so the memory grows with the writes and not with the map.
  *
- * @param <K> the type of the keys, which are in their natural order
+ * @param <K> the type of the keys
  * @param <V> the type of the values
  */
 public final class FrozenMap<K, V> {
 
   private final NavigableMap<K, V> map;
   /** Empty for a key that the map did not have. */
-  private final TreeMap<K, Optional<Map.Entry<K, V>>> saved = new TreeMap<>();
+  private final TreeMap<K, Optional<Map.Entry<K, V>>> saved;
   private @Nullable K position;
   private @Nullable Iterator<Map.Entry<K, V>> iterator;
   private Map.@Nullable Entry<K, V> ahead;
@@ -26,11 +27,13 @@ public final class FrozenMap<K, V> {
 
   public FrozenMap(NavigableMap<K, V> map) {
     this.map = map;
+    this.saved = new TreeMap<>(map.comparator());
   }
 
   @SuppressWarnings("unchecked") // the map compares them in the same way
-  static int compare(Object one, Object other) {
-    return ((Comparable<Object>) one).compareTo(other);
+  private int compare(K one, K other) {
+    Comparator<? super K> order = map.comparator();
+    return order == null ? ((Comparable<K>) one).compareTo(other) : order.compare(one, other);
   }
 
   /** Must be called before the key is added, replaced or removed. Other maps are ignored. */

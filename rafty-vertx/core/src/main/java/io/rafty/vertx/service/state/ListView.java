@@ -7,10 +7,11 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.RandomAccess;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** A list of the state, as handlers see it. */
 @SuppressWarnings("NullAway") // a list may contain null
-final class ListView extends AbstractList<Object> implements RandomAccess, StoredCollection.View {
+final class ListView extends AbstractList<Object> implements RandomAccess, StoredCollection.View, Traversal.View {
 
   private final StoredSequence stored;
 
@@ -25,25 +26,31 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   @Override
   public int size() {
+    stored.requireUnlocked();
     return stored.size();
   }
 
   @Override
   public Object get(int index) {
-    return stored.get(index);
+    stored.requireUnlocked();
+    return isolated(stored.get(index));
+  }
+
+  private Object isolated(Object element) {
+    return stored.shape.isolatedElement(element);
   }
 
   /** A sort sets every element, and only those that it has moved belong into the log. */
   @Override
   public Object set(int index, Object element) {
     stored.requireWritable();
-    return stored.get(index) == element ? element : stored.set(index, element);
+    return stored.get(index) == element ? element : isolated(stored.set(index, isolated(element)));
   }
 
   @Override
   public void add(int index, Object element) {
     stored.requireWritable();
-    stored.insert(index, element);
+    stored.insert(index, isolated(element));
     modCount++;
   }
 
@@ -63,7 +70,48 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
     stored.requireWritable();
     Object old = stored.delete(index);
     modCount++;
-    return old;
+    return isolated(old);
+  }
+
+  @Override
+  public boolean remove(Object element) {
+    int index = indexOf(element);
+    if (index >= 0) {
+      remove(index);
+    }
+    return index >= 0;
+  }
+
+  @Override
+  public boolean contains(Object element) {
+    return indexOf(element) >= 0;
+  }
+
+  @Override
+  public int indexOf(Object element) {
+    return IntStream.range(0, size()).filter(index -> isSame(element, stored.get(index))).findFirst().orElse(-1);
+  }
+
+  @Override
+  public int lastIndexOf(Object element) {
+    return IntStream.iterate(size() - 1, index -> index >= 0, index -> index - 1)
+      .filter(index -> isSame(element, stored.get(index))).findFirst().orElse(-1);
+  }
+
+  /** An array equals only itself, so a handler could not find the copy that it has read. */
+  private boolean isSame(Object wanted, Object element) {
+    return Objects.equals(wanted, element) || (stored.shape.copiesValues() && wanted != null && element != null
+      && wanted.getClass() == element.getClass() && stored.shape.element().compare(wanted, element) == 0);
+  }
+
+  private boolean isAmong(Collection<?> wanted, Object element) {
+    return wanted.contains(element)
+      || (stored.shape.copiesValues() && wanted.stream().anyMatch(each -> isSame(each, element)));
+  }
+
+  @Override
+  public Traversal.Source source() {
+    return new Traversal.Source(stored, index -> get((Integer) index));
   }
 
   @Override
@@ -77,13 +125,14 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
 
   @Override
   public boolean removeAll(Collection<?> elements) {
-    return removeIf(elements::contains);
+    Objects.requireNonNull(elements);
+    return removeIf(element -> isAmong(elements, element));
   }
 
   @Override
   public boolean retainAll(Collection<?> elements) {
     Objects.requireNonNull(elements);
-    return removeIf(element -> !elements.contains(element));
+    return removeIf(element -> !isAmong(elements, element));
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.rafty.vertx.service.state;
 
+import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
@@ -11,6 +13,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,18 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   private NavigableMap<Object, Object> entries() {
+    stored.requireUnlocked();
     return range.apply(stored.entries());
+  }
+
+  private Entry<Object, Object> isolated(Entry<Object, Object> entry) {
+    return entry == null || !stored.shape.copiesValues() ? entry : new SimpleImmutableEntry<>(
+      stored.shape.isolatedKey(entry.getKey()), isolatedValue(entry.getValue()));
+  }
+
+  /** The source of a migration that gets a part of each entry. */
+  Traversal.Source source(Function<Entry<Object, Object>, Object> part) {
+    return new Traversal.Source(whole(), key -> part.apply(new WritingEntry(stored.entries().floorEntry(key))));
   }
 
   private MapView view(UnaryOperator<NavigableMap<Object, Object>> narrower) {
@@ -66,12 +80,13 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object get(Object key) {
-    return entries().get(key);
+    return isolatedValue(entries().get(key));
   }
 
   @Override
   public Object getOrDefault(Object key, Object otherwise) {
-    return entries().getOrDefault(key, otherwise);
+    Object value = entries().getOrDefault(key, Write.ABSENT);
+    return value == Write.ABSENT ? otherwise : isolatedValue(value);
   }
 
   @Override
@@ -81,7 +96,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
       // rejects a key outside the range
       entries().headMap(key, true);
     }
-    return orNull(stored.put(stored.shape.store().elementCopies().safeKey(stored.shape, key), value));
+    return orNull(stored.put(stored.shape.store().elementCopies().safeKey(stored.shape, key), isolatedValue(value)));
   }
 
   @Override
@@ -90,8 +105,13 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     return range == WHOLE || containsKey(key) ? orNull(stored.remove(key)) : null;
   }
 
-  private static Object orNull(Object old) {
-    return old == Write.ABSENT ? null : old;
+  /** The values behind the elements of a set have no shape. */
+  private Object isolatedValue(Object value) {
+    return stored.shape.kind() == CollectionShape.Kind.SET ? value : stored.shape.isolatedElement(value);
+  }
+
+  private Object orNull(Object old) {
+    return old == Write.ABSENT ? null : isolatedValue(old);
   }
 
   @Override
@@ -123,32 +143,12 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Set<Entry<Object, Object>> entrySet() {
-    return new AbstractSet<>() {
-      @Override
-      public Iterator<Entry<Object, Object>> iterator() {
-        return new EntryIterator();
-      }
+    return new Entries();
+  }
 
-      @Override
-      public int size() {
-        return MapView.this.size();
-      }
-
-      @Override
-      public boolean contains(Object entry) {
-        return entries().entrySet().contains(entry);
-      }
-
-      @Override
-      public void clear() {
-        MapView.this.clear();
-      }
-
-      @Override
-      public Spliterator<Entry<Object, Object>> spliterator() {
-        return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.DISTINCT);
-      }
-    };
+  @Override
+  public Collection<Object> values() {
+    return new Values(super.values());
   }
 
   @Override
@@ -208,62 +208,124 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Entry<Object, Object> firstEntry() {
-    return entries().firstEntry();
+    return isolated(entries().firstEntry());
   }
 
   @Override
   public Object firstKey() {
-    return entries().firstKey();
+    return stored.shape.isolatedKey(entries().firstKey());
   }
 
   @Override
   public Entry<Object, Object> lastEntry() {
-    return entries().lastEntry();
+    return isolated(entries().lastEntry());
   }
 
   @Override
   public Object lastKey() {
-    return entries().lastKey();
+    return stored.shape.isolatedKey(entries().lastKey());
   }
 
   @Override
   public Entry<Object, Object> lowerEntry(Object key) {
-    return entries().lowerEntry(key);
+    return isolated(entries().lowerEntry(key));
   }
 
   @Override
   public Object lowerKey(Object key) {
-    return entries().lowerKey(key);
+    return stored.shape.isolatedKey(entries().lowerKey(key));
   }
 
   @Override
   public Entry<Object, Object> floorEntry(Object key) {
-    return entries().floorEntry(key);
+    return isolated(entries().floorEntry(key));
   }
 
   @Override
   public Object floorKey(Object key) {
-    return entries().floorKey(key);
+    return stored.shape.isolatedKey(entries().floorKey(key));
   }
 
   @Override
   public Entry<Object, Object> ceilingEntry(Object key) {
-    return entries().ceilingEntry(key);
+    return isolated(entries().ceilingEntry(key));
   }
 
   @Override
   public Object ceilingKey(Object key) {
-    return entries().ceilingKey(key);
+    return stored.shape.isolatedKey(entries().ceilingKey(key));
   }
 
   @Override
   public Entry<Object, Object> higherEntry(Object key) {
-    return entries().higherEntry(key);
+    return isolated(entries().higherEntry(key));
   }
 
   @Override
   public Object higherKey(Object key) {
-    return entries().higherKey(key);
+    return stored.shape.isolatedKey(entries().higherKey(key));
+  }
+
+  private final class Entries extends AbstractSet<Entry<Object, Object>> implements Traversal.View {
+
+    @Override
+    public Iterator<Entry<Object, Object>> iterator() {
+      return new EntryIterator();
+    }
+
+    @Override
+    public int size() {
+      return MapView.this.size();
+    }
+
+    @Override
+    public boolean contains(Object entry) {
+      return entries().entrySet().contains(entry);
+    }
+
+    @Override
+    public void clear() {
+      MapView.this.clear();
+    }
+
+    @Override
+    public Spliterator<Entry<Object, Object>> spliterator() {
+      return Spliterators.spliterator(this, Spliterator.ORDERED | Spliterator.DISTINCT);
+    }
+
+    @Override
+    public Traversal.Source source() {
+      return MapView.this.source(entry -> entry);
+    }
+  }
+
+  private final class Values extends AbstractCollection<Object> implements Traversal.View {
+
+    private final Collection<Object> values;
+
+    private Values(Collection<Object> values) {
+      this.values = values;
+    }
+
+    @Override
+    public Iterator<Object> iterator() {
+      return values.iterator();
+    }
+
+    @Override
+    public int size() {
+      return values.size();
+    }
+
+    @Override
+    public void clear() {
+      values.clear();
+    }
+
+    @Override
+    public Traversal.Source source() {
+      return MapView.this.source(Entry::getValue);
+    }
   }
 
   private final class EntryIterator implements Iterator<Entry<Object, Object>> {
@@ -280,9 +342,9 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     @Override
     public Entry<Object, Object> next() {
       requireSameTree();
-      Entry<Object, Object> entry = new WritingEntry(iterator.next());
+      Entry<Object, Object> entry = iterator.next();
       lastKey = entry.getKey();
-      return entry;
+      return new WritingEntry(entry);
     }
 
     @Override
@@ -308,7 +370,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   private final class WritingEntry extends SimpleEntry<Object, Object> {
 
     private WritingEntry(Entry<Object, Object> entry) {
-      super(entry);
+      super(isolated(entry));
     }
 
     @Override

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A set of the state, or the keys of a map, as handlers see them. */
 @SuppressWarnings("NullAway") // navigation returns null if there is no such element
-final class SetView extends AbstractSet<Object> implements NavigableSet<Object>, StoredCollection.View {
+final class SetView extends AbstractSet<Object>
+  implements NavigableSet<Object>, StoredCollection.View, Traversal.View {
 
   private final MapView map;
   /** False for the keys of a map, to which nothing can be added. */
@@ -23,6 +24,11 @@ final class SetView extends AbstractSet<Object> implements NavigableSet<Object>,
   @Override
   public @Nullable StoredCollection whole() {
     return isSet ? map.whole() : null;
+  }
+
+  @Override
+  public Traversal.Source source() {
+    return map.source(Map.Entry::getKey);
   }
 
   @Override

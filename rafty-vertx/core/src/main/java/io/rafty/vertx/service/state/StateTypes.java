@@ -1,13 +1,13 @@
 package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.service.json.Composite;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The types that a state may have: records, and the collections that can record their writes. */
@@ -31,10 +30,11 @@ record StateTypes(Store store) implements Shapes.Extension {
 
   @Override
   public Optional<Shape> shapeOf(ParameterizedType type, String field, Shapes shapes) {
-    if (type.getRawType().equals(Optional.class)) {
+    CollectionShape.Kind kind = kindOf(type.getRawType());
+    if (kind == null && (type.getRawType().equals(Optional.class)
+      || ((Class<?>) type.getRawType()).getClassLoader() != null)) {
       return Optional.empty();
     }
-    CollectionShape.Kind kind = kindOf(type.getRawType());
     if (kind == null) {
       throw new IllegalArgumentException(field + " is declared as " + type.getRawType().getTypeName() + ", whose"
         + " changes cannot be replicated: declare it as Map, NavigableMap, Set, NavigableSet, List, Deque or Cell");
@@ -42,15 +42,13 @@ record StateTypes(Store store) implements Shapes.Extension {
     List<Type> arguments = List.of(type.getActualTypeArguments());
     List<Shape> parts = arguments.stream().map(shapes::of).toList();
     return Optional.of(new CollectionShape(store, kind, field, arguments, parts,
-      kind == CollectionShape.Kind.CELL ? parts.get(0) : shapes.container(type)));
+      kind == CollectionShape.Kind.CELL ? parts.get(0) : shapes.container(type), shapes));
   }
 
   @Override
-  public void check(Class<?> type, String field) {
-    if (!type.isRecord()) {
-      throw new IllegalArgumentException(field + " has the class " + type.getName() + ", whose fields can change"
-        + " unnoticed: make it a record, and use Cell for a field that commands replace");
-    }
+  public void checkMutable(Class<?> type, String field) {
+    throw new IllegalArgumentException(field + " has the class " + type.getName() + ", whose fields can change"
+      + " unnoticed: make it a record, or use only val in Kotlin, and use Cell for a field that commands replace");
   }
 
   @Override
@@ -66,32 +64,28 @@ record StateTypes(Store store) implements Shapes.Extension {
   CollectionShape rootShape(Class<?> state, Shapes shapes) {
     Shape shape = shapes.of(state);
     return new CollectionShape(store, CollectionShape.Kind.CELL, state.getSimpleName(), List.of(state), List.of(shape),
-      shape);
+      shape, shapes);
   }
 
   /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */
-  String initialJson(Class<?> state) {
-    if (state.getRecordComponents().length == 0) {
-      throw new IllegalArgumentException("no command could change " + state.getName() + ": give it a collection");
+  static JsonObject initialJson(String name, Shape state) {
+    if (!(state instanceof Composite fields) || fields.parts().isEmpty()) {
+      throw new IllegalArgumentException("no command could change " + name + ": use a record of collections and cells");
     }
-    List<String> records = new ArrayList<>();
-    for (RecordComponent field : state.getRecordComponents()) {
-      if (!canChange(field.getType())) {
-        throw new IllegalArgumentException("no command could change " + state.getSimpleName() + "." + field.getName()
-          + ": declare it as a Cell, such as Cell<Long>");
-      } else if (field.getType().isRecord()) {
-        records.add('"' + field.getName() + "\":" + initialJson(field.getType()));
+    JsonObject records = new JsonObject();
+    for (Composite.Part field : fields.parts()) {
+      if (field.shape() instanceof Composite nested
+        && nested.parts().stream().anyMatch(part -> part.shape() instanceof CollectionShape)) {
+        records.put(field.storedName(), initialJson(field.label(), nested));
+      } else if (!(field.shape() instanceof CollectionShape)) {
+        throw new IllegalArgumentException("no command could change " + field.label() + ": declare it as a Cell, such"
+          + " as Cell<Long>");
       }
     }
-    return "{" + String.join(",", records) + "}";
+    return records;
   }
 
   private CollectionShape.@Nullable Kind kindOf(Type type) {
     return type.equals(store.cells().declared()) ? CollectionShape.Kind.CELL : KINDS.get(type);
-  }
-
-  private boolean canChange(Class<?> type) {
-    return kindOf(type) != null || (type.isRecord()
-      && Stream.of(type.getRecordComponents()).anyMatch(field -> kindOf(field.getType()) != null));
   }
 }

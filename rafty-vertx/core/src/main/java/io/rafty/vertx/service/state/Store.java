@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -47,6 +46,7 @@ public final class Store {
   private final Garbage garbage = new Garbage(ids);
   private final RemovedFields removedFields = new RemovedFields();
   private final ElementCopies elementCopies = new ElementCopies(this);
+  private final CollectionLocks locks = new CollectionLocks(this);
   private final CellView.Type cells;
   private final CollectionShape rootShape;
   /** Undoes the writes and placements that are not final, in reverse order. */
@@ -71,10 +71,8 @@ public final class Store {
     StateTypes types = new StateTypes(this);
     this.rootShape = types.rootShape(state, shapes.apply(types));
     Shape stateShape = rootShape.element();
-    if (!state.isRecord()) {
-      throw new IllegalArgumentException(state.getName() + " cannot be a state: use a record of collections and cells");
-    }
-    this.root = rootOf(Json.decode(stateShape, Buffer.buffer(types.initialJson(state)), Shape.Rules.LENIENT));
+    this.root = rootOf(Json.decode(stateShape, StateTypes.initialJson(state.getName(), stateShape).toBuffer(),
+      Shape.Rules.LENIENT));
     stateShape.forEachContainer(state(), (shape, value) -> {
       if (((CollectionShape) shape).stored(value) == null) {
         throw new IllegalArgumentException("no command could change " + ((CollectionShape) shape).field()
@@ -92,7 +90,7 @@ public final class Store {
 
   /** The application's record. */
   public Object state() {
-    return Objects.requireNonNull(root.get(0));
+    return Objects.requireNonNull(rootShape.isolatedElement(root.get(0)));
   }
 
   /** The shape of that record. Outside an entry or a snapshot, it writes the JSON of {@code Service.of}. */
@@ -168,6 +166,11 @@ public final class Store {
     }
   }
 
+  /** Keeps handlers away from the collections of a migration. */
+  public CollectionLocks locks() {
+    return locks;
+  }
+
   ElementCopies elementCopies() {
     return elementCopies;
   }
@@ -199,7 +202,7 @@ public final class Store {
     }
   }
 
-  private List<Write> writesSince(int mark) {
+  List<Write> writesSince(int mark) {
     List<Write> writes = new ArrayList<>(undoLog.size() - mark);
     for (int i = mark; i < undoLog.size(); i++) {
       if (undoLog.get(i) instanceof Write write) {

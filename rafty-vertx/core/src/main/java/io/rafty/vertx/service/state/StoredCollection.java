@@ -38,6 +38,8 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   int height;
   /** The last snapshot that needs nothing more of this collection. */
   int doneInSnapshot;
+  /** True while a handler runs that must not use this collection. */
+  boolean locked;
 
   StoredCollection(CollectionShape shape, long id) {
     this.shape = shape;
@@ -54,7 +56,14 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
     return shape.store().isRoot(current);
   }
 
+  final void requireUnlocked() {
+    if (locked) {
+      throw shape.store().locks().touched();
+    }
+  }
+
   final void requireWritable() {
+    requireUnlocked();
     shape.store().requireWritable(this);
   }
 

@@ -8,7 +8,6 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +50,7 @@ final class StoredMap extends StoredCollection {
   /** The same for an iterator, which must remove the key itself to stay valid. */
   @Nullable Object remove(Object key, Runnable removal) {
     Map.Entry<Object, @Nullable Object> old = entries.floorEntry(Objects.requireNonNull(key));
-    if (old == null || FrozenMap.compare(old.getKey(), key) != 0) {
+    if (old == null || shape.order().compare(old.getKey(), key) != 0) {
       return Write.ABSENT;
     }
     write(new Write(Write.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
@@ -60,7 +59,7 @@ final class StoredMap extends StoredCollection {
 
   @Override
   void clear() {
-    NavigableMap<Object, @Nullable Object> empty = new TreeMap<>();
+    NavigableMap<Object, @Nullable Object> empty = shape.newTree();
     if (!entries.isEmpty()) {
       shape.store().frozen(this);
       shape.store().record(new Write(Write.Operation.CLEAR, this, 0, null, entries));
@@ -92,7 +91,7 @@ final class StoredMap extends StoredCollection {
    * entries in order, and undoing the write restores the key that was being written.
    */
   void repair() {
-    NavigableMap<Object, @Nullable Object> intact = new TreeMap<>();
+    NavigableMap<Object, @Nullable Object> intact = shape.newTree();
     entries.forEach(intact::put);
     entries = intact;
   }
@@ -147,7 +146,7 @@ final class StoredMap extends StoredCollection {
 
   @Override
   boolean isSameSlot(Object one, Object other) {
-    return FrozenMap.compare(one, other) == 0;
+    return shape.order().compare(one, other) == 0;
   }
 
   @Override

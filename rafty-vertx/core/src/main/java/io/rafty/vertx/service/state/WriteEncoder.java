@@ -1,6 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.rafty.vertx.service.json.KeyOrder;
 import io.rafty.vertx.service.json.Shape;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -60,12 +61,16 @@ final class WriteEncoder implements CollectionWriter {
       StoredCollection target = write.target();
       boolean keyed = target instanceof StoredMap || target.shape.kind() == CollectionShape.Kind.CELL;
       if (write.operation() == Write.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
-        && (!keyed || keys.computeIfAbsent(target, first -> new TreeSet<>()).add(write.key()))) {
+        && (!keyed || keys.computeIfAbsent(target, WriteEncoder::newKeys).add(write.key()))) {
         needed.add(write);
       }
     }
     Collections.reverse(needed);
     return needed;
+  }
+
+  private static Set<Object> newKeys(StoredCollection target) {
+    return new TreeSet<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
   }
 
   private void encode(JsonGenerator out, Write write, Shape.Rules rules) throws IOException {
@@ -125,7 +130,8 @@ final class WriteEncoder implements CollectionWriter {
   }
 
   private static void requireNaturalOrder(CollectionShape shape, Object value) {
-    if (value instanceof Map<?, ?> map ? hasOwnOrder(map.keySet()) : value instanceof Set<?> set && hasOwnOrder(set)) {
+    if (value instanceof Map<?, ?> map ? hasOwnOrder(map.keySet(), shape.isOfKotlin())
+      : value instanceof Set<?> set && hasOwnOrder(set, shape.isOfKotlin())) {
       throw new UnstorableException(shape.field() + " got a " + value.getClass().getName() + " with its own order, but"
         + " the maps and sets of a state are in their natural order: use a List to keep the order, or else a HashMap"
         + " or HashSet");
@@ -133,12 +139,12 @@ final class WriteEncoder implements CollectionWriter {
   }
 
   /** A spliterator also shows the order behind an unmodifiable view. */
-  private static boolean hasOwnOrder(Set<?> set) {
+  private static boolean hasOwnOrder(Set<?> set, boolean sortsLinked) {
     Spliterator<?> elements = set.spliterator();
     if (!elements.hasCharacteristics(Spliterator.SORTED) && !(set instanceof SortedSet)) {
-      return elements.hasCharacteristics(Spliterator.ORDERED) && !set.getClass().equals(SINGLETON);
+      return !sortsLinked && elements.hasCharacteristics(Spliterator.ORDERED) && !set.getClass().equals(SINGLETON);
     }
     Comparator<?> order = set instanceof SortedSet<?> sorted ? sorted.comparator() : elements.getComparator();
-    return order != null && !order.equals(Comparator.naturalOrder());
+    return !KeyOrder.isStandard(order);
   }
 }

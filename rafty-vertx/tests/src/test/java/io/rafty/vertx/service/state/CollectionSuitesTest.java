@@ -19,6 +19,7 @@ import com.google.common.collect.testing.features.ListFeature;
 import com.google.common.collect.testing.features.MapFeature;
 import com.google.common.collect.testing.features.SetFeature;
 import io.rafty.vertx.service.json.Shapes;
+import io.rafty.vertx.service.json.TypeSettings;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
@@ -45,7 +46,7 @@ class CollectionSuitesTest {
 
   /** A test uses only a few collections at a time. */
   private final List<Store> stores = Stream.generate(() -> new Store(State.class, NO_CELLS,
-    extension -> new Shapes(any -> 0, any -> List.of(), extension))).limit(8).toList();
+    extension -> new Shapes(new TypeSettings() { }, extension))).limit(8).toList();
   private int next;
 
   private State emptyState() {

@@ -2,11 +2,12 @@ package io.rafty.vertx.sim.mutation;
 
 import static io.rafty.vertx.sim.mutation.Mutation.edit;
 
+import io.rafty.vertx.scenario.BackgroundRun;
 import io.rafty.vertx.scenario.ServiceRun;
 import io.rafty.vertx.scenario.TransactionRun;
 import java.util.List;
 
-/** Planted bugs in alarms, in the streams of changes, and in transactions. */
+/** Planted bugs in alarms, in the streams of changes, and in transactions, consumers and migrations. */
 final class ServiceMutations {
 
   private ServiceMutations() {
@@ -31,6 +32,12 @@ final class ServiceMutations {
             "boolean current = true;")), TransactionRun.OUTCOMES).by(TransactionRun::run),
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
-        .by(TransactionRun::run));
+        .by(TransactionRun::run),
+      edit("Events are dropped before a consumer has handled them", "Consumers", "service/Ledger",
+        " && changes.firstKey() <= consumed", "", BackgroundRun.CONSUMED).by(BackgroundRun::run),
+      edit("A failed call of a consumer counts as handled", "Consumers", "node/machine/ConsumerCalls",
+        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
+      edit("Requests use the collections of a running migration", "Migrations", "service/Migrations",
+        "return hasWork ? paths : Set.of();", "return Set.of();", BackgroundRun.MIGRATED).by(BackgroundRun::run));
   }
 }

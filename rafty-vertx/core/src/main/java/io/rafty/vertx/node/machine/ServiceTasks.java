@@ -1,0 +1,129 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.transaction.BackgroundWork;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Drives the consumers and migrations of one service while this server leads, and reports on them. */
+public final class ServiceTasks {
+
+  /** How often a failed migration is asked whether it may try again. */
+  private static final long MIGRATION_POLL_MILLIS = 1000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Commands commands;
+  private final Conditions conditions;
+  private final Instrumentation instrumentation;
+  private final String name;
+  private final TransactionalMachine machine;
+  private final Map<String, ConsumerCalls> consumers = new TreeMap<>();
+  private BackgroundWork reported = BackgroundWork.NONE;
+  private boolean entryUnderway;
+  private boolean pollPending;
+
+  /** Creates the tasks of the state machine with that name. */
+  public ServiceTasks(NodeContext context, RaftCore core, Commands commands, Conditions conditions,
+                      Instrumentation instrumentation, String name) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.conditions = conditions;
+    this.instrumentation = instrumentation;
+    this.name = name;
+    this.machine = Objects.requireNonNull(context.machines().transactional().get(name));
+  }
+
+  private boolean leads() {
+    return core.isLeader() && context.machine().commandCheck().hasOpened(core.term())
+      && core.appliedState().failedAt() == 0;
+  }
+
+  /** Called after entries were applied, at each tick, and when a task has ended. */
+  void look() {
+    BackgroundWork work = machine.backgroundWork(commands.timeForQueries());
+    if (work.equals(BackgroundWork.NONE) && reported.equals(BackgroundWork.NONE)) {
+      return;
+    }
+    boolean leads = leads();
+    for (BackgroundWork.ConsumerState removed : reported.consumers()) {
+      if (work.consumers().stream().noneMatch(each -> each.name().equals(removed.name()))) {
+        instrumentation.consumerLag(name, removed.name(), 0);
+        report(ConditionKind.CONSUMER_BEHIND, subject(removed), "");
+      }
+    }
+    reported = work;
+    for (BackgroundWork.ConsumerState consumer : work.consumers()) {
+      ConsumerCalls calls = consumers.computeIfAbsent(consumer.name(), this::newCalls);
+      calls.look(leads, consumer);
+      instrumentation.consumerLag(name, consumer.name(), consumer.lag());
+      report(ConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
+    }
+    report(work.migration().filter(any -> leads));
+    if (leads && work.needsEntry() && !entryUnderway) {
+      sendEntry();
+    }
+  }
+
+  private ConsumerCalls newCalls(String consumer) {
+    // numbers repeat in a restored backup, which has another cluster id
+    return new ConsumerCalls(context, machine, consumer,
+      () -> core.clusterId() + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":", this::leads, this::look);
+  }
+
+  private String subject(BackgroundWork.ConsumerState consumer) {
+    return name.isEmpty() ? consumer.name() : name + "/" + consumer.name();
+  }
+
+  private void report(Optional<BackgroundWork.MigrationState> migration) {
+    String what = migration.map(state -> "the migration to version " + state.version()).orElse("");
+    Optional<String> failure = migration.flatMap(BackgroundWork.MigrationState::failure);
+    report(ConditionKind.MIGRATING, name, migration.isEmpty() || failure.isPresent() ? ""
+      : what + " is running, and requests for its collections are rejected until it ends");
+    report(ConditionKind.MIGRATION_FAILED, name, failure.map(why -> "a step of " + what + " has failed, and was rolled"
+      + " back (" + why + "). Requests for its collections are rejected: deploy a corrected migration, which resumes"
+      + " there. The log of this server has the exception").orElse(""));
+    if (failure.isPresent() && !pollPending) {
+      pollPending = true;
+      context.after(MIGRATION_POLL_MILLIS, () -> {
+        pollPending = false;
+        look();
+      });
+    }
+  }
+
+  private void report(ConditionKind kind, String subject, String detail) {
+    if (!conditions.detail(kind, subject).equals(detail)) {
+      conditions.set(kind, subject, detail);
+      context.wake();
+    }
+  }
+
+  /** One entry at a time, so that commands get their turn between the steps of a migration. */
+  private void sendEntry() {
+    entryUnderway = true;
+    Runnable ended = () -> {
+      entryUnderway = false;
+      look();
+    };
+    commands.perform(context.now(), new Envelope.Writer(name).plain(Buffer.buffer(BackgroundWork.NO_COMMAND)),
+      (answer, failure) -> {
+        if (failure == null) {
+          context.later(ended);
+        } else {
+          context.after(context.options().getHeartbeatInterval(), ended);
+        }
+      });
+  }
+}

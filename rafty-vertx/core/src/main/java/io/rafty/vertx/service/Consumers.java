@@ -1,0 +1,115 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.transaction.BackgroundWork;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The consumers of a service on one server: which event each gets next, and when their backlog is full. */
+final class Consumers<E> {
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,40}");
+  /** No class has this name. */
+  private static final String REMOVAL = "{\"rafty.removeConsumer\":\"";
+  private static final int BACKLOG_PER_KEPT_BYTE = 8;
+  /** The most events that a consumer handles ahead of its replicated position, and so again under a new leader. */
+  private static final int MAX_UNSTORED_EVENTS = 1000;
+
+  /** The library's command that removes a position. */
+  record Removal(String consumer) implements Command<Boolean> {
+
+    Buffer encode() {
+      return Buffer.buffer(REMOVAL + requireName(consumer) + "\"}");
+    }
+
+    /** Empty for any other command. */
+    static Optional<Removal> decode(Buffer bytes) {
+      int end = bytes.length() - "\"}".length();
+      if (end <= REMOVAL.length() || bytes.getByte(2) != 'r' || !bytes.getString(0, REMOVAL.length()).equals(REMOVAL)) {
+        return Optional.empty();
+      }
+      return Optional.of(new Removal(requireName(bytes.getString(REMOVAL.length(), end))));
+    }
+  }
+
+  private final Service<?, E> service;
+  private final long maxBacklogBytes;
+  /** The last event that each has handled on this server. That stays true whoever leads. */
+  private final Map<String, Long> handled = new HashMap<>();
+
+  Consumers(Service<?, E> service) {
+    this.service = service;
+    this.maxBacklogBytes = Math.min(service.keptBytes(), Long.MAX_VALUE / BACKLOG_PER_KEPT_BYTE)
+      * BACKLOG_PER_KEPT_BYTE;
+  }
+
+  static String requireName(String name) {
+    if (!NAME.matcher(name).matches()) {
+      throw new IllegalArgumentException("a consumer cannot be named '" + AbstractServiceMachine.shown(name) + "': use"
+        + " 1 to 40 letters, digits, hyphens and underscores");
+    }
+    return name;
+  }
+
+  /** True if an event would be kept for a consumer. */
+  boolean exist(Ledger ledger) {
+    return !service.consumers().isEmpty() || !ledger.positions().consumers().isEmpty();
+  }
+
+  /** The effects that must precede an event, so that no consumer of this code misses it. */
+  List<Effect> registrations(Ledger ledger) {
+    return service.consumers().keySet().stream().filter(name -> !ledger.positions().consumers().containsKey(name))
+      .<Effect>map(Effect.AddConsumer::new).toList();
+  }
+
+  /** Whether there is no room for another event, after events of that weight that are not applied yet. */
+  boolean isBacklogFull(Ledger ledger, long evaluatedBytes) {
+    return ledger.backlogBytes() + evaluatedBytes >= maxBacklogBytes;
+  }
+
+  /** The effects that store the progress of this server. */
+  List<Effect> progress(Ledger ledger) {
+    return ledger.positions().consumers().entrySet().stream()
+      .filter(stored -> handled.getOrDefault(stored.getKey(), 0L) > stored.getValue())
+      .<Effect>map(stored -> new Effect.Consumed(stored.getKey(), handled.getOrDefault(stored.getKey(), 0L))).toList();
+  }
+
+  /** Throws while the code of the leader has the consumer, since it would miss events. */
+  Effect remove(String name) {
+    if (service.consumers().containsKey(name)) {
+      throw new CommandFailedException(409, "", "the leader still has the consumer '" + name + "': first deploy a"
+        + " version without it");
+    }
+    return new Effect.RemoveConsumer(name);
+  }
+
+  List<BackgroundWork.ConsumerState> states(Ledger ledger) {
+    List<BackgroundWork.ConsumerState> states = new ArrayList<>();
+    ledger.positions().consumers().forEach((name, stored) -> {
+      boolean defined = service.consumers().containsKey(name);
+      long next = Math.max(stored, handled.getOrDefault(name, 0L)) + 1;
+      boolean ready = defined && next <= Math.min(ledger.lastChange(), stored + MAX_UNSTORED_EVENTS);
+      long bytes = stored == ledger.consumedByAll() ? ledger.backlogBytes() : 0;
+      states.add(new BackgroundWork.ConsumerState(name, defined, ledger.lastChange() - stored, ready ? next : 0,
+        bytes >= maxBacklogBytes ? BackgroundWork.Backlog.FULL
+          : bytes >= maxBacklogBytes / 2 ? BackgroundWork.Backlog.HALF_FULL : BackgroundWork.Backlog.SMALL));
+    });
+    return states;
+  }
+
+  Future<?> call(String name, String event, String idempotencyKey) {
+    return Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
+      .handle(service.events().decode(Buffer.buffer(event)), idempotencyKey), "it has returned null, not a Future");
+  }
+
+  void handled(String name, long number) {
+    handled.put(name, number);
+  }
+}

@@ -1,0 +1,53 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.service.json.Shapes;
+import io.rafty.vertx.service.json.TypeSettings;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Lets a {@link Service} use a class that it does not know, as a string in JSON. Both functions must be thread-safe,
+ * and the parser must accept every text that any version has stored. The class may be mutable: like an array of bytes,
+ * a value is copied on each way into and out of the state.
+ *
+ * <pre>{@code
+ * ValueCodec.create(Currency.class, Currency::getCurrencyCode, Currency::getInstance)
+ * }</pre>
+ */
+public final class ValueCodec {
+
+  private final Class<?> type;
+  private final TypeSettings.TextForm form;
+
+  private ValueCodec(Class<?> type, TypeSettings.TextForm form) {
+    this.type = type;
+    this.form = form;
+  }
+
+  /**
+   * A codec for the fields that are declared with that class.
+   *
+   * @param parse throws an {@link IllegalArgumentException} for an invalid text, which gives a request the status 400
+   * @throws IllegalArgumentException if the library has its own format for the class
+   */
+  public static <T> ValueCodec create(Class<T> type, Function<T, String> format, Function<String, T> parse) {
+    Objects.requireNonNull(format, "format");
+    Objects.requireNonNull(parse, "parse");
+    if (Shapes.isBuiltIn(type)) {
+      throw new IllegalArgumentException(type.getTypeName() + " needs no codec: for another format, wrap it in a"
+        + " record, and give that the codec");
+    }
+    String returnedNull = "the codec of " + type.getName() + " has returned null";
+    return new ValueCodec(type, new TypeSettings.TextForm(
+      value -> Objects.requireNonNull(format.apply(type.cast(value)), returnedNull),
+      text -> Objects.requireNonNull(parse.apply(text), returnedNull)));
+  }
+
+  Class<?> type() {
+    return type;
+  }
+
+  TypeSettings.TextForm form() {
+    return form;
+  }
+}

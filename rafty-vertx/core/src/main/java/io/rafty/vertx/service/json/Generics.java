@@ -1,0 +1,85 @@
+package io.rafty.vertx.service.json;
+
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces type variables by their arguments. Equal types are equal objects afterwards. */
+final class Generics {
+
+  private record Parameterized(Class<?> raw, List<Type> arguments) implements ParameterizedType {
+
+    @Override
+    public Type[] getActualTypeArguments() {
+      return arguments.toArray(Type[]::new);
+    }
+
+    @Override
+    public Type getRawType() {
+      return raw;
+    }
+
+    @Override
+    public @Nullable Type getOwnerType() {
+      return raw.getDeclaringClass();
+    }
+
+    @Override
+    public String toString() {
+      return arguments.stream().map(Type::getTypeName).collect(Collectors.joining(", ", raw.getName() + "<", ">"));
+    }
+  }
+
+  private Generics() {
+  }
+
+  /** The class of a type; {@code Object} for a variable. */
+  static Class<?> raw(Type type) {
+    return type instanceof ParameterizedType generic ? (Class<?>) generic.getRawType()
+      : type instanceof Class<?> plain ? plain : Object.class;
+  }
+
+  static List<Type> arguments(Type type) {
+    return type instanceof ParameterizedType generic ? List.of(generic.getActualTypeArguments()) : List.of();
+  }
+
+  /** How deeply type arguments are nested. */
+  static int depth(Type type) {
+    return 1 + arguments(type).stream().mapToInt(Generics::depth).max().orElse(0);
+  }
+
+  /** A type that is declared within {@code owner}, with the arguments of that. A wildcard becomes its upper bound. */
+  static Type resolve(Type type, Type owner) {
+    if (type instanceof WildcardType wildcard) {
+      return resolve(wildcard.getUpperBounds()[0], owner);
+    } else if (type instanceof ParameterizedType) {
+      return new Parameterized(raw(type), arguments(type).stream().map(each -> resolve(each, owner)).toList());
+    }
+    int position = List.<Type>of(raw(owner).getTypeParameters()).indexOf(type);
+    return position < 0 || arguments(owner).isEmpty() ? type : arguments(owner).get(position);
+  }
+
+  /** The arguments with which a type extends a generic class or interface; empty if it names none. */
+  static List<Type> argumentsFor(Type type, Class<?> parent) {
+    Class<?> raw = raw(type);
+    return raw == parent ? arguments(type)
+      : Stream.concat(Stream.of(raw.getGenericInterfaces()), Stream.ofNullable(raw.getGenericSuperclass()))
+        .filter(each -> parent.isAssignableFrom(raw(each))).findFirst()
+        .map(each -> argumentsFor(resolve(each, type), parent)).orElse(List.of());
+  }
+
+  /** A subclass with the arguments that follow from those of its parent, as {@code Ok<T>} of {@code Result<T>}. */
+  static Type subtype(Class<?> subclass, Type parent) {
+    if (subclass.getTypeParameters().length == 0 || arguments(parent).isEmpty()) {
+      return subclass;
+    }
+    List<Type> passed = argumentsFor(subclass, raw(parent));
+    return new Parameterized(subclass, Stream.<Type>of(subclass.getTypeParameters())
+      .map(variable -> passed.contains(variable) ? arguments(parent).get(passed.indexOf(variable)) : variable)
+      .toList());
+  }
+}

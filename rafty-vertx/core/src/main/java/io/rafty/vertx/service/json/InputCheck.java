@@ -1,0 +1,128 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/**
+ * The checks of one new request. They only ever reject more than the plain rules do, so every server can read what the
+ * leader has accepted, and entries of earlier releases still replay.
+ */
+public final class InputCheck {
+
+  /** Far less than Jackson allows, so that what a command brings still fits into a snapshot. */
+  static final int MAX_RECORD_DEPTH = 100;
+  /** Leaves room for the collections of the deepest record. */
+  static final int MAX_DEPTH = 128;
+
+  /** Arithmetic needs time and memory for each digit, including the zeros that an exponent stands for. */
+  private static final int MAX_DIGITS = 1000;
+  /** A sign, a point, leading zeros and an exponent. */
+  private static final int MAX_NUMBER_CHARS = MAX_DIGITS + 20;
+  /** Fields that the text lacks take memory too. This limits their JSON. */
+  private static final int MAX_FILLED_BYTES = 1 << 20;
+  private static final int FIELD_OVERHEAD_BYTES = 5;
+  private static final int MAX_PATH_CHARS = 200;
+
+  private final boolean requiresFields;
+  private final boolean requiresFinite;
+  private long filledBytes;
+
+  private InputCheck(boolean requiresFields, boolean requiresFinite) {
+    this.requiresFields = requiresFields;
+    this.requiresFinite = requiresFinite;
+  }
+
+  /** The checks of a command. Unless {@code requiresFields}, a missing or null field gets its empty value. */
+  public static InputCheck ofCommand(boolean requiresFields) {
+    return new InputCheck(requiresFields, true);
+  }
+
+  /** The checks of a query, whose range may be infinite. */
+  public static InputCheck ofQuery(boolean requiresFields) {
+    return new InputCheck(requiresFields, false);
+  }
+
+  boolean requiresFields() {
+    return requiresFields;
+  }
+
+  /** The JSON pointer of a position, in quotes. */
+  static String path(JsonStreamContext position) {
+    return quoted(position.pathAsPointer().toString());
+  }
+
+  private static String quoted(String path) {
+    return path.isEmpty() ? "the value" : "'" + path.substring(0, Math.min(path.length(), MAX_PATH_CHARS)) + "'";
+  }
+
+  /** Called at the end of an object that lacks a required field. */
+  static InvalidInputException missing(JsonParser in, String field) {
+    return new InvalidInputException(InvalidInputException.Kind.MISSING,
+      quoted(in.getParsingContext().pathAsPointer() + "/" + field) + " is missing");
+  }
+
+  static InvalidInputException tooDeep(int limit) {
+    return new InvalidInputException(InvalidInputException.Kind.TOO_LARGE, "the value is nested more than " + limit
+      + " levels deep");
+  }
+
+  /** Rejects a field or key that a new request has for the second time. */
+  static void duplicate(JsonParser in, Shape.Rules rules) {
+    if (rules.input() != null) {
+      throw unsafe(in, "is given twice");
+    }
+  }
+
+  private static InvalidInputException unsafe(JsonParser in, String fault) {
+    return new InvalidInputException(InvalidInputException.Kind.UNSAFE, path(in.getParsingContext()) + " " + fault);
+  }
+
+  /** Counts a field that the text lacks. */
+  void fill(String field) {
+    filledBytes += field.length() + FIELD_OVERHEAD_BYTES;
+    if (filledBytes > MAX_FILLED_BYTES) {
+      throw new InvalidInputException(InvalidInputException.Kind.TOO_LARGE, "the fields that the request leaves out"
+        + " would take more than " + MAX_FILLED_BYTES + " bytes: send fewer objects");
+    }
+  }
+
+  /** Called before a number of any size is parsed, which takes quadratic time. */
+  void requireShort(JsonParser in, String number) {
+    if (number.length() > MAX_NUMBER_CHARS) {
+      throw beyondLimits(in);
+    }
+  }
+
+  /** Rejects a number that would pass a check of its range, or stall the arithmetic. Other values pass. */
+  void requireSafe(JsonParser in, Object value) {
+    if ((value instanceof Double || value instanceof Float) && requiresFinite
+      && !Double.isFinite(((Number) value).doubleValue())) {
+      throw unsafe(in, "must be a finite number");
+    }
+    Object number = value instanceof BigInteger whole ? new BigDecimal(whole) : value;
+    if (number instanceof BigDecimal decimal
+      && (decimal.precision() > MAX_DIGITS || Math.abs((long) decimal.scale()) > MAX_DIGITS)) {
+      throw beyondLimits(in);
+    }
+  }
+
+  static InvalidInputException beyondLimits(JsonParser in) {
+    return unsafe(in, "must have at most " + MAX_DIGITS + " digits, and an exponent from -" + MAX_DIGITS + " to "
+      + MAX_DIGITS);
+  }
+
+  /** Jackson's own messages advise its options, which no caller can set. */
+  static InvalidInputException notJson(JsonParser in, IOException failure) {
+    if (failure instanceof StreamConstraintsException) {
+      return in.getParsingContext().getNestingDepth() > MAX_DEPTH ? tooDeep(MAX_DEPTH) : beyondLimits(in);
+    }
+    JsonLocation at = in.currentLocation();
+    return new InvalidInputException(InvalidInputException.Kind.MALFORMED, path(in.getParsingContext())
+      + " is not valid JSON, near line " + at.getLineNr() + " and column " + at.getColumnNr());
+  }
+}

@@ -1,0 +1,53 @@
+package io.rafty.vertx.service.json;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The order of a map or set: the natural order of its keys if they have one, and otherwise field by field. */
+public final class KeyOrder {
+
+  private record ByFields(Shape shape) implements Comparator<Object> {
+
+    @Override
+    public int compare(Object one, Object other) {
+      return shape.compare(Objects.requireNonNull(one), Objects.requireNonNull(other));
+    }
+  }
+
+  private final @Nullable Comparator<Object> comparator;
+
+  KeyOrder(Class<?> type, Shape shape) {
+    this.comparator = Comparable.class.isAssignableFrom(type) ? null : new ByFields(shape);
+  }
+
+  /** True if a sorted collection with that comparator is in the order that the library would give it. */
+  public static boolean isStandard(@Nullable Comparator<?> order) {
+    return order == null || order instanceof ByFields || order.equals(Comparator.naturalOrder());
+  }
+
+  /** Null for the natural order. */
+  public @Nullable Comparator<Object> comparator() {
+    return comparator;
+  }
+
+  /** Compares two keys as the trees do. */
+  @SuppressWarnings("unchecked") // the type is comparable
+  public int compare(Object one, Object other) {
+    return comparator == null ? ((Comparable<Object>) one).compareTo(other) : comparator.compare(one, other);
+  }
+
+  /** The order in which these keys have been written, if that is the reverse; otherwise the standard order. */
+  @Nullable Comparator<Object> directionOf(Collection<Object> keys) {
+    Object previous = null;
+    for (Object key : keys) {
+      if (previous != null && compare(previous, key) < 0) {
+        return comparator;
+      }
+      previous = key;
+    }
+    return keys.size() < 2 ? comparator : Collections.reverseOrder(comparator);
+  }
+}

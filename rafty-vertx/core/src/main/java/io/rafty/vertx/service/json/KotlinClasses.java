@@ -1,0 +1,69 @@
+package io.rafty.vertx.service.json;
+
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import kotlin.jvm.JvmClassMappingKt;
+import kotlin.reflect.KFunction;
+import kotlin.reflect.KParameter;
+import kotlin.reflect.full.KClasses;
+import kotlin.reflect.jvm.KCallablesJvm;
+import org.jspecify.annotations.Nullable;
+
+/** Reads Kotlin classes. Only this class uses the optional dependency kotlin-reflect. */
+final class KotlinClasses {
+
+  private KotlinClasses() {
+  }
+
+  static List<Class<?>> subclasses(Class<?> type) {
+    return JvmClassMappingKt.getKotlinClass(type).getSealedSubclasses().stream()
+      .<Class<?>>map(JvmClassMappingKt::getJavaClass).toList();
+  }
+
+  /** The properties of the primary constructor; empty if that has no parameters. */
+  static Optional<ClassLayout> layout(Class<?> type) throws ReflectiveOperationException {
+    KFunction<?> primary = KClasses.getPrimaryConstructor(JvmClassMappingKt.getKotlinClass(type));
+    if (primary == null || (primary.getParameters().isEmpty() && !ClassLayout.instanceFields(type).isEmpty())) {
+      return Optional.empty();
+    }
+    List<KParameter> parameters = primary.getParameters();
+    List<ClassLayout.Property> properties = new ArrayList<>();
+    for (KParameter parameter : parameters) {
+      Field field = ClassLayout.instanceFields(type).stream().filter(each -> each.getName().equals(parameter.getName()))
+        .findFirst().orElseThrow(() -> new IllegalArgumentException("the parameter '" + parameter.getName() + "' of "
+          + type.getName() + " cannot be stored: declare it with val"));
+      properties.add(new ClassLayout.Property(field, parameter.getType().isMarkedNullable(), parameter.isOptional()));
+    }
+    List<Field> fields = properties.stream().map(ClassLayout.Property::field).toList();
+    requireNoOtherFields(type, fields.stream().map(Field::getName).toList());
+    ClassLayout layout = new ClassLayout(ClassLayout.constructorOf(type, fields), properties,
+      Optional.of((values, given) -> call(primary, values, given)), Optional.empty());
+    KCallablesJvm.setAccessible(primary, true);
+    return Optional.of(layout);
+  }
+
+  private static void requireNoOtherFields(Class<?> type, List<String> stored) {
+    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+      for (Field field : ClassLayout.instanceFields(owner)) {
+        if (!stored.contains(field.getName())) {
+          throw new IllegalArgumentException("the property '" + field.getName() + "' of " + type.getName() + " would"
+            + " not be stored: move it into the primary constructor, or compute it in a getter");
+        }
+      }
+    }
+  }
+
+  private static Object call(KFunction<?> constructor, @Nullable Object[] values, boolean[] given) {
+    Map<KParameter, @Nullable Object> arguments = new HashMap<>();
+    for (int i = 0; i < values.length; i++) {
+      if (given[i]) {
+        arguments.put(constructor.getParameters().get(i), values[i]);
+      }
+    }
+    return constructor.callBy(arguments);
+  }
+}

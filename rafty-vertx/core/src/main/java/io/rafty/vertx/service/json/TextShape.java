@@ -1,0 +1,37 @@
+package io.rafty.vertx.service.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+
+/** A value that has a text. In JSON, only these can be the names in the object of a map. */
+interface TextShape extends Shape {
+
+  String text(Object value, Rules rules);
+
+  /** Parses a text; the parser only tells its position. */
+  Object parse(String text, JsonParser in, Rules rules);
+
+  @Override
+  default void writeValue(JsonGenerator out, Object value, Rules rules) throws IOException {
+    out.writeString(text(value, rules));
+  }
+
+  @Override
+  default Object readValue(JsonParser in, Rules rules) throws IOException {
+    if (!in.currentToken().isScalarValue()) {
+      throw Shape.wrong(in, "a single value");
+    }
+    return parse(in.getText(), in, rules);
+  }
+
+  @Override
+  default boolean isMutable() {
+    return isMutableValue();
+  }
+
+  @Override
+  default Object copyValue(Object value, Copy copy) {
+    return isolate(value);
+  }
+}

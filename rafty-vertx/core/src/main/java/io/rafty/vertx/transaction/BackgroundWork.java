@@ -1,0 +1,39 @@
+package io.rafty.vertx.transaction;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a service has to do besides commands, as its applied state tells.
+ *
+ * @param needsEntry true if the leader should send {@link #NO_COMMAND}, whose entry stores the positions of consumers,
+ *                   and has the next step of a migration
+ */
+public record BackgroundWork(List<ConsumerState> consumers, Optional<MigrationState> migration, boolean needsEntry) {
+
+  /** A service without consumers and migrations. */
+  public static final BackgroundWork NONE = new BackgroundWork(List.of(), Optional.empty(), false);
+  /** A command without a handler. */
+  public static final String NO_COMMAND = "{}";
+
+  /** How much memory the unhandled events of a consumer take. */
+  public enum Backlog { SMALL, HALF_FULL, FULL }
+
+  /**
+   * A consumer that has a replicated position.
+   *
+   * @param defined false if the code of this server lacks it
+   * @param lag     the number of events after that position
+   * @param next    the number of the event that it can get now; 0 if there is none
+   */
+  public record ConsumerState(String name, boolean defined, long lag, long next, Backlog backlog) {
+  }
+
+  /**
+   * The migration that runs, or is next.
+   *
+   * @param failure why its last step on this server has failed; empty if it has not
+   */
+  public record MigrationState(int version, Optional<String> failure) {
+  }
+}

@@ -1,0 +1,167 @@
+package io.rafty.vertx.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.Depth;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.service.RandomValues.Everything;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the leader lets into the log. */
+@SuppressWarnings("deprecation") // Service.of is released
+class InputTest {
+
+  record State(List<String> all) {
+  }
+
+  record Line(String article, int pieces, List<String> labels, Map<Integer, BigDecimal> discounts) {
+  }
+
+  record Order(List<Line> lines, Optional<Double> weight, Optional<JsonObject> more, @Since(1) int priority)
+    implements Command<String> {
+  }
+
+  record Any(Everything value) implements Command<String> {
+  }
+
+  private static final String LINE = "'article':'a','pieces':1,'labels':[],'discounts':";
+
+  private final StateMachine created = machine(Service.create("a", State.class));
+  private final StateMachine replaying = machine(Service.of("a", State.class));
+
+  private static Service<State, Void> withHandlers(Service<State, Void> service) {
+    return service.command(Order.class, (state, order, step) -> order.toString())
+      .command(Any.class, (state, any, step) -> "");
+  }
+
+  private static StateMachine machine(Service<State, Void> service) {
+    StateMachine machine = withHandlers(service).newMachine();
+    if (machine instanceof TransactionalMachine transactional) {
+      transactional.attach();
+    }
+    machine.versionReached(1);
+    return machine;
+  }
+
+  private static Buffer order(String fields) {
+    return Buffer.buffer(("{'Order':{" + fields + "}}").replace('\'', '"'));
+  }
+
+  private static String verdict(StateMachine machine, Buffer command) {
+    try {
+      machine.commandCodec().orElseThrow().command(command);
+      return "accepted";
+    } catch (CommandFailedException refusal) {
+      return refusal.status() + " " + refusal.getMessage().replace("the command cannot be read: ", "");
+    }
+  }
+
+  private void assertVerdicts(String fields, String ofCreate, String ofReplaying) {
+    Map.of(created, ofCreate, replaying, ofReplaying).forEach((machine, expected) -> {
+      String verdict = verdict(machine, order(fields));
+      assertTrue(verdict.startsWith(expected), verdict);
+    });
+  }
+
+  @Test
+  void onlyServiceCreateRequiresFieldsThatAreNeitherOptionalNorNew() {
+    assertVerdicts("'lines':[]", "accepted", "accepted");
+    assertVerdicts("'lines':[],'weight':null,'priority':null", "accepted", "accepted");
+    assertVerdicts("", "400 '/Order/lines' is missing", "accepted");
+    assertVerdicts("'lines':[{'article':'a'}]", "400 '/Order/lines/0/pieces' is missing", "accepted");
+    assertVerdicts("'lines':[{'pieces':null}]", "400 '/Order/lines/0/pieces' must be a value", "accepted");
+    assertVerdicts("'lines':[{'labels':['a',null]}]", "400 '/Order/lines/0/labels/1' must be a value", "accepted");
+    assertVerdicts("'lines':[{'pieces':1.0}]", "400 '/Order/lines/0/pieces' must be a whole number", "422");
+  }
+
+  static Stream<Arguments> unsafe() {
+    return Stream.of(Arguments.of("'lines':[],'lines':[]", "400 '/Order/lines' is given twice"),
+      Arguments.of("'lines':[{" + LINE + "{'1':1,'01':2}}]", "400 '/Order/lines/0/discounts/01' is given twice"),
+      Arguments.of("'lines':[],'more':{'a':1,'a':2}", "400 '/Order/more/a' is given twice"),
+      Arguments.of("'lines':[],'weight':'NaN'", "400 '/Order/weight' must be a finite number"),
+      Arguments.of("'lines':[],'weight':1e999", "400 '/Order/weight' must be a finite number"),
+      Arguments.of("'lines':[],'more':{'a':[1e999]}", "400 '/Order/more/a/0' must be a finite number"),
+      Arguments.of("'lines':[{" + LINE + "{'1':1e999999999}}]", "400 '/Order/lines/0/discounts/1' must have at most"),
+      Arguments.of("'lines':[{" + LINE + "{'1':1e-1001}}]", "400 '/Order/lines/0/discounts/1' must have at most"),
+      Arguments.of("'lines':[{" + LINE + "{'1':'" + "9".repeat(1001) + "'}}]", "400 '/Order/lines/0/discounts/1'"),
+      Arguments.of("'lines':[],'more':{'a':" + "[".repeat(200) + "]".repeat(200) + "}", "413 the value is nested"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("unsafe")
+  void bothKindsRejectUnsafeInputButReplayItFromTheLog(String fields, String verdict) {
+    assertVerdicts(fields, verdict, verdict);
+    if (!verdict.startsWith("413")) {
+      assertTrue(replaying.apply(1, order(fields)).await().toString().startsWith("\"Order["));
+    }
+  }
+
+  @Test
+  void missingFieldsCannotFillTheHeap() {
+    assertVerdicts("'lines':[" + "{},".repeat(3000) + "{}]", "400", "accepted");
+    assertVerdicts("'lines':[" + "{},".repeat(349_000) + "{}]", "400", "413");
+  }
+
+  @Test
+  @Tag("full")
+  void noInputExhaustsASmallHeapOrFailsInAnotherWay() throws IOException, InterruptedException {
+    Process fuzzer = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx96m",
+      "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError", "-cp", System.getProperty("java.class.path"),
+      InputTest.class.getName(), String.valueOf(Depth.of(2000, 6000, 300_000))).redirectErrorStream(true).start();
+    String output = new String(fuzzer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertEquals(0, fuzzer.waitFor(), output);
+  }
+
+  /** Changes valid commands. What the leader accepts must be readable from the log, and writable again. */
+  public static void main(String[] count) {
+    InputTest test = new InputTest();
+    Service<State, Void> service = withHandlers(Service.create("a", State.class));
+    int accepted = 0;
+    for (int seed = 0; seed < Integer.parseInt(count[0]); seed++) {
+      RandomGenerator random = new SplittableRandom(seed);
+      Buffer valid = seed % 2 == 0 ? service.commands().encode(new Any(new RandomValues(seed).everything()))
+        : order("'lines':[{" + LINE + "{'1':2.5}}],'weight':1.5,'more':{'a':[1,{}]}");
+      Buffer input = Buffer.buffer(mutated(valid.toString(), random));
+      for (StateMachine machine : List.of(test.created, test.replaying)) {
+        String verdict = verdict(machine, input);
+        assertTrue(verdict.matches("(?s)accepted|(400|413|422) .{1,600}"), "seed " + seed + ": " + verdict);
+        if (verdict.equals("accepted")) {
+          accepted++;
+          service.commands().encode(service.commands().decode(input));
+        }
+      }
+    }
+    assertTrue(accepted > Integer.parseInt(count[0]) / 100, "only " + accepted + " inputs were accepted");
+  }
+
+  private static String mutated(String json, RandomGenerator random) {
+    List<String> pieces = List.of("{},", "[],", "[", "{\"a\":", "9", "0,", "\"\",", "e9", "null", "\"NaN\"", "-", ".",
+      "\"a\":1,", "\\ud800", "\0", "]", "}", "");
+    int at = random.nextInt(json.length());
+    // after a bracket, repeated elements are valid JSON
+    at = random.nextBoolean() ? json.indexOf('[', at) + 1 : at;
+    String piece = pieces.get(random.nextInt(pieces.size()));
+    int times = random.nextInt(25) == 0 ? (1 << 20) / Math.max(1, piece.length()) : 1 + random.nextInt(2);
+    return json.substring(0, at) + piece.repeat(times)
+      + json.substring(Math.min(json.length(), at + random.nextInt(2) * random.nextInt(8)));
+  }
+}

@@ -1,0 +1,68 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.StateMachine;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * Compares what the old and the new code make of the commands before the new version was reached. Only the new code
+ * shows both states, so that a new format is no difference.
+ */
+record UpgradeReplay(Host host, List<Command> commands, List<Input> queries, RandomGenerator random) {
+
+  /**
+   * Names the first command after which the states differ.
+   *
+   * @param anyMachine false to judge only {@code Service.of}, for which it is known what may differ between versions
+   */
+  Optional<String> changedPast(boolean anyMachine) {
+    if (!host.hasUpgraded() || commands.isEmpty()
+      || !(anyMachine || with(host.nextReplay(), 0, Machine::isReplayingService))) {
+      return Optional.empty();
+    }
+    int oldVersion = with(host.nextOldReplay(), 0, old -> old.get("machineVersion()", StateMachine::machineVersion));
+    int differing = (int) commands.stream().takeWhile(command -> command.reached() <= oldVersion).count();
+    Optional<String> found = differing == 0 ? Optional.empty() : differenceAfter(differing);
+    for (int same = 0; found.isPresent() && same + 1 < differing; ) {
+      int middle = (same + differing) / 2;
+      Optional<String> earlier = differenceAfter(middle);
+      same = earlier.isPresent() ? same : middle;
+      differing = earlier.isPresent() ? middle : differing;
+      found = earlier.isPresent() ? earlier : found;
+    }
+    int count = differing;
+    return found.map(difference -> Cause.CHANGED_PAST.shownBy("The old and the new code got the same commands",
+      "After " + commands.get(count - 1) + ", they differ in " + difference));
+  }
+
+  private Optional<String> differenceAfter(int count) {
+    Optional<Buffer> ofOldCode = with(host.nextOldReplay(), count, old -> old.beginSnapshot().map(old::read));
+    Optional<State> restored = ofOldCode.flatMap(snapshot -> with(host.nextReplay(), 0, machine -> {
+      machine.restore(commands.get(count - 1).index(), snapshot, random);
+      machine.reach(commands.get(count - 1).reached());
+      return stateOf(machine);
+    }));
+    return restored.flatMap(old -> with(host.nextReplay(), count, this::stateOf)
+      .flatMap(replayed -> old.difference("the old code", replayed, "the new code")));
+  }
+
+  /** The events of a service may differ between versions. */
+  private Optional<State> stateOf(Machine machine) {
+    return machine.isReplayingService() ? machine.serviceState().map(state -> new State(0, Map.of("the state", state)))
+      : Optional.of(machine.state(queries));
+  }
+
+  /** Looks at a new instance that has applied so many commands. */
+  private <T> T with(String id, int count, Function<Machine, T> look) {
+    try (Instance instance = host.create(id)) {
+      Machine machine = instance.machine(commands.get(0).input().machine());
+      machine.open();
+      commands.subList(0, count).forEach(command -> machine.apply(List.of(command)));
+      return look.apply(machine);
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.rafty.vertx.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.NodeCondition;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.Simulated;
+import io.rafty.vertx.http.Statuses;
+import io.rafty.vertx.service.Cell;
+import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
+import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.spi.RaftMeasurements;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What callers and operators see of consumers and migrations that are in trouble. */
+@Simulated
+class ServiceTasksTest {
+
+  record Notes(List<String> all, Cell<Integer> pings) {
+  }
+
+  record Add(String text) implements Command<Integer> {
+  }
+
+  record Ping(boolean addLater) implements Command<Integer> {
+  }
+
+  /** Eight events fill the backlog. */
+  private static final Service<Notes, String> PLAIN = Service.create("notes", Notes.class, String.class)
+    .keepChanges(100)
+    .command(Add.class, (notes, add, step) -> {
+      notes.all.add(add.text);
+      step.emit(add.text);
+      return notes.all.size();
+    })
+    .command(Ping.class, (notes, ping, step) -> {
+      if (ping.addLater) {
+        step.schedule("later", Duration.ofSeconds(1), new Add("timer"));
+      }
+      return notes.pings.update(count -> count + 1);
+    });
+
+  private final SimCluster cluster = SimCluster.of(5).unwrapped().limits(options -> options.setSessionTimeout(600_000));
+  private final List<String> calls = new ArrayList<>();
+  private Supplier<Future<?>> outcome = Future::succeededFuture;
+  private final Service<Notes, String> mailing = PLAIN.consumer("mail", (event, key) -> {
+    calls.add(event + " " + key);
+    return outcome.get();
+  });
+
+  private void start(Service<?, ?> service) {
+    cluster.machines(service::newMachine).start("a", "b", "c").run(5_000);
+  }
+
+  private void deploy(Service<?, ?> service) {
+    cluster.machines(service::newMachine).servers().forEach(SimServer::kill);
+    cluster.servers().forEach(SimServer::start);
+    cluster.run(10_000);
+  }
+
+  private RaftNode leader() {
+    return cluster.leader().orElseThrow().node();
+  }
+
+  private ServiceNode<String> notes() {
+    return PLAIN.on(cluster.server("b").node());
+  }
+
+  private int status(Future<?> request) {
+    cluster.runUntil("a response", 30_000, request::isComplete);
+    return request.succeeded() ? 200 : Statuses.of(request.cause());
+  }
+
+  private void assertCondition(String kind, String words) {
+    List<NodeCondition> all = leader().conditions();
+    assertTrue(all.size() == 1 && all.get(0).kind().equals(kind) && all.get(0).detail().contains(words), all::toString);
+  }
+
+  @Test
+  void aFullBacklogRejectsOnlyCommandsThatEmitAndLosesNothing() {
+    start(mailing);
+    List<Long> lags = new ArrayList<>();
+    leader().measure(new RaftMeasurements() {
+      @Override
+      public void consumerLag(String machine, String consumer, long events) {
+        lags.add(events);
+      }
+    });
+    outcome = () -> Future.failedFuture("down");
+    List<Future<Integer>> burst = IntStream.range(0, 10).mapToObj(i -> notes().request("k" + i, new Add("x"))).toList();
+    assertEquals(List.of(200, 200, 200, 200, 200, 200, 200, 200, 503, 503),
+      burst.stream().map(this::status).sorted().toList());
+    assertEquals(200, status(notes().request(new Ping(true))));
+    cluster.run(60_000);
+    assertCondition("consumer-behind", "keeps failing at event 1");
+    assertEquals(9, lags.get(lags.size() - 1));
+    assertEquals(Set.of("x " + leader().state().configuration().clusterId() + ":mail:1"), Set.copyOf(calls));
+    assertTrue(calls.size() > 5 && calls.size() < 15, calls::toString);
+
+    calls.clear();
+    outcome = Future::succeededFuture;
+    cluster.run(31_000);
+    assertEquals(9, calls.size());
+    assertEquals(List.of(), leader().conditions());
+    assertEquals(0, lags.get(lags.size() - 1));
+    IntStream.range(0, 10).forEach(i -> cluster.await(notes().request("k" + i, new Add("x"))));
+    assertEquals(12, cluster.await(notes().request(new Add("y"))), "a rejection is not the outcome of its key");
+  }
+
+  @Test
+  void aCallThatNeverEndsIsRepeated() {
+    start(mailing);
+    outcome = () -> Promise.promise().future();
+    cluster.await(notes().request(new Add("x")));
+    cluster.run(15_000);
+    assertCondition("consumer-behind", "has not finished event 1");
+    outcome = Future::succeededFuture;
+    cluster.run(50_000);
+    assertEquals(2, calls.size());
+    assertEquals(List.of(), leader().conditions());
+  }
+
+  @Test
+  @Tag("full")
+  void aPositionOutlivesARollbackUntilItIsRemoved() {
+    start(PLAIN);
+    cluster.await(notes().request(new Add("before")));
+    deploy(mailing);
+    cluster.await(notes().request(new Add("first")));
+    assertEquals(409, status(notes().removeConsumer("mail")));
+    cluster.run(1_000);
+    deploy(PLAIN);
+    cluster.await(notes().request(new Add("during the rollback")));
+    cluster.run(1_000);
+    assertCondition("consumer-behind", "which this version lacks");
+    deploy(mailing);
+    assertEquals(List.of("first", "during the rollback"),
+      calls.stream().map(call -> call.substring(0, call.lastIndexOf(' '))).toList());
+
+    deploy(PLAIN);
+    cluster.await(notes().request(new Add("never")));
+    assertTrue(cluster.await(notes().removeConsumer("mail")));
+    assertFalse(cluster.await(notes().removeConsumer("mail")));
+    IntStream.range(0, 20).forEach(i -> cluster.await(notes().request(new Add("x"))));
+    assertEquals(List.of(), leader().conditions());
+  }
+
+  @Test
+  void aFailedMigrationIsAConditionAndKeepsItsTimers() {
+    start(PLAIN);
+    Stream.of("a", "", "b").forEach(text -> cluster.await(notes().request(new Add(text))));
+    deploy(PLAIN.migration(1, Notes::all, (notes, text, step) -> step.emit(text.substring(1))));
+    assertCondition("migration-failed", "StringIndexOutOfBoundsException");
+    assertEquals(503, status(notes().request(new Add("x"))));
+    assertEquals(200, status(notes().request(new Ping(true))));
+    cluster.run(30_000);
+    assertEquals(200, status(notes().request(new Ping(false))));
+
+    deploy(PLAIN.migration(1, Notes::all, (notes, text, step) -> step.emit(text)));
+    assertEquals(List.of(), leader().conditions());
+    assertEquals(3 + 3 + 1, cluster.await(notes().lastChange()));
+    assertEquals(5, cluster.await(notes().request(new Add("x"))));
+  }
+}
