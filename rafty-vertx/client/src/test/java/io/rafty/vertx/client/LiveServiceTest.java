@@ -185,6 +185,31 @@ class LiveServiceTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // Service.of is released
+  void aReaderGetsTheEventOfACommandThatHasWaitedForTimers() {
+    Service<Lines, String> quiet = Service.of("quiet", Lines.class, String.class)
+      .command(Echo.class, (lines, echo, step) -> {
+        IntStream.range(0, echo.times()).forEach(each -> step.schedule("e" + each, Duration.ZERO, new Echo(0)));
+        return null;
+      })
+      .command(Say.class, (lines, say, step) -> {
+        step.emit(say.text());
+        return 0;
+      });
+    RaftVerticle other = RaftVerticle.create(new RaftOptions().setNodeId("b").setHost(HOST).setPort(0)
+      .setRequestTimeout(240_000), quiet.newMachine()).log(InMemoryLog.create()).snapshots(InMemorySnapshots.create());
+    vertx.deployVerticle(other).await();
+    ServiceNode<String> node = quiet.on(other.node());
+    for (int round = 0; round < 4; round++) {
+      Promise<Long> event = Promise.promise();
+      node.changes(round).handler(change -> event.tryComplete(change.number()));
+      node.request(new Echo(5000));
+      node.request(new Say("last", 1));
+      assertEquals(round + 1, event.future().await());
+    }
+  }
+
+  @Test
   void aSnapshotDoesNotWaitForTheWorkersOfTheApplication() {
     CountDownLatch released = new CountDownLatch(1);
     Callable<Boolean> slow = () -> {

@@ -1,7 +1,11 @@
 package io.rafty.vertx.service;
 
 import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.UnknownKindException;
 import io.rafty.vertx.transaction.BackgroundWork;
+import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -10,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /** The consumers of a service on one server: which event each gets next, and when their backlog is full. */
@@ -43,6 +49,9 @@ final class Consumers<E> {
   private final long maxBacklogBytes;
   /** The last event that each has handled on this server. That stays true whoever leads. */
   private final Map<String, Long> handled = new HashMap<>();
+  private final Map<String, Future<?>> latestCalls = new HashMap<>();
+  /** The commands whose rejection has made a consumer fail. A call may end on any thread. */
+  private final Set<Class<?>> neededCommands = ConcurrentHashMap.newKeySet();
 
   Consumers(Service<?, E> service) {
     this.service = service;
@@ -69,9 +78,14 @@ final class Consumers<E> {
       .<Effect>map(Effect.AddConsumer::new).toList();
   }
 
-  /** Whether there is no room for another event, after events of that weight that are not applied yet. */
-  boolean isBacklogFull(Ledger ledger, long evaluatedBytes) {
-    return ledger.backlogBytes() + evaluatedBytes >= maxBacklogBytes;
+  /**
+   * Whether there is no room for the events of a command, after events of that weight that are not applied yet. A
+   * consumer that needs a command to finish its event could otherwise never shrink the backlog.
+   */
+  boolean rejects(Command<?> command, Ledger ledger, long evaluatedBytes) {
+    long bytes = ledger.backlogBytes() + evaluatedBytes;
+    return bytes >= maxBacklogBytes && (bytes / 2 >= maxBacklogBytes || !neededCommands.contains(command.getClass())
+      || latestCalls.values().stream().allMatch(Future::isComplete));
   }
 
   /** The effects that store the progress of this server. */
@@ -105,8 +119,21 @@ final class Consumers<E> {
   }
 
   Future<?> call(String name, String event, String idempotencyKey) {
-    return Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
-      .handle(service.events().decode(Buffer.buffer(event)), idempotencyKey), "it has returned null, not a Future");
+    Future<?> call = Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
+      .handle(decode(event), idempotencyKey), "it has returned null, not a Future");
+    latestCalls.put(name, call);
+    return call.andThen(end -> RejectedCommand.in(end.cause()).ifPresent(neededCommands::add));
+  }
+
+  /** A consumer gets no event with a field dropped, since it could not get that event again. */
+  @SuppressWarnings("unchecked") // the shape is that of E
+  private E decode(String event) {
+    try {
+      return (E) Json.decode(service.eventOutput().shape(), Buffer.buffer(event),
+        new Shape.Rules(Integer.MAX_VALUE, Shape.Use.STATE));
+    } catch (UnknownKindException e) {
+      throw new UnreadableEventException(String.valueOf(e.getMessage()));
+    }
   }
 
   void handled(String name, long number) {

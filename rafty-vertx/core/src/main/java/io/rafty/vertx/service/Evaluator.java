@@ -103,34 +103,38 @@ final class Evaluator<S, E> {
     } finally {
       step.end();
     }
+    List<Effect> effects = step.effects();
     // a rejected timer would be lost
-    List<Effect> effects = admitEvents(step.effects(), timer.isPresent());
+    if (timer.isEmpty() && keepsEvents(effects) && consumers.rejects(command, ledger, eventBytes)) {
+      throw new NotNow("the events that consumers have not handled have reached their memory limit: retry later. The"
+        + " condition consumer-behind of the leader names the consumer");
+    }
     Buffer logged = timer.isPresent() ? NO_RESULT : result;
-    return new Evaluation(logged, Optional.empty(), tryWrites(mark, lastId, effects, maxBytes - logged.length()),
-      Optional.empty());
+    // encoding copies a collection that the handler has stored in a second place
+    byte[] writes = besideMigration(() -> encode(mark, lastId, effects, maxBytes - logged.length()), NotNow::new);
+    return new Evaluation(logged, Optional.empty(), applyOnTrial(mark, writes), Optional.empty());
   }
 
   /** Runs a handler, and throws a rejection if it uses the collections of a migration. */
-  Buffer besideMigration(Supplier<Buffer> handler, Function<String, RuntimeException> rejection) {
+  <T> T besideMigration(Supplier<T> handler, Function<String, RuntimeException> rejection) {
     int version = migrations.current(ledger);
     return version == 0 ? handler.get() : store.locks().without(migrations.locked(store, ledger), handler,
       () -> rejection.apply("the request uses data that is being migrated to version " + version + ": retry later"));
   }
 
-  private List<Effect> admitEvents(List<Effect> effects, boolean exempt) {
-    if (!consumers.exist(ledger) || effects.stream().noneMatch(Effect.Emit.class::isInstance)) {
-      return effects;
-    } else if (!exempt && consumers.isBacklogFull(ledger, eventBytes)) {
-      throw new NotNow("the events that consumers have not handled have reached their memory limit: retry later. The"
-        + " condition consumer-behind of the leader names the consumer");
-    }
-    return Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList();
+  private boolean keepsEvents(List<Effect> effects) {
+    return consumers.exist(ledger) && effects.stream().anyMatch(Effect.Emit.class::isInstance);
   }
 
-  /** Encodes the writes since a mark, and replaces them by what every server will decode. */
-  private byte[] tryWrites(int mark, long lastId, List<Effect> effects, int maxBytes) {
-    byte[] writes = Writes.encode(store, mark, AbstractServiceMachine.rules(ledger),
-      ledger.lastId() == lastId ? 0 : ledger.lastId(), effects, maxBytes);
+  /** Encodes the writes since a mark. */
+  private byte[] encode(int mark, long lastId, List<Effect> effects, int maxBytes) {
+    return Writes.encode(store, mark, AbstractServiceMachine.rules(ledger),
+      ledger.lastId() == lastId ? 0 : ledger.lastId(), !keepsEvents(effects) ? effects
+        : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
+  }
+
+  /** Replaces the writes since a mark by what every server will decode. */
+  private byte[] applyOnTrial(int mark, byte[] writes) {
     store.undo(mark);
     List<Effect> decoded = Writes.apply(writes, store, ledger);
     store.endTrial(mark);
@@ -139,7 +143,7 @@ final class Evaluator<S, E> {
   }
 
   private byte[] writesOf(List<Effect> effects) {
-    return tryWrites(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE);
+    return applyOnTrial(store.mark(), encode(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE));
   }
 
   /** Handlers cannot see events or consumers, so only timers and migrations are changed on trial. */
@@ -191,10 +195,8 @@ final class Evaluator<S, E> {
       } catch (Throwable thrown) {
         undo(mark, lastId);
         if (!migrations.shrinkStep()) {
-          Throwable cause = thrown instanceof NotNow ? new UnstorableException("it emits events, but the backlog of a"
-            + " consumer is full") : thrown;
-          bug = Optional.of(new Evaluation.Bug("the migration to version " + migrations.current(ledger), cause, false));
-          migrations.failed(ledger, cause);
+          bug = Optional.of(new Evaluation.Bug("the migration to version " + migrations.current(ledger), thrown, false));
+          migrations.failed(ledger, thrown);
         }
       }
     }
@@ -211,8 +213,9 @@ final class Evaluator<S, E> {
     } finally {
       step.end();
     }
-    effects.addAll(admitEvents(step.effects(), false));
-    byte[] writes = tryWrites(mark, lastId, effects, maxBytes);
+    // exempt from the limit of the backlog, since a consumer may wait for the collections that the migration holds
+    effects.addAll(step.effects());
+    byte[] writes = applyOnTrial(mark, encode(mark, lastId, effects, maxBytes));
     migrations.succeeded(writes.length, maxBytes);
     return writes;
   }

@@ -76,7 +76,10 @@ public final class ServiceNode<E> {
   }
 
   private <R> Future<R> send(Command<R> command, Function<Buffer, Future<Buffer>> way) {
-    return way.apply(service.commands().encode(command)).map(service.resultOf(command)::decode);
+    Future<Buffer> result = way.apply(service.commands().encode(command));
+    return (!service.isTransactional() ? result
+      : result.recover(failure -> Future.failedFuture(RejectedCommand.mark(failure, command))))
+      .map(service.resultOf(command)::decode);
   }
 
   private <A> Future<A> ask(Query<A> query, Function<Buffer, Future<Buffer>> way) {

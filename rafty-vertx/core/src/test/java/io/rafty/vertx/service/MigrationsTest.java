@@ -197,6 +197,39 @@ class MigrationsTest {
   }
 
   @Test
+  void noElementOfAListIsChangedTwice() {
+    Replica<Shop> replica = new Replica<>(plain.migration(1, Shop::notes,
+      (shop, note, step) -> shop.notes.set(shop.notes.indexOf(note), note + "0")));
+    run(replica, (shop, step) -> shop.notes.addAll(List.of("1", "10")));
+    replica.machine.versionReached(1);
+    runUntilIdle(replica);
+    assertTrue(replica.work().migration().orElseThrow().failure().orElseThrow().contains("only replace"));
+    assertEquals(List.of("10", "10"), replica.state().notes);
+  }
+
+  record Archive(Map<Long, Long> prices, List<Map<Long, Long>> copies) {
+  }
+
+  @Test
+  void aCommandCannotCopyALockedCollection() {
+    Replica<Archive> replica = new Replica<>(Service.create("archive", Archive.class, String.class)
+      .migration(1, archive -> archive.prices.keySet(), (archive, id, step) -> archive.prices.put(id, 100L))
+      .command(Run.class, (archive, run, step) -> {
+        if (run.name.equals("copy")) {
+          archive.copies.add(archive.prices);
+        } else {
+          archive.prices.putAll(Map.of(1L, 1L, 2L, 1L));
+        }
+        return null;
+      }));
+    replica.request(new Run("fill"));
+    replica.machine.versionReached(1);
+    replica.commitBackground(0);
+    assertTrue(replica.commit(new Run("copy")).rejection().isPresent());
+    assertEquals(List.of(), replica.state().copies);
+  }
+
+  @Test
   @SuppressWarnings("deprecation") // Service.of is released
   void aWrongDefinitionIsRefusedAtOnce() {
     Stream.<Runnable>of(() -> plain.migration(1, shop -> List.copyOf(shop.notes), (shop, note, step) -> { }),

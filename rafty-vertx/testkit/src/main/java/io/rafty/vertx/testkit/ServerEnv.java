@@ -38,6 +38,9 @@ final class ServerEnv extends SimEnv {
     if (crashed) {
       return Future.failedFuture(ended());
     }
+    if (simulation.consumerRequests().offer(() -> execute(task))) {
+      return result;
+    }
     return simulation.complete(() -> super.execute(task, result));
   }
 

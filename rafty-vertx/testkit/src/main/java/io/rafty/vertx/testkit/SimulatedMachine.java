@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -218,6 +219,12 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   private void resumed(long index, String how) {
     origin = how;
     history().resumedAt(index);
+  }
+
+  Future<Void> callConsumer(String name, Function<StateMachine, Future<?>> call) {
+    openCalls++;
+    return simulation.consumerRequests().call(machine, env, "the consumer '" + name + "'", call)
+      .andThen(end -> openCalls--);
   }
 
   /** Makes a call at once, and completes with its result after a delay. */

@@ -81,8 +81,7 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
 
   @Override
   public Future<?> consume(String consumer, long number, String idempotencyKey) {
-    return later(CALL_MICROS, () -> machine().attempt("the consumer '" + consumer + "'",
-      own -> ((TransactionalMachine) own).consume(consumer, number, idempotencyKey).mapEmpty()));
+    return callConsumer(consumer, own -> ((TransactionalMachine) own).consume(consumer, number, idempotencyKey));
   }
 
   @Override

@@ -33,6 +33,7 @@ final class Simulation implements AutoCloseable {
   private final Network network;
   private final Verdict verdict;
   private final History history = new History();
+  private final ConsumerRequests consumerRequests = new ConsumerRequests(this);
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Set<String> isolated = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
@@ -71,6 +72,10 @@ final class Simulation implements AutoCloseable {
 
   History history() {
     return history;
+  }
+
+  ConsumerRequests consumerRequests() {
+    return consumerRequests;
   }
 
   List<SimulatedServer> servers() {

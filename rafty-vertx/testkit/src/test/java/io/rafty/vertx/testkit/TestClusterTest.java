@@ -17,6 +17,9 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.service.Query;
+import io.rafty.vertx.service.Service;
+import io.rafty.vertx.service.ServiceNode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -79,6 +82,41 @@ class TestClusterTest {
     try (TestCluster cluster = TestCluster.create(3, server -> new Tally())) {
       says(CommandFailedException.class, () -> cluster.request(buffer("a -1")), "there is no a");
       assertEquals(buffer("0"), cluster.read(buffer("a")));
+    }
+  }
+
+  record Mails(List<String> sent) {
+  }
+
+  record Order(String text) implements io.rafty.vertx.service.Command<Void> {
+  }
+
+  record Confirm(String text) implements io.rafty.vertx.service.Command<Void> {
+  }
+
+  record Sent() implements Query<List<String>> {
+  }
+
+  @Test
+  void aConsumerMaySendRequestsToItsService() {
+    Service<Mails, String> mails = Service.create("mails", Mails.class, String.class)
+      .command(Order.class, (state, order, step) -> {
+        step.emit(order.text);
+        return null;
+      })
+      .command(Confirm.class, (state, confirm, step) -> {
+        state.sent.add(confirm.text);
+        return null;
+      })
+      .query(Sent.class, (state, query, now) -> state.sent);
+    AtomicReference<ServiceNode<String>> node = new AtomicReference<>();
+    Service<Mails, String> confirming = mails.consumer("mail", (text, key) -> node.get().read(new Sent())
+      .compose(earlier -> node.get().request(new Confirm(earlier.size() + text))));
+    try (TestCluster cluster = TestCluster.create(3, server -> confirming.newMachine())) {
+      node.set(mails.on(cluster.node(cluster.leader())));
+      List.of("a", "b").forEach(text -> node.get().request(new Order(text)).await());
+      cluster.advance(Duration.ofSeconds(1));
+      assertEquals(List.of("0a", "1b"), node.get().read(new Sent()).await());
     }
   }
 

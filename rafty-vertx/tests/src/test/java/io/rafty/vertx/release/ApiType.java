@@ -40,7 +40,7 @@ final class ApiType {
       + "(protocol|node|conditions|session|divergence|entries|folders|guard|server|options|quorum|sim|groups"
       + "|round|transaction"
       + "|log\\.(files|segments|snapshots|journal)|shared\\.(format|state|access|maps|locks|services)"
-      + "|http\\.(names|wire|exchange|link)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
+      + "|http\\.(names|wire|exchange|link|events)|tool\\.(terminal|remote|folder|backup|recovery|migration)"
       + "|service\\.(json|state)|cluster\\.provider|(\\w+\\.)*internal)\\.");
 
   /** Only the name of this type is promised. */

@@ -10,6 +10,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.http.Statuses;
 import io.rafty.vertx.service.Cell;
 import io.rafty.vertx.service.Command;
+import io.rafty.vertx.service.Query;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.service.ServiceNode;
 import io.rafty.vertx.sim.SimCluster;
@@ -17,6 +18,7 @@ import io.rafty.vertx.sim.SimServer;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +42,24 @@ class ServiceTasksTest {
   record Ping(boolean addLater) implements Command<Integer> {
   }
 
+  record Confirm() implements Command<Void> {
+  }
+
+  record Size() implements Query<Integer> {
+  }
+
+  interface Before {
+    record Sent(String email) {
+    }
+  }
+
+  record Sent(String address) {
+  }
+
   /** Eight events fill the backlog. */
   private static final Service<Notes, String> PLAIN = Service.create("notes", Notes.class, String.class)
     .keepChanges(100)
+    .query(Size.class, (notes, size, now) -> notes.all.size())
     .command(Add.class, (notes, add, step) -> {
       notes.all.add(add.text);
       step.emit(add.text);
@@ -120,6 +137,47 @@ class ServiceTasksTest {
     assertEquals(0, lags.get(lags.size() - 1));
     IntStream.range(0, 10).forEach(i -> cluster.await(notes().request("k" + i, new Add("x"))));
     assertEquals(12, cluster.await(notes().request(new Add("y"))), "a rejection is not the outcome of its key");
+  }
+
+  @Test
+  void aConsumerThatSendsAnEmittingCommandDrainsAFullBacklog() {
+    Service<Notes, String> confirming = PLAIN.command(Confirm.class, (notes, confirm, step) -> {
+      step.emit("sent");
+      return null;
+    });
+    start(confirming.consumer("mail", (event, key) -> event.equals("sent") ? Future.succeededFuture()
+      : outcome.get().compose(sent -> confirming.on(leader()).request(new Confirm()))));
+    outcome = () -> Future.failedFuture("down");
+    IntStream.range(0, 8).forEach(i -> cluster.await(notes().request(new Add("x"))));
+    assertEquals(503, status(notes().request(new Add("x"))));
+    outcome = Future::succeededFuture;
+    cluster.run(10_000);
+    assertEquals(16, cluster.await(notes().lastChange()));
+    assertEquals(200, status(notes().request(new Add("x"))));
+  }
+
+  @Test
+  void aMigrationDoesNotWaitForAConsumerThatWaitsForIt() {
+    start(PLAIN);
+    IntStream.range(0, 300).forEach(i -> cluster.await(notes().request(new Add("x"))));
+    outcome = () -> notes().read(new Size());
+    deploy(mailing.migration(1, Notes::all, (notes, text, step) -> step.emit(text)));
+    cluster.run(30_000);
+    assertEquals(List.of(), leader().conditions());
+    assertTrue(calls.get(calls.size() - 1).endsWith(":600"), calls::toString);
+  }
+
+  @Test
+  void aConsumerNeverGetsAnEventWithoutARenamedField() {
+    start(Service.create("notes", Notes.class, Before.Sent.class).command(Confirm.class, (notes, confirm, step) -> {
+      step.emit(new Before.Sent("ann"));
+      return null;
+    }).consumer("mail", (event, key) -> Future.failedFuture("down")));
+    cluster.await(leader().request(Buffer.buffer("{\"Confirm\":{}}")));
+    deploy(Service.create("notes", Notes.class, Sent.class)
+      .consumer("mail", (event, key) -> Future.succeededFuture(calls.add(event.address))));
+    assertCondition("consumer-behind", "'Sent.email' is unknown");
+    assertEquals(List.of(), calls);
   }
 
   @Test

@@ -121,6 +121,8 @@ public final class Feed {
       new LinkedHashMap<>(groups).forEach((place, group) -> {
         if (!group.asking && replayingServices.contains(place.machine)) {
           ask(place, group);
+          // the command itself may emit later
+          group.askedAt = -1;
         }
       });
       context.after(1, () -> serveDuring(command));

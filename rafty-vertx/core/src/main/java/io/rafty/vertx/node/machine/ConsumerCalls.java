@@ -5,6 +5,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.transaction.BackgroundWork;
 import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.UnreadableEventException;
 import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
@@ -118,6 +119,8 @@ final class ConsumerCalls {
       return state.lag() == 0 ? "" : "events wait for the consumer '" + name + "', which this version lacks: deploy a"
         + " version that has it. Only if it is retired for good, discard them with ServiceNode.removeConsumer"
         + backlog;
+    } else if (event > 0 && failure.orElse(null) instanceof UnreadableEventException unreadable) {
+      return "the consumer '" + name + "' cannot get event " + event + ", because " + unreadable.getMessage() + backlog;
     } else if (event > 0 && context.now() - firstCallAt >= REPORT_AFTER_MILLIS) {
       return "the consumer '" + name + "' " + failure.map(cause -> "keeps failing at event " + event + " ("
         + cause.getClass().getName() + ")").orElse("has not finished event " + event) + ": check the system that it"

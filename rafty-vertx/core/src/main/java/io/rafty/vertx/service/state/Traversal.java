@@ -60,6 +60,10 @@ public final class Traversal {
   public void resumeAfter(String json) {
     position = collection instanceof StoredMap
       ? Json.decode(collection.shape.key(), Buffer.buffer(json), Shape.Rules.LENIENT) : Integer.valueOf(json);
+    if (!position().equals(json)) {
+      throw new UnstorableException("the fields of the keys of " + collection.shape.field() + " have changed, and with"
+        + " them the order of its elements: deploy a version with the old keys until the migration has ended");
+    }
   }
 
   private @Nullable Object following() {
@@ -92,6 +96,6 @@ public final class Traversal {
   private boolean changesOnly(Write write, Object current) {
     return collection instanceof StoredMap
       ? write.operation() != Write.Operation.CLEAR && collection.isSameSlot(write.key(), current)
-      : write.operation() == Write.Operation.SET;
+      : write.operation() == Write.Operation.SET && write.key().equals(current);
   }
 }

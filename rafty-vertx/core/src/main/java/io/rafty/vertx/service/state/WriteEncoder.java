@@ -102,6 +102,9 @@ final class WriteEncoder implements CollectionWriter {
   @Override
   public void write(JsonGenerator out, CollectionShape shape, Object value, Shape.Rules rules) throws IOException {
     StoredCollection stored = shape.stored(value);
+    if (stored != null) {
+      stored.requireUnlocked();
+    }
     boolean live = stored != null && stored.isLive();
     boolean copies = stored != null && live && (copying > 0 || isShared(stored));
     if (stored != null && live && !copies && stored.id != StoredCollection.NO_ID) {
