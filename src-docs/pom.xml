@@ -128,6 +128,7 @@
                 <include>io/rafty/vertx/cluster/*.java</include>
                 <include>io/rafty/vertx/health/*.java</include>
                 <include>io/rafty/vertx/http/*.java</include>
+                <include>io/rafty/vertx/input/*.java</include>
                 <include>io/rafty/vertx/kv/*.java</include>
                 <include>io/rafty/vertx/log/*.java</include>
                 <include>io/rafty/vertx/message/*.java</include>
@@ -142,7 +143,7 @@
               <groups>
                 <group>
                   <title>Core</title>
-                  <packages>io.rafty.vertx:io.rafty.vertx.service:io.rafty.vertx.http:io.rafty.vertx.log:io.rafty.vertx.kv</packages>
+                  <packages>io.rafty.vertx:io.rafty.vertx.service:io.rafty.vertx.http:io.rafty.vertx.log:io.rafty.vertx.kv:io.rafty.vertx.input</packages>
                 </group>
                 <group>
                   <title>Client and shared data</title>

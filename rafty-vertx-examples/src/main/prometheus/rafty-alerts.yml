@@ -186,6 +186,17 @@ groups:
           description: >-
             Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
 
+      # Covers the conditions that have no alert of their own, so it waits longer than the other alerts.
+      - alert: RaftyNeedsAttention
+        expr: min by (job, group) (rafty_attention) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.job }}/{{ $labels.group }} needs attention.
+          description: >-
+            Run `rafty status`, and follow its advice.
+
       # The server knows how long its certificate lives, so a short-lived one does not alert all the time.
       - alert: RaftyCertificateExpiring
         expr: max by (job, node) (rafty_conditions{kind="certificate-expiring"}) > 0

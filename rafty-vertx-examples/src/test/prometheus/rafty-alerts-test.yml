@@ -342,6 +342,24 @@ tests:
                 Keep it running until `rafty status` no longer names it: it replaces the files. Then check the disk.
       - {alertname: RaftyDiskDamaged, eval_time: 70m, exp_alerts: []}
 
+  - name: a condition that needs attention alerts once for its cluster, if it lasts
+    interval: 1m
+    input_series:
+      - series: 'rafty_attention{job="rafty", group="one", node="a"}'
+        values: 0x4 1x40 0x10
+      - series: 'rafty_attention{job="rafty", group="one", node="b"}'
+        values: 0x4 1x40 0x10
+    alert_rule_test:
+      - {alertname: RaftyNeedsAttention, eval_time: 30m, exp_alerts: []}
+      - alertname: RaftyNeedsAttention
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: rafty, group: one}
+            exp_annotations:
+              summary: "rafty/one needs attention."
+              description: Run `rafty status`, and follow its advice.
+      - {alertname: RaftyNeedsAttention, eval_time: 50m, exp_alerts: []}
+
   - name: a certificate alerts once for all groups of its server, before and after its expiry, until it is renewed
     interval: 1m
     input_series:

@@ -31,11 +31,13 @@ module io.rafty.vertx {
   // for Env alone, which a released overload of RaftSharedData.create takes
   exports io.rafty.vertx.node;
 
-  exports io.rafty.vertx.conditions to io.rafty.vertx.ops;
+  exports io.rafty.vertx.conditions to io.rafty.vertx.ops, io.rafty.vertx.testkit;
   exports io.rafty.vertx.guard to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,
     io.rafty.vertx.ops;
   exports io.rafty.vertx.http.events to io.rafty.vertx.ops;
   exports io.rafty.vertx.input.internal to io.rafty.vertx.ops;
+  exports io.rafty.vertx.log.files to io.rafty.vertx.cluster;
+  exports io.rafty.vertx.log.journal to io.rafty.vertx.ops;
   exports io.rafty.vertx.node.loop to io.rafty.vertx.cluster, io.rafty.vertx.testkit;
   exports io.rafty.vertx.node.repair to io.rafty.vertx.cluster;
   exports io.rafty.vertx.options to io.rafty.vertx.client, io.rafty.vertx.shared, io.rafty.vertx.cluster,

@@ -9,12 +9,14 @@ import io.rafty.vertx.http.HttpPeers;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
+import io.rafty.vertx.log.files.Origin;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.server.DamagedJournal;
+import io.rafty.vertx.server.IgnoredOptions;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.RepairableFolder;
@@ -119,7 +121,7 @@ public final class RaftGroups extends VerticleBase {
    */
   public RaftVerticle verticle(String name, RaftOptions groupOptions, StateMachine machine) {
     GroupHost host = new GroupHost(GroupName.check(name), groupOptions);
-    RaftVerticle verticle = new RaftVerticle(machine, Optional.of(host));
+    RaftVerticle verticle = new RaftVerticle(machine, Optional.empty(), Optional.of(host));
     host.undeploy = () -> vertx.undeploy(verticle.deploymentID());
     return verticle;
   }
@@ -227,12 +229,6 @@ public final class RaftGroups extends VerticleBase {
       Env env = Env.of(vertx);
       Journal journal = Journal.create(threads("journal", 1), bound.getDataFolder() + "/" + Journal.FOLDER,
         JOURNAL_BYTES, env.random());
-      journal.damage().onSuccess(found -> context.runOnContext(hop -> {
-        env.log(Env.Level.ERROR, found.getMessage(), Optional.empty());
-        if (options.isSelfRepair()) {
-          DamagedJournal.setAside(vertx, bound, () -> nodes().values());
-        }
-      }));
       vertx.setPeriodic(CHECKPOINT_MILLIS, due -> journal.checkpoint());
       HttpPeers peers = HttpPeers.create(vertx, bound, ports.security());
       uptime = since(env);
@@ -240,6 +236,8 @@ public final class RaftGroups extends VerticleBase {
       WorkerExecutor disks = threads("disk", DISK_THREADS - 1);
       Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal,
         deletionHandlers);
+      journal.damage().onSuccess(found -> context.runOnContext(hop ->
+        DamagedJournal.handle(vertx, bound, found, roster.conditions(), () -> nodes().values())));
       router.answerAsServer(roster::answer);
       router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster));
@@ -335,10 +333,12 @@ public final class RaftGroups extends VerticleBase {
       seated = Promise.promise();
       Future<?> own = onCaller(onVertx, server.roster.admit(name, seated.future())).compose(turn -> server.disks
         .executeBlocking(() -> WrittenPath.inItsOwnCase("the group's folder", bound.getDataFolder()), false));
-      return own.map(folder -> new NodeResources(bound, routers, guardedByTheServer -> { },
-        RepairableFolder.of(onVertx, bound.getDataFolder(),
-          () -> server.journal.log(name, server.disks, bound.getDataFolder(), bound.getSegmentBytes()),
-          path -> FileSnapshots.create(server.disks, path)),
+      int segmentBytes = bound.getSegmentBytes();
+      return own.map(folder -> new NodeResources(bound, ports.security(), routers, guardedByTheServer -> { },
+        new Origin<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path, segmentBytes),
+          segmentBytes),
+        new Origin<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
+          path -> FileSnapshots.create(server.disks, path), 0),
         () -> server.peers.group(name, groupOptions.getPeers()),
         hosting(server), node -> serve(server, routers, node)));
     }
@@ -374,6 +374,8 @@ public final class RaftGroups extends VerticleBase {
 
     private void serve(Shared server, Routers routers, LocalNode node) {
       server.router.mount(name, node, routers.peers(), routers.clients());
+      ports.register(node);
+      IgnoredOptions.ofGroup(groupOptions, options).forEach(node::advise);
       Seat seat = new Seat(name, groupOptions, node, undeploy);
       seated.complete(seat);
       unmount = () -> {
@@ -383,8 +385,18 @@ public final class RaftGroups extends VerticleBase {
     }
 
     @Override
-    public Ports ports() {
-      return ports;
+    public int port() {
+      return ports.actual();
+    }
+
+    @Override
+    public int clientPort() {
+      return ports.clientActual();
+    }
+
+    @Override
+    public Future<Boolean> reload() {
+      return ports.reload();
     }
 
     @Override

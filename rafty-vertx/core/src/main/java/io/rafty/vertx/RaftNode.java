@@ -1,8 +1,7 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.log.BackupStream;
-import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.server.NodeAssembly;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RaftEndpoint;
@@ -49,7 +48,7 @@ public interface RaftNode extends ReplicatedMachine {
    */
   static RaftNode create(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                          PeersProvider peers) {
-    return LocalNode.create(Env.of(vertx), options, log, snapshots, machines, peers);
+    return NodeAssembly.createEmbedded(vertx, options, log, snapshots, machines, peers);
   }
 
   /**

@@ -43,6 +43,7 @@ public final class RaftOptions {
   /** Of {@link #isSelfRepair()}. */ public static final boolean DEFAULT_SELF_REPAIR = true;
   /** Of {@link #getPriority()}. */ public static final int DEFAULT_PRIORITY = 0;
   /** Of {@link #getMaxVoters()}. */ public static final int DEFAULT_MAX_VOTERS = 0;
+  /** Of {@link #getRemoveUnreachableAfter()}. */ public static final long DEFAULT_REMOVE_UNREACHABLE_AFTER = 0;
   /** Of {@link #isWitness()}. */ public static final boolean DEFAULT_WITNESS = false;
   /** Of {@link #isReadReplica()}. */ public static final boolean DEFAULT_READ_REPLICA = false;
   /** Of {@link #isBalanceLeaders()}. */ public static final boolean DEFAULT_BALANCE_LEADERS = true;
@@ -75,6 +76,7 @@ public final class RaftOptions {
   private boolean selfRepair = DEFAULT_SELF_REPAIR;
   private int priority = DEFAULT_PRIORITY;
   private int maxVoters = DEFAULT_MAX_VOTERS;
+  private long removeUnreachableAfter = DEFAULT_REMOVE_UNREACHABLE_AFTER;
   private boolean witness = DEFAULT_WITNESS;
   private String zone = "";
   private boolean readReplica = DEFAULT_READ_REPLICA;
@@ -158,6 +160,7 @@ public final class RaftOptions {
     tailBytes = table.bytes("tailBytes", from.tailBytes, 0, 1L << 40);
     priority = table.integer("priority", from.priority, 0, 1000);
     maxVoters = table.integer("maxVoters", from.maxVoters, 0, 99);
+    removeUnreachableAfter = table.millis("removeUnreachableAfter", from.removeUnreachableAfter, 0, 1L << 40);
     witness = table.flag("witness", from.witness);
     zone = table.text("zone", from.zone);
     readReplica = table.flag("readReplica", from.readReplica);
@@ -436,6 +439,19 @@ public final class RaftOptions {
   /** Sets {@link #getMaxVoters()}. */
   public RaftOptions setMaxVoters(int maxVoters) {
     this.maxVoters = maxVoters;
+    return this;
+  }
+
+  /**
+   * A leader removes a member without a vote that it has not reached for this long, at least 20 election timeouts; 0
+   * for never. A voter is removed only after it has lost its vote. A removed server must join again without its data.
+   */
+  public long getRemoveUnreachableAfter() {
+    return removeUnreachableAfter;
+  }
+  /** Sets {@link #getRemoveUnreachableAfter()}. */
+  public RaftOptions setRemoveUnreachableAfter(long removeUnreachableAfter) {
+    this.removeUnreachableAfter = removeUnreachableAfter;
     return this;
   }
 

@@ -1,10 +1,12 @@
 package io.rafty.vertx;
 
 import io.rafty.vertx.http.RaftRouter;
-import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.server.NodeAssembly;
+import io.rafty.vertx.server.NodeAssembly.Part;
 import io.rafty.vertx.server.NodeHost;
-import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.RouterHost;
+import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.server.SingleNodeHost;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
@@ -14,6 +16,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -30,8 +33,10 @@ import java.util.function.BiConsumer;
 public final class RaftVerticle extends VerticleBase {
 
   private StateMachines machines;
-  /** Empty if the options come with each deployment. */
-  private final Optional<NodeHost> given;
+  /** Empty if the options come with each deployment, or from a server with groups. */
+  private final Optional<RaftOptions> options;
+  private final Optional<NodeHost> group;
+  private Optional<Routers> applicationRouters = Optional.empty();
   private Optional<NodeHost> host;
   private BiConsumer<Router, RaftNode> routes = (router, node) -> { };
   private Optional<Handler<RoutingContext>> authentication = Optional.empty();
@@ -41,10 +46,11 @@ public final class RaftVerticle extends VerticleBase {
   private Optional<RaftNode> node = Optional.empty();
   private Optional<String> eventAddress = Optional.empty();
 
-  RaftVerticle(StateMachine machine, Optional<NodeHost> host) {
+  RaftVerticle(StateMachine machine, Optional<RaftOptions> options, Optional<NodeHost> group) {
     this.machines = StateMachines.of(machine);
-    this.given = host;
-    this.host = host;
+    this.options = options;
+    this.group = group;
+    this.host = group.or(() -> options.map(SingleNodeHost::new));
   }
 
   /**
@@ -53,7 +59,7 @@ public final class RaftVerticle extends VerticleBase {
    * @throws IllegalArgumentException if an option is out of range; the message names it
    */
   public static RaftVerticle create(RaftOptions options, StateMachine machine) {
-    return new RaftVerticle(machine, Optional.of(new SingleNodeHost(new RaftOptions(options).validate())));
+    return new RaftVerticle(machine, Optional.of(new RaftOptions(options).validate()), Optional.empty());
   }
 
   /**
@@ -63,7 +69,7 @@ public final class RaftVerticle extends VerticleBase {
    * names it.
    */
   public static RaftVerticle create(StateMachine machine) {
-    return new RaftVerticle(machine, Optional.empty());
+    return new RaftVerticle(machine, Optional.empty(), Optional.empty());
   }
 
   /**
@@ -103,9 +109,40 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   /**
+   * Serves the node on a router of the application's own HTTP server, instead of opening a port. The routes are mounted
+   * below the path of {@link RaftOptions#getAddress()}, such as {@code 10.0.0.1:8080/raft}, ahead of all other handlers
+   * of that router. They are removed when the verticle is undeployed.
+   *
+   * <p>The routes for clients and operators are mounted only behind {@link SecurityOptions#getClientSecretPath()} or
+   * {@link #authenticate}, because such a router is often public.
+   *
+   * @throws IllegalStateException for the verticle of a group, which its server serves
+   */
+  public RaftVerticle mountOn(Router router) {
+    return mountOn(router, router);
+  }
+
+  /**
+   * As {@link #mountOn(Router)}, with the routers of two ports. The routes for clients and operators are always mounted.
+   *
+   * @param peers   gets the routes for other servers
+   * @param clients gets the routes for clients and operators, and those of {@link #routes}
+   */
+  public RaftVerticle mountOn(Router peers, Router clients) {
+    checkNotDeployed("mountOn");
+    if (group.isPresent()) {
+      throw new IllegalStateException("a group cannot be mounted on a router: its RaftGroups verticle serves it");
+    }
+    applicationRouters = Optional.of(new Routers(Objects.requireNonNull(peers, "peers"),
+      Objects.requireNonNull(clients, "clients")));
+    return this;
+  }
+
+  /**
    * Adds routes of the application to the HTTP server, after those of the node. If clients have a separate port, the
    * routes are served there. Each function is called once, in the order of these calls, when the verticle starts.
-   * Paths of {@link RaftRouter}, such as {@code /status} and {@code /members}, are answered by the node.
+   * Paths of {@link RaftRouter}, such as {@code /status} and {@code /members}, are answered by the node. With {@link
+   * #mountOn}, the routes are below the path of the node, too.
    */
   public RaftVerticle routes(BiConsumer<Router, RaftNode> mount) {
     checkNotDeployed("routes");
@@ -152,18 +189,18 @@ public final class RaftVerticle extends VerticleBase {
     }
   }
 
-  private Ports ports() {
-    return host.orElseThrow(RaftVerticle::notDeployed).ports();
+  private NodeHost host() {
+    return host.orElseThrow(RaftVerticle::notDeployed);
   }
 
   /** The port that the verticle listens on; the actual one if the option is 0. */
   public int actualPort() {
-    return ports().actual();
+    return host().port();
   }
 
   /** The port that clients use; the same as {@link #actualPort()} unless clients have a separate port. */
   public int actualClientPort() {
-    return ports().clientActual();
+    return host().clientPort();
   }
 
   /**
@@ -174,7 +211,7 @@ public final class RaftVerticle extends VerticleBase {
    *     and secrets
    */
   public Future<Boolean> reloadSecurity() {
-    return host.map(open -> open.ports().reload()).orElseGet(() -> Future.failedFuture(notDeployed()));
+    return host.map(NodeHost::reload).orElseGet(() -> Future.failedFuture(notDeployed()));
   }
 
   @Override
@@ -183,10 +220,15 @@ public final class RaftVerticle extends VerticleBase {
       return Future.failedFuture(new IllegalStateException("this verticle was deployed before, and its state machine"
         + " has a state: create a new RaftVerticle with a new state machine"));
     }
-    NodeHost server = given.orElseGet(() -> new SingleNodeHost(new RaftOptions(config()).validate()));
+    NodeHost server = group.orElseGet(() -> hostFor(options.orElseGet(() -> new RaftOptions(config()).validate())));
     host = Optional.of(server);
     return server.open(vertx).compose(this::startNode)
       .recover(failure -> stop().transform(ignored -> Future.failedFuture(failure)));
+  }
+
+  private NodeHost hostFor(RaftOptions own) {
+    return applicationRouters.<NodeHost>map(routers -> new RouterHost(own, routers))
+      .orElseGet(() -> new SingleNodeHost(own));
   }
 
   private Future<Void> startNode(NodeHost.NodeResources resources) {
@@ -194,27 +236,28 @@ public final class RaftVerticle extends VerticleBase {
     if (authentication.isPresent() && !bound.getSecurity().guardsPeers()) {
       return Future.failedFuture(SecurityRules.unguarded(bound));
     }
+    boolean servesClients = host().servesClients(authentication.isPresent());
     // first, so that an invalid address leaves no log to close
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
-    Env env = Env.of(vertx);
-    LocalNode made = LocalNode.create(env, bound, ownLog.orElseGet(resources.folder()::log), snapshots(resources),
-      machines, peers, ownLog.isEmpty() && ownSnapshots.isEmpty() ? resources.hosting().in(resources.folder())
-        : resources.hosting());
+    LocalNode made = NodeAssembly.create(vertx, bound,
+      ownLog.map(Part::of).orElseGet(() -> Part.from(resources.log())), snapshots(resources), machines, peers,
+      resources.hosting());
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
-    RaftRouter own = RaftRouter.create(vertx, made, bound, ports().security());
-    resources.routers().mount(own::mountPeers, resources.guard(), authentication, own::mountClients);
+    RaftRouter own = RaftRouter.create(vertx, made, bound, resources.security());
+    resources.routers().mount(own::mountPeers, resources.guard(), authentication,
+      servesClients ? own::mountClients : clients -> { });
     routes.accept(resources.routers().clients(), made);
     resources.serve().accept(made);
-    ports().register(made);
     return made.start();
   }
 
   /**
    * Snapshots are kept next to the log's files. An application's own log may be less durable, so it gets no default.
    */
-  private SnapshotStore snapshots(NodeHost.NodeResources resources) {
-    return ownSnapshots.orElseGet(() -> ownLog.isPresent() ? SnapshotStore.none() : resources.folder().snapshots());
+  private Part<SnapshotStore> snapshots(NodeHost.NodeResources resources) {
+    return ownSnapshots.or(() -> ownLog.map(log -> SnapshotStore.none())).map(Part::of)
+      .orElseGet(() -> Part.from(resources.snapshots()));
   }
 
   /**

@@ -11,6 +11,8 @@ public final class SnapshotOptions {
   /** Default of {@link #getLogBytes()}. */
   public static final long DEFAULT_LOG_BYTES = 64L << 20;
 
+  /** Default of {@link #getInterval()}. */
+  public static final long DEFAULT_INTERVAL = 0;
   /** Default of {@link #getChunkBytes()}. */
   public static final int DEFAULT_CHUNK_BYTES = 256 << 10;
 
@@ -18,6 +20,7 @@ public final class SnapshotOptions {
   public static final long DEFAULT_MAX_BYTES_PER_SECOND = 128L << 20;
 
   private long logBytes = DEFAULT_LOG_BYTES;
+  private long interval = DEFAULT_INTERVAL;
   private int chunkBytes = DEFAULT_CHUNK_BYTES;
   private long maxBytesPerSecond = DEFAULT_MAX_BYTES_PER_SECOND;
 
@@ -51,6 +54,7 @@ public final class SnapshotOptions {
   private OptionTable fill(SnapshotOptions from, JsonObject json) {
     OptionTable table = OptionTable.of("snapshots.", json);
     logBytes = table.bytes("logBytes", from.logBytes, 0, 1L << 50);
+    interval = table.millis("interval", from.interval, 0, 1L << 40);
     chunkBytes = table.intBytes("chunkBytes", from.chunkBytes, 1, 1 << 26);
     maxBytesPerSecond = table.bytes("maxBytesPerSecond", from.maxBytesPerSecond, 1, 1L << 50);
     return table.end();
@@ -68,6 +72,20 @@ public final class SnapshotOptions {
   /** Sets {@link #getLogBytes()}. */
   public SnapshotOptions setLogBytes(long logBytes) {
     this.logBytes = logBytes;
+    return this;
+  }
+
+  /**
+   * A snapshot is also taken this long after the last snapshot or the start, if a command was applied since; 0 for
+   * never. That shortens the restart of a server with few commands.
+   */
+  public long getInterval() {
+    return interval;
+  }
+
+  /** Sets {@link #getInterval()}. */
+  public SnapshotOptions setInterval(long interval) {
+    this.interval = interval;
     return this;
   }
 

@@ -1,21 +1,16 @@
 package io.rafty.vertx.examples.web;
 
-import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RaftVerticle;
 import io.rafty.vertx.http.Bodies;
-import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.input.Settings;
 import io.rafty.vertx.input.WrittenJson;
-import io.rafty.vertx.log.FileLog;
-import io.rafty.vertx.log.FileSnapshots;
 import io.vertx.config.ConfigRetriever;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.file.FileSystemException;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 
@@ -28,41 +23,17 @@ public final class WebApplication extends VerticleBase {
   private static final String CONFIG = "conf/config.json";
 
   // tag::verticle[]
-  private RaftNode node;
-  private HttpPeers peers;
-  private HttpServer server;
-
   @Override
   public Future<?> start() {
-    RaftOptions options = new RaftOptions(config().getJsonObject("raft")).validate();
-    peers = HttpPeers.create(vertx, options);
-    node = RaftNode.create(vertx, options,
-      FileLog.create(vertx, options.getDataFolder(), options.getSegmentBytes()),
-      FileSnapshots.create(vertx, options.getDataFolder() + "/snapshots"), new Flags(), peers);
-
     Router router = Router.router(vertx);
-    // first, before any handler that waits for a whole body: the requests between servers never end
-    RaftRouter.create(vertx, node, options).mountPeers(mounted(router, "/raft/*"));
     router.get("/").handler(context -> Bodies.answerText(context, "Feature flags: see /flags\n"));
-    FlagRoutes.mount(router, node);
+    RaftVerticle raft = RaftVerticle.create(new RaftOptions(config().getJsonObject("raft")), new Flags())
+      .mountOn(router);
 
     // the server listens first, so that the others can reach this node as soon as it starts
     return vertx.createHttpServer().requestHandler(router).listen(config().getJsonObject("http").getInteger("port"))
-      .onSuccess(listening -> server = listening)
-      .compose(listening -> node.start());
-  }
-
-  private Router mounted(Router router, String path) {
-    Router sub = Router.router(vertx);
-    router.route(path).subRouter(sub);
-    return sub;
-  }
-
-  /** Stops the node first: it transfers its leadership, and answers open requests. */
-  @Override
-  public Future<?> stop() {
-    return node.stop().transform(stopped -> Future.join(peers.close(),
-      server == null ? Future.succeededFuture() : server.close()));
+      .compose(listening -> vertx.deployVerticle(raft))
+      .onSuccess(id -> FlagRoutes.mount(router, raft.node()));
   }
   // end::verticle[]
 

@@ -36,6 +36,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -207,6 +208,20 @@ class LiveServiceTest {
       node.request(new Say("last", 1));
       assertEquals(round + 1, event.future().await());
     }
+  }
+
+  @Test
+  void aConsumerThatBlocksDoesNotStopItsNode() {
+    Promise<Integer> counted = Promise.promise();
+    AtomicReference<ServiceNode<String>> node = new AtomicReference<>();
+    RaftVerticle other = RaftVerticle.create(new RaftOptions().setNodeId("b").setHost(HOST).setPort(0)
+      .setRequestTimeout(240_000), CHAT.consumer("careless", (event, key) -> Future.succeededFuture(counted.tryComplete(
+        node.get().read(new Count()).toCompletionStage().toCompletableFuture().join()))).newMachine())
+      .log(InMemoryLog.create()).snapshots(InMemorySnapshots.create());
+    vertx.deployVerticle(other).await();
+    node.set(CHAT.on(other.node()));
+    node.get().request(new Say("hello", 1)).await();
+    assertEquals(1, counted.future().await());
   }
 
   @Test

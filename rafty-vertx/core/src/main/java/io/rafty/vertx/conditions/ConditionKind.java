@@ -2,50 +2,75 @@ package io.rafty.vertx.conditions;
 
 import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.RaftEvent;
+import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The kinds of conditions, the most urgent first. A row is all that a new kind needs: note, log, reports, meters and
- * handlers follow from it. The names are stable, since programs and other servers compare them.
+ * The kinds of conditions, the most urgent first. A row is all that a new kind needs: status, note, log, reports, meters
+ * and handlers follow from it. The names are stable, since programs and other servers compare them.
  */
 public enum ConditionKind {
 
-  STOPPED(Note.NONE, Log.NONE),
-  DISK_STALLED(Note.HEADLINE, Log.ALARM),
-  STATE_MACHINE_FAILED(Note.HEADLINE, Log.NONE),
-  RESTORING_SNAPSHOT(Note.HEADLINE, Log.NONE),
-  LACKS_COMMITTED_ENTRIES(Note.HEADLINE, Log.NONE),
-  COPY_OF_ANOTHER_SERVER(Note.HEADLINE, Log.NONE),
-  FOUNDED_SECOND_CLUSTER(Note.HEADLINE, Log.ADVICE),
-  GAVE_WAY(Note.HEADLINE, Log.ADVICE),
-  REFUSED_AS_MEMBER(Note.HEADLINE, Log.NONE),
-  JOINING(Note.HEADLINE, Log.NONE),
-  IMPLAUSIBLE_MESSAGE(Note.HEADLINE, Log.NONE),
-  CALL_OVERDUE(Note.ALWAYS, Log.ADVICE),
-  SNAPSHOTS_FAILING(Note.HEADLINE, Log.ALARM),
-  DAMAGED(Note.ALWAYS, Log.ADVICE),
-  PORT_FULL(Note.HEADLINE, Log.ADVICE),
-  CERTIFICATE_EXPIRED(Note.ALWAYS, Log.ADVICE),
-  CERTIFICATE_EXPIRING(Note.HEADLINE, Log.ADVICE),
-  TRANSPORT_FAULTY(Note.ALWAYS, Log.ADVICE),
-  SNAPSHOTS_NOT_DURABLE(Note.HEADLINE, Log.ADVICE),
-  DISCOVERY_FAILING(Note.CAUSE, Log.NONE),
-  CONNECTION_FAILING(Note.CAUSE, Log.WARNING),
-  PEER_FAILING(Note.CAUSE, Log.NONE),
-  DIVERGED(Note.NONE, Log.ALARM),
-  OTHER_CLUSTER(Note.NONE, Log.ADVICE),
-  MIGRATION_FAILED(Note.NONE, Log.ADVICE),
-  CONSUMER_BEHIND(Note.NONE, Log.ADVICE),
-  TIMER_FAILED(Note.NONE, Log.NONE),
-  KEYS_FAILING(Note.NONE, Log.ALARM),
-  REMOVED(Note.NONE, Log.INFO),
-  ISOLATED(Note.NONE, Log.WARNING),
-  FOLLOWER_LOST(Note.NONE, Log.WARNING),
-  FOLLOWER_BEHIND(Note.NONE, Log.WARNING),
-  FOLLOWER_SET_BACK(Note.NONE, Log.ADVICE),
-  MIGRATING(Note.NONE, Log.ADVICE);
+  STOPPED(Impact.FAULT_TOLERANCE, Note.NONE, Log.NONE),
+  DISK_FULL(Impact.FAULT_TOLERANCE, Note.NONE, Log.NONE),
+  DISK_STALLED(Impact.FAULT_TOLERANCE, Note.HEADLINE, Log.ALARM),
+  STATE_MACHINE_FAILED(Impact.ATTENTION, Note.HEADLINE, Log.NONE),
+  RESTORING_SNAPSHOT(Impact.NONE, Note.HEADLINE, Log.NONE),
+  LACKS_COMMITTED_ENTRIES(Impact.ATTENTION, Note.HEADLINE, Log.NONE),
+  COPY_OF_ANOTHER_SERVER(Impact.FAULT_TOLERANCE, Note.HEADLINE, Log.NONE),
+  FOUNDED_SECOND_CLUSTER(Impact.FAULT_TOLERANCE, Note.HEADLINE, Log.ADVICE),
+  GAVE_WAY(Impact.FAULT_TOLERANCE, Note.HEADLINE, Log.ADVICE),
+  REFUSED_AS_MEMBER(Impact.FAULT_TOLERANCE, Note.HEADLINE, Log.NONE),
+  JOINING(Impact.NONE, Note.HEADLINE, Log.NONE),
+  IMPLAUSIBLE_MESSAGE(Impact.ATTENTION, Note.HEADLINE, Log.NONE),
+  CALL_OVERDUE(Impact.ATTENTION, Note.ALWAYS, Log.ADVICE),
+  SNAPSHOTS_FAILING(Impact.ATTENTION, Note.HEADLINE, Log.ALARM),
+  DAMAGED(Impact.FAULT_TOLERANCE, Note.ALWAYS, Log.ADVICE),
+  PORT_FULL(Impact.ATTENTION, Note.HEADLINE, Log.ADVICE),
+  CERTIFICATE_EXPIRED(Impact.FAULT_TOLERANCE, Note.ALWAYS, Log.ADVICE),
+  CERTIFICATE_EXPIRING(Impact.ATTENTION, Note.HEADLINE, Log.ADVICE),
+  TRANSPORT_FAULTY(Impact.ATTENTION, Note.ALWAYS, Log.ADVICE),
+  SNAPSHOTS_NOT_DURABLE(Impact.ATTENTION, Note.HEADLINE, Log.ADVICE),
+  DISCOVERY_FAILING(Impact.ATTENTION, Note.CAUSE, Log.NONE),
+  CONNECTION_FAILING(Impact.NONE, Note.CAUSE, Log.WARNING),
+  PEER_FAILING(Impact.NONE, Note.CAUSE, Log.NONE),
+  DIVERGED(Impact.ATTENTION, Note.NONE, Log.ALARM),
+  OTHER_CLUSTER(Impact.ATTENTION, Note.NONE, Log.ADVICE),
+  MIGRATION_FAILED(Impact.ATTENTION, Note.NONE, Log.ADVICE),
+  CONSUMER_BEHIND(Impact.ATTENTION, Note.NONE, Log.ADVICE),
+  TIMER_FAILED(Impact.ATTENTION, Note.NONE, Log.NONE),
+  KEYS_FAILING(Impact.FAULT_TOLERANCE, Note.NONE, Log.ALARM),
+  REGISTRY_FAILING(Impact.ATTENTION, Note.NONE, Log.NONE),
+  DELETION_FAILING(Impact.ATTENTION, Note.NONE, Log.NONE),
+  JOURNAL_DAMAGED(Impact.ATTENTION, Note.NONE, Log.NONE),
+  REMOVED(Impact.FAULT_TOLERANCE, Note.NONE, Log.INFO),
+  ISOLATED(Impact.NONE, Note.NONE, Log.WARNING),
+  FOLLOWER_LOST(Impact.NONE, Note.NONE, Log.WARNING),
+  FOLLOWER_BEHIND(Impact.NONE, Note.NONE, Log.WARNING),
+  FOLLOWER_SET_BACK(Impact.NONE, Note.NONE, Log.ADVICE),
+  MIGRATING(Impact.NONE, Note.NONE, Log.ADVICE),
+  REPAIRED(Impact.NONE, Note.NONE, Log.NONE),
+  // only a diagnosis has these, since they follow from reports
+  NO_REPORT(Impact.ATTENTION, Note.NONE, Log.NONE),
+  FOLDER_LOST(Impact.FAULT_TOLERANCE, Note.NONE, Log.NONE),
+  DISK_LOW(Impact.ATTENTION, Note.NONE, Log.NONE),
+  REPAIRED_REPEATEDLY(Impact.ATTENTION, Note.NONE, Log.NONE);
+
+  /** The subject of {@link #REPAIRED} after {@code rafty repair}. */
+  public static final String BY_OPERATOR = "operator";
+
+  /** What a condition means for the status of the cluster. It never affects liveness or readiness. */
+  public enum Impact {
+    /** It passes by itself, or another condition names its cause. */
+    NONE,
+    /** An operator must look at it, so a rolling restart stops. */
+    ATTENTION,
+    /** It needs attention, and the server does not count in the margin: it cannot vote, or might not restart. */
+    FAULT_TOLERANCE
+  }
 
   /** The part of a condition in the node's note. */
   enum Note {
@@ -70,11 +95,13 @@ public enum ConditionKind {
     ADVICE
   }
 
+  private final Impact impact;
   final Note note;
   private final Log log;
   private final String stableName = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-  ConditionKind(Note note, Log log) {
+  ConditionKind(Impact impact, Note note, Log log) {
+    this.impact = impact;
     this.note = note;
     this.log = log;
   }
@@ -84,13 +111,28 @@ public enum ConditionKind {
     return stableName;
   }
 
+  public Impact impact() {
+    return impact;
+  }
+
+  /** The impact of a kind of this release; none for any other name. */
+  public static Impact impactOf(String stableName) {
+    return Stream.of(values()).filter(kind -> kind.stableName.equals(stableName)).findFirst()
+      .map(ConditionKind::impact).orElse(Impact.NONE);
+  }
+
+  /** A condition for a report. It has its impact, so that an older release can judge a kind that it lacks. */
+  public static JsonObject toReport(NodeCondition condition) {
+    return condition.toJson().put("impact", impactOf(condition.kind()).name());
+  }
+
   public Log log() {
     return log;
   }
 
   boolean isOfServer() {
-    return List.of(PORT_FULL, KEYS_FAILING, CERTIFICATE_EXPIRED, CERTIFICATE_EXPIRING, CONNECTION_FAILING, PEER_FAILING)
-      .contains(this);
+    return List.of(PORT_FULL, KEYS_FAILING, CERTIFICATE_EXPIRED, CERTIFICATE_EXPIRING, CONNECTION_FAILING, PEER_FAILING,
+      REGISTRY_FAILING, DELETION_FAILING, JOURNAL_DAMAGED, REPAIRED).contains(this);
   }
 
   /** True if the condition is of this kind. */

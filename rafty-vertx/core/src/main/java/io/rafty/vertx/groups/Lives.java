@@ -6,6 +6,7 @@ import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.groups.Fact.Kind;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.log.FolderDisk;
@@ -37,6 +38,7 @@ final class Lives {
   private final Journal journal;
   private final Map<String, Seat> seats;
   private final Roster.Application application;
+  private final ServerConditions conditions;
   private final Register register = new Register();
   private final RegisterFile file;
   private final GroupFolders folders;
@@ -57,13 +59,14 @@ final class Lives {
 
   /** {@code seats} is a view of the deployed groups. */
   Lives(Env env, RaftOptions options, WorkerExecutor disks, Journal journal, Map<String, Seat> seats,
-        Roster.Application application) {
+        Roster.Application application, ServerConditions conditions) {
     this.env = env;
     this.options = options;
     this.disks = disks;
     this.journal = journal;
     this.seats = seats;
     this.application = application;
+    this.conditions = conditions;
     this.folders = new GroupFolders(Path.of(options.getDataFolder()));
     this.file = new RegisterFile(FolderDisk.of(folders.data().resolve(RegisterFile.FOLDER)));
   }
@@ -97,12 +100,13 @@ final class Lives {
     inTurn(folder.toString(), () -> blocking(() -> {
       GroupFolders.erase(folder);
       return folder;
-    })).onFailure(cause -> LogLines.advise(env, options.getNodeId(), "what is left of a deleted group in " + folder
-      + " cannot be removed: " + cause + ". Check the disk"));
+    })).onFailure(cause -> conditions.set(ConditionKind.DELETION_FAILING, String.valueOf(folder.getFileName()),
+      "the remains of a deleted group in " + folder + " cannot be removed: " + cause + ". Check the disk, and restart"
+        + " this server"));
   }
 
   private void fileFailed(Throwable cause) {
-    LogLines.advise(env, options.getNodeId(), "the register of groups cannot be used: " + cause.getMessage()
+    conditions.set(ConditionKind.REGISTRY_FAILING, "", "the register of groups cannot be used: " + cause.getMessage()
       + ". Until this server is restarted with a working data folder, it deletes no group, and a new group needs all"
       + " servers");
   }
@@ -235,11 +239,12 @@ final class Lives {
       .compose(clean -> removeFolder(group)).<Void>transform(end -> {
         going.remove(name);
         if (end.succeeded()) {
+          conditions.clear(ConditionKind.DELETION_FAILING, name);
           env.execute(() -> application.deleted(group));
           return Future.succeededFuture();
         } else if (!closed) {
-          LogLines.advise(env, options.getNodeId(), end.cause().getMessage() + ". Correct that: this server tries"
-            + " again when it restarts, or the name is deployed or deleted");
+          conditions.set(ConditionKind.DELETION_FAILING, name, end.cause().getMessage() + ". Correct that: this server"
+            + " tries again when it restarts, or the name is deployed or deleted");
         }
         return Future.failedFuture(end.cause());
       });
@@ -257,8 +262,9 @@ final class Lives {
     String but = "group '" + group.name() + "' is deleted, but a handler of onDeleting ";
     Promise<Void> clean = Promise.promise();
     going.put(group.name(), clean);
-    Env.Timer slow = env.schedule(options.getRequestTimeout(), () -> LogLines.advise(env, options.getNodeId(), but
-      + "has not ended yet. The name is held until then, so it must not wait for a deployment or deletion of it"));
+    Env.Timer slow = env.schedule(options.getRequestTimeout(), () -> conditions.set(ConditionKind.DELETION_FAILING,
+      group.name(), but + "has not ended yet. The name is held until then, so it must not wait for a deployment or"
+        + " deletion of it"));
     Guard.call(() -> application.deleting(group)).onComplete(end -> env.execute(() -> {
       if (end.succeeded()) {
         clean.tryComplete();

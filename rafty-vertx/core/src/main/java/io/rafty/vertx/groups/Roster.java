@@ -67,6 +67,7 @@ public final class Roster {
 
   /** For how many rounds each group has been without a cluster. */
   private final Map<String, Integer> waiting = new HashMap<>();
+  private final ServerConditions conditions;
   private final Lives lives;
   private final Neighbours neighbours;
   private final Deletions deletions;
@@ -97,7 +98,8 @@ public final class Roster {
     this.options = options;
     this.peers = digest(options);
     this.process = env.random().nextLong(1, 1L << 53);
-    this.lives = new Lives(env, options, disks, journal, seats, application);
+    this.conditions = new ServerConditions(env, options.getNodeId(), seats);
+    this.lives = new Lives(env, options, disks, journal, seats, application, conditions);
     this.neighbours = new Neighbours(env, options, others, new Answers());
     this.deletions = new Deletions(options, lives, neighbours);
     this.balance = new Balance(options.getMaxElectionTimeout());
@@ -116,6 +118,11 @@ public final class Roster {
       : Stream.concat(options.getPeers().stream(), Stream.of(options.getAddress())).map(Addresses::normal).distinct()
         .sorted().collect(Collectors.joining(","));
     return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  /** For use on the context of the server. */
+  public ServerConditions conditions() {
+    return conditions;
   }
 
   private boolean isOther(String server) {
@@ -237,6 +244,7 @@ public final class Roster {
 
   private void sit(Seat seat, Promise<Void> started) {
     seats.put(seat.name(), seat);
+    conditions.tell(seat);
     groups = seats.size();
     if (patience > 1) {
       seat.node().stretch(patience);

@@ -77,6 +77,7 @@ public final class GroupRouter {
     this.limits = WireLimits.ofGroups(checked);
     this.gate = security.serverGate();
     this.clients = SecretGate.clients(security);
+    security.watch().serves(nodeId);
   }
 
   /**

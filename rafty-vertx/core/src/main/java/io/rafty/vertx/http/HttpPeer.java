@@ -109,6 +109,8 @@ public final class HttpPeer implements Peer, Trusted {
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
     return call(RaftCall.COMMAND, request).recover(failure -> failure instanceof RejectedException rejected
+      // a response would lose the cause, which the status needs
+      && (request.kind() != CommandRequest.Kind.INSPECT || rejected.getCause() == null)
       ? Future.succeededFuture(CommandResponse.failure(stopped(rejected)))
       : Future.failedFuture(failure));
   }

@@ -75,7 +75,7 @@ public final class HttpPeers implements PeersProvider {
       .withConnectHandler(connection -> connection.exceptionHandler(broken -> { }))
       .build();
     this.client = NameResolver.create(vertx).following(agent, clientOptions);
-    this.changes = security.onChange(() -> security.client().<Future<?>>map(tls -> agent.updateSSLOptions(tls, true))
+    this.changes = security.addUser(() -> security.client().<Future<?>>map(tls -> agent.updateSSLOptions(tls, true))
       .orElse(Future.succeededFuture()));
   }
 

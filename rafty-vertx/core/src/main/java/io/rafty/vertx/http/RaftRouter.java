@@ -14,7 +14,7 @@ import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.WireLimits;
 import io.rafty.vertx.options.FixedLimits;
-import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -50,7 +50,7 @@ import java.util.function.Supplier;
  * <li>POST {@code /command} and {@code /query} with the content type {@value RouteExchange#CONTENT_TYPE}: many commands
  * or queries of one {@code RaftClient}, as a stream of frames in each direction
  * <li>GET {@code /status}: the node's state as JSON
- * <li>GET {@code /status/cluster}: the {@link ClusterStatus} as JSON, with the reports of all members
+ * <li>GET {@code /status/cluster}: the {@link Diagnosis} as JSON, with the reports of all members
  * <li>GET {@code /backup}: a {@link RaftNode#backup()}, to be stored as a file
  * <li>GET {@code /members}: the members as JSON
  * <li>POST {@code /members}: a {@link io.rafty.vertx.MembershipChange} as JSON; the answer is the members once the
@@ -100,7 +100,7 @@ public final class RaftRouter {
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
     this.gate = security.serverGate();
-    this.survey = new SharedCall<>(() -> ClusterStatus.of(node).map(status -> status.toJson().toBuffer()));
+    this.survey = new SharedCall<>(() -> Diagnosis.of(node).map(diagnosis -> diagnosis.toJson().toBuffer()));
   }
 
   /**
@@ -121,7 +121,10 @@ public final class RaftRouter {
    * @param security has the secrets that the routes demand of servers, clients and operators
    */
   public static RaftRouter create(Vertx vertx, RaftNode node, RaftOptions options, Security security) {
-    return new RaftRouter(vertx, node, options, security);
+    RaftRouter router = new RaftRouter(vertx, node, options, security);
+    security.watch().serves(options.getNodeId());
+    security.watch().register(node);
+    return router;
   }
 
   /** Creates a router with all routes, to be mounted as a sub-router or served directly. */

@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 
 /**
  * The keys, certificates and secrets from the files that {@link SecurityOptions} name. After {@link #reload()}, servers
- * and clients that use this object apply changed ones to new connections; open connections stay as they are. May be
- * called from any thread.
+ * and clients that use this object apply changed ones to new connections; open connections stay as they are. It reloads
+ * the files at {@link SecurityOptions#getReloadInterval()}, until it is closed or its verticle is undeployed. A node
+ * whose {@link RaftRouter} uses it reports unusable files and expiring certificates. May be called from any thread.
  */
 public final class Security {
 
@@ -47,14 +48,18 @@ public final class Security {
   private final Vertx vertx;
   private final SecurityOptions options;
   private final ServerGate serverGate;
+  private final KeyWatch watch;
   private final List<Supplier<Future<?>>> users = new CopyOnWriteArrayList<>();
   private volatile Material material = Material.NONE;
   private volatile Optional<String> objection = Optional.empty();
+  /** Whether an HTTP server gets reloaded keys, as far as this object can tell. */
+  private volatile boolean updatesServer;
 
   private Security(Vertx vertx, SecurityOptions options) {
     this.vertx = vertx;
     this.options = new SecurityOptions(options);
     this.serverGate = new ServerGate(this);
+    this.watch = new KeyWatch(vertx, this);
   }
 
   /**
@@ -67,7 +72,8 @@ public final class Security {
     return security.read().compose(read -> {
       security.material = read;
       return security.check();
-    }).compose(good -> security.judge(security.material)).onSuccess(found -> security.objection = found).map(security);
+    }).compose(good -> security.judge(security.material)).onSuccess(found -> security.objection = found)
+      .compose(judged -> security.watch.begin()).map(security);
   }
 
   /**
@@ -91,6 +97,19 @@ public final class Security {
    *     Call again when the file is corrected
    */
   public Future<Boolean> reload() {
+    return watch.reload();
+  }
+
+  /** Stops reloading at intervals, and watching the certificate. The keys and secrets stay in use. */
+  public void close() {
+    watch.close();
+  }
+
+  KeyWatch watch() {
+    return watch;
+  }
+
+  Future<Boolean> readAgain() {
     return read().compose(read -> {
       if (read.files.equals(material.files) && options.getKeyCertOptions().isEmpty()
         && options.getTrustOptions().isEmpty()) {
@@ -105,6 +124,10 @@ public final class Security {
 
   private Future<Boolean> use(Material read) {
     Material before = material;
+    if (!updatesServer && !read.of(options.getCertPath()).equals(before.of(options.getCertPath()))) {
+      watch.warnOnce("the certificate has changed, but this node cannot update the application's own HTTP server:"
+        + " call updateSSLOptions on that server, for example in Security.onChange");
+    }
     // a new object even for the same files, since keys that the options hold may have changed
     material = new Material(read.files, read.servers, read.clients, read.operators, read.keys, read.trust);
     return check().compose(good -> update()).map(true).recover(failure -> {
@@ -167,6 +190,11 @@ public final class Security {
    * @return removes that callback
    */
   public Runnable onChange(Supplier<Future<?>> update) {
+    updatesServer = true;
+    return addUser(update);
+  }
+
+  Runnable addUser(Supplier<Future<?>> update) {
     users.add(update);
     return () -> users.remove(update);
   }

@@ -24,6 +24,7 @@ final class ServerGate {
   /** The callers for whom routes are mounted. */
   private enum Audience { SERVERS, CLIENTS }
 
+  private final Security security;
   private final SecretGate secret;
   private final boolean needsCertificate;
   private final boolean needsOwnPort;
@@ -35,6 +36,7 @@ final class ServerGate {
     SecurityOptions options = security.options();
     boolean bypassesSecrets = options.getSecretPath().isEmpty()
       && !(options.getClientSecretPath().isEmpty() && options.getOperatorSecretPath().isEmpty());
+    this.security = security;
     this.secret = SecretGate.servers(security);
     this.needsCertificate = bypassesSecrets && options.isTls() && options.isRequireCertificates();
     this.needsOwnPort = bypassesSecrets && !needsCertificate;
@@ -86,6 +88,11 @@ final class ServerGate {
     } else if (needsCertificate && !hasCertificate(context.request())) {
       return refuse(context, "the routes for servers need a TLS client certificate: set option 'security.secretPath',"
         + " or serve them with the TLS options of Security.server(true)");
+    } else if (security.options().isTls() && security.options().isRequireCertificates()
+      && !hasCertificate(context.request())) {
+      // not refused, since a proxy may check the certificates for a released program
+      security.watch().warnOnce("option 'security.requireCertificates' has no effect, because the application's own"
+        + " HTTP server accepts connections without a certificate: give it the TLS options of Security.server(true)");
     }
     return secret.allows(context);
   }

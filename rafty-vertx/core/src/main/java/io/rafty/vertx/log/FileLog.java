@@ -4,6 +4,7 @@ import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.log.files.Origin;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /**
  * A log in the files of one folder: a segmented write-ahead log with a checksum for each entry. The package
@@ -62,6 +64,7 @@ public final class FileLog implements Log, Trusted {
   /** As {@link #storage}, only used within submitted work, and after the last of it. */
   private Future<Void> removing = Future.succeededFuture();
   private Optional<Storage> storage = Optional.empty();
+  private Optional<Origin<Log>> origin = Optional.empty();
 
   FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
     if (segmentBytes < MIN_SEGMENT_BYTES) {
@@ -80,7 +83,7 @@ public final class FileLog implements Log, Trusted {
    * @param segmentBytes the size of a segment file in bytes; an entry that does not fit gets a larger file of its own
    */
   public static FileLog create(Vertx vertx, String folder, int segmentBytes) {
-    return create(new SharedDisk(vertx, folder), segmentBytes);
+    return create(new SharedDisk(vertx, folder), segmentBytes).from(folder, path -> create(vertx, path, segmentBytes));
   }
 
   /**
@@ -94,7 +97,22 @@ public final class FileLog implements Log, Trusted {
    *                     of its own
    */
   public static FileLog create(WorkerExecutor workers, String folder, int segmentBytes) {
-    return ofMany(new SharedDisk(workers, folder), segmentBytes);
+    return ofMany(new SharedDisk(workers, folder), segmentBytes)
+      .from(folder, path -> create(workers, path, segmentBytes));
+  }
+
+  private FileLog from(String folder, Function<String, Log> create) {
+    origin = Optional.of(new Origin<>(folder, create, segmentBytes));
+    return this;
+  }
+
+  /**
+   * Not part of the API. Empty for a log on a {@link Disk} of the application.
+   *
+   * @hidden
+   */
+  public Optional<Origin<Log>> origin() {
+    return origin;
   }
 
   static FileLog ofMany(Disk disk, int segmentBytes) {

@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.log.files.Origin;
 import io.rafty.vertx.log.snapshots.SnapshotFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -27,11 +28,13 @@ public final class FileSnapshots implements SnapshotStore, Trusted {
 
   private final Disk disk;
   private final SnapshotFolder folder;
+  private final Optional<Origin<SnapshotStore>> origin;
   private final AtomicBoolean opened = new AtomicBoolean();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final Promise<Void> closed = Promise.promise();
 
-  private FileSnapshots(Disk disk) {
+  private FileSnapshots(Disk disk, Optional<Origin<SnapshotStore>> origin) {
+    this.origin = origin;
     this.disk = Objects.requireNonNull(disk, "disk");
     this.folder = new SnapshotFolder(disk, closing::get);
   }
@@ -43,7 +46,8 @@ public final class FileSnapshots implements SnapshotStore, Trusted {
    * @param folder the folder, which nothing else may use, not even the log
    */
   public static FileSnapshots create(Vertx vertx, String folder) {
-    return new FileSnapshots(new SharedDisk(vertx, folder));
+    return new FileSnapshots(new SharedDisk(vertx, folder),
+      Optional.of(new Origin<>(folder, path -> create(vertx, path), 0)));
   }
 
   /**
@@ -53,12 +57,22 @@ public final class FileSnapshots implements SnapshotStore, Trusted {
    * @param folder  the folder, which nothing else may use, not even the log
    */
   public static FileSnapshots create(WorkerExecutor workers, String folder) {
-    return new FileSnapshots(new SharedDisk(workers, folder));
+    return new FileSnapshots(new SharedDisk(workers, folder),
+      Optional.of(new Origin<>(folder, path -> create(workers, path), 0)));
   }
 
   /** Creates a snapshot store on any disk. Closing the store closes the disk. */
   public static FileSnapshots create(Disk disk) {
-    return new FileSnapshots(disk);
+    return new FileSnapshots(disk, Optional.empty());
+  }
+
+  /**
+   * Not part of the API. Empty for a store on a {@link Disk} of the application.
+   *
+   * @hidden
+   */
+  public Optional<Origin<SnapshotStore>> origin() {
+    return origin;
   }
 
   /** {@inheritDoc} After any failure, the folder is unlocked again. */

@@ -1,6 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.conditions.DiskFullException;
 import io.rafty.vertx.input.internal.WrittenPath;
 import io.rafty.vertx.log.files.DescriptorReserve;
 import io.rafty.vertx.log.files.FolderLock;
@@ -16,6 +17,7 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -126,9 +128,15 @@ public class FolderDisk implements Disk {
   }
 
   final DiskFile open(Path path, OpenOption... options) throws IOException {
-    ChannelFile file = new ChannelFile(path, DescriptorReserve.open(() -> PrivateFiles.open(path, options)));
-    files.add(file);
-    return file;
+    try {
+      ChannelFile file = new ChannelFile(path, DescriptorReserve.open(() -> PrivateFiles.open(path, options)));
+      files.add(file);
+      return file;
+    } catch (FileSystemException e) {
+      // its subclasses have other causes
+      throw e.getClass() == FileSystemException.class && isFull()
+        ? new DiskFullException(String.valueOf(e.getMessage()), e) : e;
+    }
   }
 
   final Path folder() {
@@ -213,6 +221,11 @@ public class FolderDisk implements Disk {
     return folder.toString();
   }
 
+  private boolean isFull() {
+    File file = folder.toFile();
+    return file.getTotalSpace() > 0 && file.getUsableSpace() < SLICE;
+  }
+
   /** Moves bytes between a buffer and a file. */
   private interface Transfer {
     int run(ByteBuffer buffer) throws IOException;
@@ -235,7 +248,8 @@ public class FolderDisk implements Disk {
       } catch (ClosedChannelException e) {
         throw e;
       } catch (IOException e) {
-        throw new IOException(path + ": " + e.getMessage(), e);
+        throw isFull() ? new DiskFullException(path + ": " + e.getMessage(), e)
+          : new IOException(path + ": " + e.getMessage(), e);
       }
     }
 

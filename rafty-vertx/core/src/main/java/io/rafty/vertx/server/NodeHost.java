@@ -2,17 +2,22 @@ package io.rafty.vertx.server;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.http.Security;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.files.Origin;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
-import io.rafty.vertx.node.repair.DataFolder;
+import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The server on which the node of a {@link RaftVerticle} runs: its own, or one that it shares with other groups. */
+/** The server of a {@link RaftVerticle}: its own, that of the application, or a server that has several groups. */
 public interface NodeHost {
 
   /**
@@ -21,19 +26,46 @@ public interface NodeHost {
    * @param options   the node's options, with the actual port
    * @param routers   the routers for the node's routes
    * @param guard     mounts the check of client secrets, if there are any
-   * @param folder    has the log and the snapshots, unless the application has set its own
+   * @param log       creates the log, unless the application has set its own
+   * @param snapshots the same for the snapshots
    * @param peers     connects to other servers, unless the application has set a provider
    * @param serve     called after the routes are mounted: the node then receives requests
    */
-  record NodeResources(RaftOptions options, Routers routers, Consumer<Router> guard, DataFolder folder,
-                       Supplier<PeersProvider> peers, Hosting hosting, Consumer<LocalNode> serve) {
+  record NodeResources(RaftOptions options, Security security, Routers routers, Consumer<Router> guard,
+                       Origin<Log> log, Origin<SnapshotStore> snapshots, Supplier<PeersProvider> peers,
+                       Hosting hosting, Consumer<LocalNode> serve) {
+
+    /** For the only node of a server, whose log and snapshots each have a thread. */
+    static NodeResources alone(Vertx vertx, RaftOptions options, Security security, Routers routers,
+                               Supplier<PeersProvider> peers, Consumer<LocalNode> serve) {
+      String folder = options.getDataFolder();
+      int segmentBytes = options.getSegmentBytes();
+      return new NodeResources(options, security, routers, clients -> Routers.guard(clients, options, security),
+        new Origin<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
+        new Origin<>(folder + "/" + RepairableFolder.SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0), peers,
+        Hosting.alone(), serve);
+    }
   }
 
   /** Prepares the server for one node, on the current context. */
   Future<NodeResources> open(Vertx vertx);
 
-  /** The ports of the server, with their keys. */
-  Ports ports();
+  /**
+   * Whether the routes for clients and operators are mounted. Throws if that would be unsafe.
+   *
+   * @param authenticates true if a handler of the application protects these routes
+   */
+  default boolean servesClients(boolean authenticates) {
+    return true;
+  }
+
+  /** The port for other servers. */
+  int port();
+
+  int clientPort();
+
+  /** As {@link Security#reload()}. */
+  Future<Boolean> reload();
 
   /** Called when the node has stopped, or could not be created. */
   Future<Void> close();

@@ -3,10 +3,8 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.SecurityOptions;
 import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.NameResolver;
 import io.rafty.vertx.http.RaftRouter;
-import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.link.PeerLimits;
 import io.rafty.vertx.node.Env;
@@ -14,14 +12,12 @@ import io.rafty.vertx.node.LogLines;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.Addresses;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /** The ports of one server and their keys: one port for all requests, or one for servers and one for clients. */
@@ -35,12 +31,9 @@ public final class Ports {
   private final ServerPort port;
   private final Optional<ServerPort> clientPort;
   private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
-  private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
   private Vertx vertx;
-  private CertificateWatch certificates;
   private Routers routers;
-  private Optional<Security> security = Optional.empty();
-  private long watch = -1;
+  private volatile Optional<Security> security = Optional.empty();
 
   public Ports(RaftOptions options) {
     this.options = options;
@@ -63,35 +56,18 @@ public final class Ports {
   /** Listens on the current context. Returns the options with the actual port. */
   public Future<RaftOptions> open(Vertx onVertx) {
     vertx = onVertx;
-    certificates = new CertificateWatch(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
-      outlook -> nodes.forEach(node -> tell(node, outlook)));
     routers = clientPort.isPresent() ? Routers.apart(vertx) : Routers.together(vertx);
     process.advice(options).ifPresent(this::advise);
     adviseOnOwnAddress();
     adviseOnOwnName();
     return Security.load(vertx, limits).compose(loaded -> {
       security = Optional.of(loaded);
-      loaded.exposed().onSuccess(files -> {
-        if (!files.isEmpty()) {
-          advise("other users of this machine can read secrets: run chmod 600 " + String.join(" ", files));
-        }
-      });
-      loaded.objection().ifPresent(this::advise);
       loaded.onChange(this::update);
       return port.listen(vertx, routers.peers(), loaded.server(limits.isRequireCertificates()))
         .compose(listening -> clientPort.map(own ->
           own.listen(vertx, routers.clients(), loaded.server(limits.isRequireClientCertificates())))
           .orElse(Future.succeededFuture()));
-    }).compose(listening -> watchCertificates()).map(watching -> {
-      if (limits.getReloadInterval() > 0) {
-        watch = vertx.setPeriodic(limits.getReloadInterval(), tick -> {
-          if (reloading.get().isComplete()) {
-            reload();
-          }
-        });
-      }
-      return new RaftOptions(options).setPort(port.actual());
-    });
+    }).map(listening -> new RaftOptions(options).setPort(port.actual()));
   }
 
   /** A server that its peers list under another name would wait for itself to found the cluster. */
@@ -128,35 +104,15 @@ public final class Ports {
         .orElse(Future.succeededFuture()));
   }
 
-  private Future<?> watchCertificates() {
-    return security().server(false).<Future<?>>map(certificates::use).orElse(Future.succeededFuture());
-  }
-
-  private static void tell(LocalNode node, CertificateWatch.Outlook outlook) {
-    node.certificate(outlook.expiry().getEpochSecond(), outlook.expired(), outlook.warning());
-  }
-
-  /** Until its end, the node reports problems with the keys and secrets of its server as events. */
+  /** Until its end, the node reports a port that is full. */
   public void register(LocalNode node) {
     nodes.add(node);
-    certificates.repeat(outlook -> tell(node, outlook));
     node.ended().onComplete(end -> nodes.remove(node));
   }
 
-  /** One after the other, or files that were read earlier could replace newer ones. */
+  /** As {@link Security#reload()}. */
   public Future<Boolean> reload() {
-    Promise<Boolean> done = Promise.promise();
-    Future<?> before = reloading.getAndSet(done.future());
-    return before.isComplete() ? reloadNow().onComplete(done)
-      : before.transform(over -> reloadNow()).onComplete(done);
-  }
-
-  private Future<Boolean> reloadNow() {
-    return security.map(read -> read.reload()
-      .compose(changed -> changed ? watchCertificates().map(true) : Future.succeededFuture(false)).onComplete(end -> {
-        String why = end.failed() ? String.valueOf(end.cause().getMessage()) : "";
-        nodes.forEach(node -> node.keysFailing(why));
-      })).orElseGet(() -> Future.failedFuture(new IllegalStateException("server '"
+    return security.map(Security::reload).orElseGet(() -> Future.failedFuture(new IllegalStateException("server '"
       + options.getNodeId() + "' is not deployed")));
   }
 
@@ -170,10 +126,7 @@ public final class Ports {
 
   /** Mounts the checks for clients: after the routes for servers, and before those for clients. */
   public void guard(Router clients) {
-    clients.route().handler(BrowserGate.hosts(options));
-    if (!limits.getClientSecretPath().isEmpty()) {
-      clients.route().handler(SecretGate.clients(security()));
-    }
+    Routers.guard(clients, options, security());
   }
 
   public int actual() {
@@ -185,8 +138,7 @@ public final class Ports {
   }
 
   public Future<Void> close() {
-    vertx.cancelTimer(watch);
-    certificates.close();
+    security.ifPresent(Security::close);
     return Future.join(port.close(), clientPort.map(ServerPort::close).orElse(Future.succeededFuture())).mapEmpty();
   }
 }

@@ -4,8 +4,8 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
-import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.log.Verifier;
+import io.rafty.vertx.log.files.Origin;
 import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
@@ -14,8 +14,6 @@ import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -25,10 +23,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A data folder whose files can be set aside. They move to a new subfolder {@code aside-<number>}, which is then a data
- * folder itself. The stage of the repair is the name of an empty file.
+ * folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the repair is the name of an empty file.
  */
 public final class RepairableFolder implements DataFolder {
 
@@ -46,6 +45,16 @@ public final class RepairableFolder implements DataFolder {
 
     /** The store in a subfolder, not open yet. */
     SnapshotStore store(String path);
+
+    /** Whether a snapshot can be renamed into a subfolder of the data folder. Blocks. */
+    default boolean canMoveSnapshotsUp() throws IOException {
+      return true;
+    }
+
+    /** A name that is the same for folders that share their free space. Blocks. */
+    default String volume(String path) throws IOException {
+      return "";
+    }
   }
 
   public static final String SNAPSHOTS = "snapshots";
@@ -53,7 +62,7 @@ public final class RepairableFolder implements DataFolder {
   private static final Pattern ASIDE = Pattern.compile("aside-(\\d{1,9})(/.*)?");
   /** First, since without a hard state the remaining entries are never taken for a shorter log. */
   private static final Pattern HARD_STATE = Pattern.compile("hard-state(-copy)?");
-  private static final Pattern ENTRIES = Pattern.compile("\\d+\\.log");
+  private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
   private final Disks disks;
@@ -64,35 +73,15 @@ public final class RepairableFolder implements DataFolder {
     this.logs = logs;
   }
 
-  /** A folder of the file system; {@code stores} creates the snapshot store at a path. */
-  public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs,
-                                    Function<String, SnapshotStore> stores) {
-    return new RepairableFolder(new Disks() {
-      @Override
-      public Disk at(String path) {
-        return FolderDisk.of(Path.of(folder, path));
-      }
-
-      @Override
-      public <T> Future<T> run(Disk disk, Callable<T> work) {
-        return vertx.executeBlocking(work, false);
-      }
-
-      @Override
-      public boolean exists(String path) {
-        return Files.isDirectory(Path.of(folder, path));
-      }
-
-      @Override
-      public SnapshotStore store(String path) {
-        return stores.apply(folder + "/" + path);
-      }
-    }, logs);
+  /** The folders of a log and of its snapshots in the file system. */
+  public static RepairableFolder of(Vertx vertx, Origin<Log> log, Origin<SnapshotStore> snapshots) {
+    return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::again);
   }
 
-  /** The folder of a server that has a single node. */
+  /** A data folder with the snapshots in its subfolder. */
   public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs) {
-    return of(vertx, folder, logs, path -> FileSnapshots.create(vertx, path));
+    return of(vertx, new Origin<>(folder, same -> logs.get(), 0),
+      new Origin<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0));
   }
 
   private static String marker(Stage stage) {
@@ -149,16 +138,22 @@ public final class RepairableFolder implements DataFolder {
         return Optional.<String>empty();
       }
       String newest = names.get(names.size() - 1);
-      String target = nextAside(disks.at("")) + "/" + SNAPSHOTS + "/" + newest;
-      snapshots.rename(newest, "../" + target);
+      String aside = nextAside(disks.at(""), snapshots);
+      boolean up = disks.canMoveSnapshotsUp();
+      snapshots.rename(newest, snapshotsAside(aside, up) + "/" + newest);
       snapshots.syncFolder();
-      return Optional.of(target);
+      return Optional.of((up ? aside + "/" + SNAPSHOTS : snapshots.describe() + "/" + aside) + "/" + newest);
     }).eventually(snapshots::close);
   }
 
-  private static String nextAside(Disk folder) throws IOException {
-    return "aside-" + (1 + folder.list().stream().map(ASIDE::matcher).filter(Matcher::matches)
-      .mapToInt(found -> Integer.parseInt(found.group(1))).max().orElse(0));
+  private static String nextAside(Disk log, Disk snapshots) throws IOException {
+    return "aside-" + (1 + Stream.concat(log.list().stream(), snapshots.list().stream()).map(ASIDE::matcher)
+      .filter(Matcher::matches).mapToInt(found -> Integer.parseInt(found.group(1))).max().orElse(0));
+  }
+
+  /** Where the snapshots go, relative to their folder. */
+  private static String snapshotsAside(String aside, boolean up) {
+    return up ? "../" + aside + "/" + SNAPSHOTS : aside;
   }
 
   @Override
@@ -166,24 +161,30 @@ public final class RepairableFolder implements DataFolder {
     Disk disk = disks.at("");
     Disk snapshots = disks.at(SNAPSHOTS);
     Supplier<Future<Void>> close = () -> Future.join(disk.close(), snapshots.close()).mapEmpty();
-    return disks.run(disk, () -> {
+    return disks.<Aside>run(disk, () -> {
       disk.lock();
       snapshots.lock();
-      return nextAside(disk);
-    }).<Aside>map(name -> new Subfolder(disk, snapshots, name, close))
-      .recover(cause -> close.get().transform(closed -> Future.failedFuture(cause)));
+      return new Subfolder(disk, snapshots, nextAside(disk, snapshots), disks.canMoveSnapshotsUp(), close);
+    }).recover(cause -> close.get().transform(closed -> Future.failedFuture(cause)));
   }
 
   @Override
   public Future<Void> requireRoom(long more) {
-    return usage("").compose(log -> usage(SNAPSHOTS).map(snapshots -> {
-      long needed = more + log.map(DiskUsage::bytes).orElse(0L) + snapshots.map(DiskUsage::bytes).orElse(0L);
-      if (log.isPresent() && log.get().freeBytes() < needed) {
-        throw new LogUnavailableException("the disk has " + log.get().freeBytes() + " free bytes, and a new copy needs "
-          + needed + ": make room, but delete no file of the log, and try again");
-      }
-      return needed;
-    })).mapEmpty();
+    return usage("").compose(log -> usage(SNAPSHOTS).compose(snapshots -> disks.run(disks.at(""), () -> {
+      long logBytes = more + log.map(DiskUsage::bytes).orElse(0L);
+      long snapshotBytes = snapshots.map(DiskUsage::bytes).orElse(0L);
+      boolean shared = disks.volume("").equals(disks.volume(SNAPSHOTS));
+      log.ifPresent(usage -> requireFree(usage, logBytes + (shared ? snapshotBytes : 0)));
+      snapshots.filter(apart -> !shared).ifPresent(usage -> requireFree(usage, more + snapshotBytes));
+      return shared;
+    }))).mapEmpty();
+  }
+
+  private static void requireFree(DiskUsage disk, long needed) {
+    if (disk.freeBytes() < needed) {
+      throw new LogUnavailableException("the disk has " + disk.freeBytes() + " free bytes, and a new copy needs "
+        + needed + ": make room, but delete no file of the log, and try again");
+    }
   }
 
   /** A folder of the file system measures on the caller's thread. */
@@ -207,18 +208,20 @@ public final class RepairableFolder implements DataFolder {
     private final Disk log;
     private final Disk snapshots;
     private final String name;
+    private final boolean snapshotsMoveUp;
     private final Supplier<Future<Void>> close;
 
-    private Subfolder(Disk log, Disk snapshots, String name, Supplier<Future<Void>> close) {
+    private Subfolder(Disk log, Disk snapshots, String name, boolean snapshotsMoveUp, Supplier<Future<Void>> close) {
       this.log = log;
       this.snapshots = snapshots;
       this.name = name;
+      this.snapshotsMoveUp = snapshotsMoveUp;
       this.close = close;
     }
 
     @Override
     public String describe() {
-      return log.describe() + "/" + name;
+      return log.describe() + "/" + name + (snapshotsMoveUp ? "" : " and " + snapshots.describe() + "/" + name);
     }
 
     @Override
@@ -229,7 +232,7 @@ public final class RepairableFolder implements DataFolder {
     @Override
     public Future<Void> move() {
       return move(log, HARD_STATE, name).compose(moved -> move(log, ENTRIES, name))
-        .compose(moved -> move(snapshots, SNAPSHOT, "../" + name + "/" + SNAPSHOTS));
+        .compose(moved -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)));
     }
 
     private Future<Void> move(Disk from, Pattern files, String to) {

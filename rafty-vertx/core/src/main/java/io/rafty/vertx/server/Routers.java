@@ -1,7 +1,11 @@
 package io.rafty.vertx.server;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.http.BrowserGate;
 import io.rafty.vertx.http.Routes;
+import io.rafty.vertx.http.SecretGate;
+import io.rafty.vertx.http.Security;
 import io.rafty.vertx.http.Statuses;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -41,6 +45,14 @@ public record Routers(Router peers, Router clients) {
     guard.accept(clients);
     authentication.ifPresent(handler -> clients.route().handler(handler));
     ofClients.accept(clients);
+  }
+
+  /** Mounts the checks for clients: after the routes for servers, and before those for clients. */
+  static void guard(Router clients, RaftOptions options, Security security) {
+    clients.route().handler(BrowserGate.hosts(options));
+    if (!options.getSecurity().getClientSecretPath().isEmpty()) {
+      clients.route().handler(SecretGate.clients(security));
+    }
   }
 
   private static Router router(Vertx vertx) {

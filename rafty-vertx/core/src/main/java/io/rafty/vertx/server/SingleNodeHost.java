@@ -2,8 +2,6 @@ package io.rafty.vertx.server;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.log.FileLog;
-import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -24,10 +22,8 @@ public final class SingleNodeHost implements NodeHost {
 
   @Override
   public Future<NodeResources> open(Vertx vertx) {
-    return ports.open(vertx).map(bound -> new NodeResources(bound, ports.routers(), ports::guard,
-      RepairableFolder.of(vertx, bound.getDataFolder(),
-        () -> FileLog.create(vertx, bound.getDataFolder(), bound.getSegmentBytes())),
-      () -> peers(vertx, bound), Hosting.alone(), node -> { }));
+    return ports.open(vertx).map(bound -> NodeResources.alone(vertx, bound, ports.security(), ports.routers(),
+      () -> peers(vertx, bound), ports::register));
   }
 
   private PeersProvider peers(Vertx vertx, RaftOptions bound) {
@@ -37,8 +33,18 @@ public final class SingleNodeHost implements NodeHost {
   }
 
   @Override
-  public Ports ports() {
-    return ports;
+  public int port() {
+    return ports.actual();
+  }
+
+  @Override
+  public int clientPort() {
+    return ports.clientActual();
+  }
+
+  @Override
+  public Future<Boolean> reload() {
+    return ports.reload();
   }
 
   @Override

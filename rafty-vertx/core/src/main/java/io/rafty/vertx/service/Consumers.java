@@ -6,7 +6,9 @@ import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.UnknownKindException;
 import io.rafty.vertx.transaction.BackgroundWork;
 import io.rafty.vertx.transaction.UnreadableEventException;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
@@ -49,6 +52,8 @@ final class Consumers<E> {
   private final long maxBacklogBytes;
   /** The last event that each has handled on this server. That stays true whoever leads. */
   private final Map<String, Long> handled = new HashMap<>();
+  /** For each consumer, completes when its last call has returned its Future. */
+  private final Map<String, Future<?>> invocations = new HashMap<>();
   private final Map<String, Future<?>> latestCalls = new HashMap<>();
   /** The commands whose rejection has made a consumer fail. A call may end on any thread. */
   private final Set<Class<?>> neededCommands = ConcurrentHashMap.newKeySet();
@@ -118,11 +123,28 @@ final class Consumers<E> {
     return states;
   }
 
+  /** Calls the consumer on a worker thread: one that blocks an event loop would stop each leader in turn. */
   Future<?> call(String name, String event, String idempotencyKey) {
-    Future<?> call = Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
-      .handle(decode(event), idempotencyKey), "it has returned null, not a Future");
+    if (!invocations.getOrDefault(name, Future.succeededFuture()).isComplete()) {
+      return Future.failedFuture(new IllegalStateException("its previous call has not returned yet"));
+    }
+    E decoded = decode(event);
+    Callable<Future<?>> invoke = () -> Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))
+      .handle(decoded, idempotencyKey), "it has returned null, not a Future");
+    Context context = Vertx.currentContext();
+    Future<Future<?>> returned = context != null ? context.executeBlocking(invoke, false) : invokeHere(invoke);
+    invocations.put(name, returned);
+    Future<?> call = returned.compose(Future::mapEmpty);
     latestCalls.put(name, call);
     return call.andThen(end -> RejectedCommand.in(end.cause()).ifPresent(neededCommands::add));
+  }
+
+  private static Future<Future<?>> invokeHere(Callable<Future<?>> invoke) {
+    try {
+      return Future.succeededFuture(invoke.call());
+    } catch (Exception e) {
+      return Future.failedFuture(e);
+    }
   }
 
   /** A consumer gets no event with a field dropped, since it could not get that event again. */

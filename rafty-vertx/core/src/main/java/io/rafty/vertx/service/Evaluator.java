@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -116,10 +117,22 @@ final class Evaluator<S, E> {
   }
 
   /** Runs a handler, and throws a rejection if it uses the collections of a migration. */
-  <T> T besideMigration(Supplier<T> handler, Function<String, RuntimeException> rejection) {
+  private <T> T besideMigration(Supplier<T> handler, Function<String, RuntimeException> rejection) {
     int version = migrations.current(ledger);
     return version == 0 ? handler.get() : store.locks().without(migrations.locked(store, ledger), handler,
       () -> rejection.apply("the request uses data that is being migrated to version " + version + ": retry later"));
+  }
+
+  /** Runs a query. An index that awaits its migration is empty, so it would give a wrong answer. */
+  Buffer query(Supplier<Buffer> handler) {
+    Function<String, RuntimeException> rejection =
+      why -> new RejectedException(RejectedException.Reason.OVERLOADED, why);
+    Set<String> unfilled = ledger.version() < service.version() ? migrations.unfilled(store, ledger) : Set.of();
+    if (unfilled.isEmpty() || migrations.current(ledger) > 0) {
+      return besideMigration(handler, rejection);
+    }
+    return store.locks().without(unfilled, handler, () -> rejection.apply("the query uses data that a migration fills"
+      + " once all members are upgraded: retry later"));
   }
 
   private boolean keepsEvents(List<Effect> effects) {

@@ -96,6 +96,14 @@ final class Migrations<S, E> {
     return hasWork ? paths : Set.of();
   }
 
+  /** The paths of the collections that a migration will fill once its version is reached. */
+  Set<String> unfilled(Store store, Ledger ledger) {
+    Set<String> paths = new TreeSet<>();
+    service.migrations().keySet().stream().filter(version -> version > ledger.version())
+      .forEach(version -> paths.addAll(store.locks().newIn(version)));
+    return paths;
+  }
+
   /** Passes the next elements to the function, within a handler, and returns the effect that stores the position. */
   @SuppressWarnings("NullAway") // the application's collection may contain null
   Effect step(Store store, Ledger ledger, Step<E> step, BooleanSupplier hasTime) {

@@ -87,7 +87,7 @@ public final class Service<S, E> {
   public interface EventHandler<E> {
 
     /**
-     * Handles an event. It is called on the event loop of the leader, so it must not block.
+     * Handles an event. The leader calls it on a worker thread, one call at a time.
      *
      * @param idempotencyKey the same whenever this consumer gets this event, and never that of another event
      * @return a Future that succeeds when the work is done. After a failure or a minute, the event comes again

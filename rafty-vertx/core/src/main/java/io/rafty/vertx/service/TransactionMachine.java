@@ -127,7 +127,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
 
   @Override
   Buffer guarded(Supplier<Buffer> handler) {
-    return evaluator.besideMigration(handler, why -> new RejectedException(RejectedException.Reason.OVERLOADED, why));
+    return evaluator.query(handler);
   }
 
   @Override

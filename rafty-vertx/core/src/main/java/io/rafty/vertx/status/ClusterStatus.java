@@ -9,11 +9,10 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 
 /**
- * Whether a cluster works, and what an operator must do, as far as one of its servers can tell. Every server answers
- * {@code GET /status/cluster} with it.
+ * Whether a cluster works, and what an operator must do, as far as one of its servers can tell. A {@link
+ * Diagnosis} adds the data that programs decide by.
  *
  * @param server   the id of the server that has asked the others
  * @param health   the verdict for programs
@@ -54,13 +53,9 @@ public record ClusterStatus(String server, Health health, String headline, Strin
     servers = List.copyOf(servers);
   }
 
-  /** Asks all members for their reports, and judges them. Waits one election timeout for a member, and never fails. */
+  /** Asks all members for their reports, and judges them, as {@link Diagnosis#of(RaftNode)} does. */
   public static Future<ClusterStatus> of(RaftNode node) {
-    NodeState own = node.state();
-    Map<String, Future<JsonObject>> answers = new TreeMap<>();
-    answers.put(own.id(), node.inspect(own.id()));
-    own.configuration().everybody().forEach(member -> answers.computeIfAbsent(member.id(), node::inspect));
-    return Future.join(List.copyOf(answers.values())).otherwiseEmpty().map(all -> of(own, answers));
+    return Diagnosis.of(node).map(Diagnosis::status);
   }
 
   /**
@@ -70,7 +65,7 @@ public record ClusterStatus(String server, Health health, String headline, Strin
    * @param answers the results of {@link RaftNode#inspect} by member id, including that of the node itself
    */
   public static ClusterStatus of(NodeState own, Map<String, ? extends AsyncResult<JsonObject>> answers) {
-    return new Verdict(new Survey(own, answers)).status();
+    return Diagnosis.of(own, answers).status();
   }
 
   /** The status as JSON. {@code margin}, {@code leader} and {@code zones} are left out if they are unknown. */

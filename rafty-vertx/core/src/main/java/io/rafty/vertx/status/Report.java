@@ -1,7 +1,6 @@
 package io.rafty.vertx.status;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.conditions.ConditionKind;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -46,24 +45,10 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
     }
   }
 
-  /** The detail of the member's condition of that kind, if it has one. */
-  Optional<String> condition(ConditionKind kind) {
-    return conditions(kind).findFirst();
-  }
-
-  /** The details of all conditions of that kind. */
-  Stream<String> conditions(ConditionKind kind) {
-    return json.getValue("conditions") instanceof JsonArray conditions ? conditions.stream().flatMap(each ->
-      each instanceof JsonObject condition && kind.stableName().equals(condition.getValue("kind"))
-        && condition.getValue("detail") instanceof String detail ? Stream.of(detail) : Stream.empty())
-      : Stream.of(note).filter(text -> noteShows(kind));
-  }
-
-  /** A server of an older release reports no conditions, only its note. */
-  private boolean noteShows(ConditionKind kind) {
-    return (kind == ConditionKind.REFUSED_AS_MEMBER && note.startsWith("this server was removed"))
-      || (kind == ConditionKind.FOUNDED_SECOND_CLUSTER && note.startsWith("this server has founded a second cluster"))
-      || (kind == ConditionKind.GAVE_WAY && note.startsWith("this server was restored or recovered"));
+  /** The conditions that the member reports, the most urgent first. */
+  Stream<Finding> conditions() {
+    return json.getValue("conditions") instanceof JsonArray conditions
+      ? conditions.stream().flatMap(each -> Finding.read(each).stream()) : OlderReports.findings(note);
   }
 
   /** Whether the state machine has failed at a batch, of which any command may be the cause. */
@@ -95,6 +80,11 @@ record Report(JsonObject json, String id, boolean running, boolean leads, long t
   /** Whether this leader has committed nothing yet. */
   boolean isNewLeader() {
     return Boolean.TRUE.equals(json.getValue("newLeader"));
+  }
+
+  /** The option maxVoters; 0 if it is not set. */
+  int maxVoters() {
+    return json.getValue("maxVoters") instanceof Number limit ? limit.intValue() : 0;
   }
 
   /** Whether a snapshot is on its way. */

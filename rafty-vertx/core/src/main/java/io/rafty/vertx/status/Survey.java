@@ -5,13 +5,16 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.MissingReport;
 import io.rafty.vertx.divergence.Comparison;
 import io.rafty.vertx.divergence.Fingerprint;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,11 +26,11 @@ import java.util.stream.Stream;
 /** What the answers of the members prove about each server. */
 final class Survey {
 
-  private static final String REFUSAL = "this server belongs to cluster ";
-
   private final NodeState own;
   private final Map<String, Report> reports = new TreeMap<>();
   private final Map<String, String> errors = new TreeMap<>();
+  private final Map<String, MissingReport.Cause> missing = new TreeMap<>();
+  private final Map<String, List<Finding>> findings = new TreeMap<>();
   private final Optional<Report> leader;
   private final Configuration configuration;
   private final Comparison comparison;
@@ -38,6 +41,8 @@ final class Survey {
     answers.forEach((id, answer) -> {
       if (answer.failed()) {
         errors.put(id, String.valueOf(answer.cause().getMessage()));
+        MissingReport.Cause cause = MissingReport.causeOf(answer.cause());
+        missing.put(id, cause != MissingReport.Cause.UNKNOWN ? cause : OlderReports.cause(id, detail(id)));
       } else {
         Report.read(answer.result()).filter(report -> id.equals(report.id())).ifPresentOrElse(
           report -> reports.put(id, report), () -> errors.put(id, "the answer is not a report of server '" + id + "'"));
@@ -50,6 +55,59 @@ final class Survey {
     reports.forEach((id, report) -> Fingerprint.in(report.json()).ifPresent(found -> fingerprints.put(id, found)));
     this.comparison = Comparison.of(fingerprints, configuration);
     this.diverged = comparison.diverged();
+    members().forEach(member -> findings.put(member.id(), find(member.id())));
+  }
+
+  /** All members, and the server that has asked. */
+  List<Member> members() {
+    return (configuration.member(own.id()).isPresent() ? configuration
+      : configuration.with(new Member(own.id(), "", MemberRole.LEARNER))).everybody();
+  }
+
+  /** The conditions of a server, and those that follow from the reports. */
+  List<Finding> findings(String id) {
+    return findings.getOrDefault(id, List.of());
+  }
+
+  private List<Finding> find(String id) {
+    // every server reports who has diverged
+    List<Finding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
+      .filter(each -> !each.is(ConditionKind.DIVERGED) || each.subject().equals(id)).toList());
+    Map<ConditionKind, Boolean> derived = new EnumMap<>(ConditionKind.class);
+    derived.put(ConditionKind.STOPPED, down(id));
+    derived.put(ConditionKind.DISK_FULL, down(id) && outOfSpace(id));
+    derived.put(ConditionKind.NO_REPORT, silent(id));
+    derived.put(ConditionKind.FOLDER_LOST, folderLost(id));
+    derived.put(ConditionKind.DISK_LOW, running(id).filter(Report::diskLow).isPresent());
+    derived.put(ConditionKind.DISK_STALLED, running(id).filter(Report::diskStalled).isPresent());
+    derived.put(ConditionKind.STATE_MACHINE_FAILED, machineFailed(id));
+    derived.put(ConditionKind.DIVERGED, diverged.containsKey(id));
+    derived.forEach((kind, holds) -> {
+      if (holds && all.stream().noneMatch(each -> each.is(kind))) {
+        all.add(Finding.of(kind, "", ""));
+      }
+    });
+    repairCauses(id).filter(cause -> reports.keySet().stream()
+        .anyMatch(other -> !other.equals(id) && repairCauses(other).anyMatch(cause::equals)))
+      .forEach(cause -> all.add(Finding.of(ConditionKind.REPAIRED_REPEATEDLY, cause, "")));
+    return all;
+  }
+
+  private Stream<String> repairCauses(String id) {
+    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(ConditionKind.REPAIRED))
+      .map(Finding::subject).filter(cause -> !cause.equals(ConditionKind.BY_OPERATOR));
+  }
+
+  Optional<Report> report(String id) {
+    return Optional.ofNullable(reports.get(id));
+  }
+
+  boolean hasAgreeingMajority() {
+    return comparison.hasMajority();
+  }
+
+  boolean anyForeign() {
+    return missing.containsValue(MissingReport.Cause.FOREIGN);
   }
 
   /** The servers whose state differs, each with the first entry after which that is known. */
@@ -88,7 +146,7 @@ final class Survey {
 
   /** True if the server votes, but might not return after a restart. */
   boolean fragile(String id) {
-    return damaged(id) || certificateExpired(id);
+    return findings(id).stream().anyMatch(Finding::reducesFaultTolerance);
   }
 
   boolean damaged(String id) {
@@ -100,11 +158,11 @@ final class Survey {
     return leader.filter(report -> report.seesLagging(id)).isPresent();
   }
 
-  private boolean setBack(String id) {
+  boolean setBack(String id) {
     return leader.filter(report -> report.seesSetBack(id)).isPresent();
   }
 
-  private boolean folderLost(String id) {
+  boolean folderLost(String id) {
     return running(id).filter(Report::folderLost).isPresent();
   }
 
@@ -113,7 +171,7 @@ final class Survey {
     return reported(id, ConditionKind.CERTIFICATE_EXPIRED).isPresent();
   }
 
-  private boolean certificateExpiring(String id) {
+  boolean certificateExpiring(String id) {
     return reported(id, ConditionKind.CERTIFICATE_EXPIRING).isPresent();
   }
 
@@ -136,10 +194,8 @@ final class Survey {
     return running(id).isEmpty() && !down(id);
   }
 
-  /** The reasons arrive as text. One that is not recognized leaves the server unknown, which is never false. */
-  private boolean down(String id) {
-    return reports.containsKey(id) ? !reports.get(id).running()
-      : detail(id).contains("Connection refused") || detail(id).contains("node '" + id + "' is not running");
+  boolean down(String id) {
+    return reports.containsKey(id) ? !reports.get(id).running() : missing.get(id) == MissingReport.Cause.DOWN;
   }
 
   boolean removed(String id) {
@@ -150,7 +206,8 @@ final class Survey {
 
   /** The detail of a condition that a server reports. */
   Optional<String> reported(String id, ConditionKind kind) {
-    return Optional.ofNullable(reports.get(id)).flatMap(report -> report.condition(kind));
+    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(kind)).map(Finding::detail)
+      .findFirst();
   }
 
   /** Another cluster that a member has met, if possible one with a leader. */
@@ -163,23 +220,16 @@ final class Survey {
   }
 
   /** The note names failing peers only while the server has no leader. */
-  private String shownDetail(String id) {
+  String shownDetail(String id) {
     Stream<String> failingPeers = running(id).filter(report -> !report.leader().isEmpty()).stream()
-      .flatMap(report -> report.conditions(ConditionKind.PEER_FAILING));
+      .flatMap(Report::conditions).filter(each -> each.is(ConditionKind.PEER_FAILING)).map(Finding::detail);
     return Stream.concat(Stream.of(detail(id)), failingPeers).filter(part -> !part.isEmpty())
       .collect(Collectors.joining("; "));
   }
 
-  List<ServerStatus> servers() {
-    Configuration shown = configuration.member(own.id()).isPresent() ? configuration
-      : configuration.with(new Member(own.id(), "", MemberRole.LEARNER));
-    return shown.everybody().stream().map(member -> {
-      String id = member.id();
-      Condition condition = running(id).map(this::condition).orElseGet(() -> absence(id));
-      return new ServerStatus(member, leader.filter(report -> report.id().equals(id)).isPresent(), condition,
-        summary(id, condition), shownDetail(id), next(id, condition).replace("%s", id),
-        Optional.ofNullable(reports.get(id)).map(Report::json));
-    }).toList();
+  /** The nearest of the released conditions. */
+  Condition condition(String id) {
+    return running(id).map(this::condition).orElseGet(() -> absence(id));
   }
 
   private Condition absence(String id) {
@@ -195,11 +245,11 @@ final class Survey {
 
   /** True if a server of another cluster answers in place of the member, which may still run elsewhere. */
   boolean foreign(String id) {
-    return errors.getOrDefault(id, "").contains(REFUSAL) && !empty(id);
+    return missing.get(id) == MissingReport.Cause.FOREIGN;
   }
 
   boolean empty(String id) {
-    return errors.getOrDefault(id, "").contains(REFUSAL + "''");
+    return missing.get(id) == MissingReport.Cause.EMPTY;
   }
 
   private boolean lastSeenLow(String id) {
@@ -207,8 +257,8 @@ final class Survey {
       .min(Comparator.comparingLong(Report.Sighting::ago)).filter(Report.Sighting::diskLow).isPresent();
   }
 
-  private boolean outOfSpace(String id) {
-    return detail(id).contains("No space left");
+  boolean outOfSpace(String id) {
+    return reported(id, ConditionKind.DISK_FULL).isPresent() || OlderReports.namesFullDisk(detail(id));
   }
 
   private Condition condition(Report report) {
@@ -237,114 +287,17 @@ final class Survey {
     return report.caughtUp() && !lags(id) ? Condition.WELL : Condition.BEHIND;
   }
 
-  private boolean isReadReplica(String id) {
+  boolean isReadReplica(String id) {
     return configuration.member(id).filter(Member::readReplica).isPresent();
   }
 
-  private String summary(String id, Condition condition) {
-    if (showsDamage(id, condition)) {
-      return id + " has damaged files";
-    }
-    return switch (condition) {
-      case WELL -> id + (certificateExpired(id) ? " has a certificate that has expired"
-        : certificateExpiring(id) ? " has a certificate that expires soon" : " is well");
-      case STANDBY -> id + (isReadReplica(id) ? " is a read replica, and up to date"
-        : " is up to date, and has no vote");
-      case JOINING -> id + (isReadReplica(id) ? " is a read replica, and not up to date"
-        : " is joining, and has no vote yet");
-      case LEAVING -> id + " is being removed";
-      case REMOVED -> id + " was removed from the cluster";
-      case LEADERLESS -> id + " runs, but no leader answers";
-      case BEHIND -> id + (setBack(id) ? " has lost entries that it had stored, and is getting them again"
-        : " is behind");
-      case CUT_OFF -> id + " runs, but the leader does not hear from it";
-      case UNREACHABLE -> id + " does not answer " + own.id() + ", but the leader has not lost it";
-      case SILENT -> id + (own.running() ? " does not answer" : " cannot be asked");
-      case DOWN -> id + " is down";
-      case DISK_FULL -> id + (outOfSpace(id) ? " has stopped: its disk is full"
-        : " is down, and its disk was almost full at its last report");
-      case EMPTY -> id + " runs without its data";
-      case FOREIGN -> id + " is missing: another cluster answers at its address";
-      case DISK_LOW -> id + " is running out of disk space";
-      case DISK_STALLED -> id + (folderLost(id) ? " has lost its data folder" : " has a disk that does not answer");
-      case SNAPSHOTS_FAILING -> id + " cannot store snapshots";
-      case DIVERGED -> id + " has a state that differs from others, at the latest since entry " + diverged.get(id);
-      case MACHINE_FAILED -> id + " has a state machine that failed at " + reports.get(id).failed();
-    };
+  /** Released enums get no new constant, so damage is shown beside the milder conditions. */
+  boolean showsDamage(String id) {
+    return damaged(id)
+      && List.of(Condition.WELL, Condition.STANDBY, Condition.SNAPSHOTS_FAILING).contains(condition(id));
   }
 
-  /** The step for a server, with {@code %s} for its id. */
-  private String next(String id, Condition condition) {
-    if ((down(id) || empty(id)) && !canChangeMembers() && errors.keySet().stream().anyMatch(this::foreign)) {
-      return "Leave %s as it is until you know which cluster is the right one.";
-    }
-    if (showsDamage(id, condition)) {
-      boolean dispensable = leader.isPresent() && Quorum.of(configuration, other -> stores(other) && !fragile(other));
-      return "Keep %s running while it replaces its damaged files, and check its disk. If this lasts, "
-        + (dispensable ? "see its note, or run rafty repair %s." : "see its note, and keep its data.");
-    }
-    return switch (condition) {
-      case WELL, STANDBY, JOINING, LEAVING, LEADERLESS -> certificateExpired(id)
-        ? "Renew the expired certificate that the note of %s names. Until then, restart no server: it may not return."
-        : certificateExpiring(id) ? "Renew the certificate that the note of %s names, before it expires."
-        : customPartStep(id);
-      case REMOVED -> "Stop %s. To use it again, move its data folder aside and start it.";
-      case BEHIND -> setBack(id) ? "Stop no server until %s has caught up. Find out whether it has an old copy"
-        + " of its data folder, or a disk that loses synced data."
-        : "If %s does not catch up, check its disk, CPU and network.";
-      case CUT_OFF -> "If this lasts, check the network and the keys between %s and the leader.";
-      case UNREACHABLE -> "Check that %s runs, and that every server can reach it.";
-      case SILENT -> "Check that %s runs, and check its network and keys.";
-      case EMPTY -> canChangeMembers() ? "Wait for %s to join. If it does not, check its peers."
-        : "If this lasts, restart %s with its own data folder: an empty server cannot vote.";
-      case DOWN -> canChangeMembers()
-        ? "Start %s. If it is permanently lost, " + (configuration.isVoter(id) ? "replace it." : "remove it.")
-        : "Start %s with its data folder.";
-      case DISK_LOW -> "Make room on the disk of %s, or the server will stop. Delete nothing in its data folder.";
-      case DISK_FULL -> "Make room on the disk of %s, then restart the server. Delete nothing in its data folder.";
-      case DISK_STALLED -> folderLost(id) ? "Put the data folder of %s back, or it stops at the next command. "
-        + (canChangeMembers()
-        ? "If the folder is gone, restart the server with its peers."
-          : "If the folder is gone, first read what you need.")
-        : "Check the disk of %s. "
-        + (canChangeMembers() ? "If it is broken, replace the server." : "Keep its data.");
-      case SNAPSHOTS_FAILING -> "Check the note of %s, and the space and the permissions of its snapshot folder.";
-      case DIVERGED -> "Find the cause: a state machine that is not deterministic, two versions, or a damaged"
-        + " database. " + (
-        comparison.hasMajority() ? "Then run rafty repair %s, so that it gets the state of the others."
-          : "No majority agrees: choose the state to keep, move the leadership there with rafty lead, and run rafty"
-            + " repair for the other servers, one at a time.");
-      case MACHINE_FAILED -> reports.get(id).needsNewDisk()
-        ? leader().filter(leader -> leader.failedAt() == 0).isPresent()
-          ? "Run rafty repair %s. A restart is no cure."
-          : "Keep the disk of %s until the cluster works: there is no state that could replace it."
-        : reports.get(id).needsUpgrade() ? "%s cannot decode an entry. If its version is older than the leader's,"
-          + " upgrade it. If it is newer, put back the command or field that it has renamed or removed."
-        : "Restart %s with a version that can apply the command. If its note names a local cause, such as a full disk,"
-          + " correct that instead.";
-      case FOREIGN -> canChangeMembers()
-        ? "This cluster works: keep its servers running. Ask the server at the address of %s alone for its status: if"
-          + " it was restored or recovered, it says what to do. Otherwise, check its data folder and its peers."
-        : "Keep all data folders. Only if the cluster at the address of %s has replaced this one on purpose, by a"
-          + " recovery or restore, stop the servers of this one. Otherwise, stop the server at that address, and bring"
-          + " back the other servers of this cluster.";
-    };
-  }
-
-  private String customPartStep(String id) {
-    if (reported(id, ConditionKind.TRANSPORT_FAULTY).isPresent()) {
-      return "Fix the transport of the application, as the note of %s says.";
-    }
-    return reported(id, ConditionKind.SNAPSHOTS_NOT_DURABLE).isEmpty() ? ""
-      : "Give %s a durable snapshot store: its snapshots are in memory, so its log keeps growing.";
-  }
-
-  /** Released enums get no new constant, so damage is shown in the texts of the milder conditions. */
-  private boolean showsDamage(String id, Condition condition) {
-    return damaged(id) && List.of(Condition.WELL, Condition.STANDBY, Condition.SNAPSHOTS_FAILING).contains(condition);
-  }
-
-  private boolean canChangeMembers() {
+  boolean canChangeMembers() {
     return leader.isPresent() && Quorum.of(configuration, id -> stores(id) && heard(id));
   }
 }

@@ -125,6 +125,14 @@ class MigrationsTest {
   }
 
   @Test
+  void anIndexAnswersNoQueryBeforeItsVersionIsReached() {
+    Replica<Shop> replica = new Replica<>(indexing);
+    replica.request(new Run("index"));
+    assertTrue(replica.machine.query(plain.queries().encode(new Look("orders"))).succeeded());
+    assertTrue(replica.machine.query(plain.queries().encode(new Look("index"))).cause() instanceof RejectedException);
+  }
+
+  @Test
   void aNewClusterRejectsNothing() {
     Replica<Shop> replica = upgraded(indexing, 0);
     assertEquals(List.of("orders", "index", "total"), available(replica));

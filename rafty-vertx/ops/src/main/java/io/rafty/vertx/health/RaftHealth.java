@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.guard.SharedCall;
 import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonArray;
@@ -49,18 +50,19 @@ public final class RaftHealth {
 
   /**
    * Whether the cluster is known to work: for monitors and people, never for a probe that restarts servers. The data
-   * are {@code health}, {@code headline}, {@code next} and, if known, {@code margin} of the {@link ClusterStatus}. The
-   * node asks all members, so register this procedure with a timeout above {@code maxElectionTimeout}.
+   * are {@code health}, {@code headline}, {@code next}, {@code attention} and, if known, {@code margin} of the {@link
+   * Diagnosis}. The node asks all members, so register this procedure with a timeout above {@code maxElectionTimeout}.
    */
   public static Handler<Promise<Status>> cluster(RaftNode node) {
     // Health routes are often open to all. Concurrent callers share one round of messages.
-    SharedCall<ClusterStatus> round = new SharedCall<>(() -> ClusterStatus.of(node));
+    SharedCall<Diagnosis> round = new SharedCall<>(() -> Diagnosis.of(node));
     return promise -> round.get().map(RaftHealth::verdict).onSuccess(promise::tryComplete).onFailure(promise::tryFail);
   }
 
-  private static Status verdict(ClusterStatus status) {
+  private static Status verdict(Diagnosis diagnosis) {
+    ClusterStatus status = diagnosis.status();
     JsonObject data = new JsonObject().put("health", status.health().name()).put("headline", status.headline())
-      .put("next", status.next());
+      .put("next", status.next()).put("attention", diagnosis.needsAttention());
     status.margin().ifPresent(margin -> data.put("margin", margin));
     return switch (status.health()) {
       case WELL, AT_RISK -> Status.OK(data);

@@ -31,6 +31,7 @@ final class NodeMeters {
   private final Counter electionsWon;
   private final Counter leaderChanges;
   private final Counter damageFound;
+  private final Counter repairs;
   private final Counter handlerFailures;
   private final Counter snapshotsTaken;
   private final Counter snapshotsReceived;
@@ -40,7 +41,7 @@ final class NodeMeters {
   private final Map<String, Timer> requests = new ConcurrentHashMap<>();
   private final Map<List<String>, AtomicLong> consumerLags = new ConcurrentHashMap<>();
   private final Set<String> conditionKinds = ConcurrentHashMap.newKeySet();
-  private volatile List<NodeCondition> damage = List.of();
+  private volatile List<NodeCondition> counted = List.of();
   private volatile NodeVitals vitals;
   private volatile long snapshotIndex;
 
@@ -59,6 +60,7 @@ final class NodeMeters {
     this.electionsStarted = meters.counter("rafty.elections.started", "Elections in which the node was a candidate");
     this.electionsWon = meters.counter("rafty.elections.won", "Elections that the node won");
     this.damageFound = meters.counter("rafty.damage.found", "How often the log or the snapshot was found damaged");
+    this.repairs = meters.counter("rafty.repairs", "How often the node has set its data or a snapshot aside");
     this.handlerFailures = meters.counter("rafty.handler.failures", "Exceptions of the handlers of a service");
     this.leaderChanges = meters.counter("rafty.leader.changes", "How often the node got a new leader, itself included");
     this.write = meters.timer("rafty.log.write", "Duration of a write to the log, including its fsync");
@@ -140,9 +142,11 @@ final class NodeMeters {
       meters.gauge("rafty.conditions", "", "Conditions of this kind that hold for the node",
         () -> node.conditions().stream().filter(each -> each.kind().equals(kind)).count(), "kind", kind));
     // a repair is usually over before the next scrape
-    List<NodeCondition> before = damage;
-    damage = conditions.stream().filter(ConditionKind.DAMAGED::is).toList();
-    damageFound.increment((double) damage.stream().filter(each -> !before.contains(each)).count());
+    List<NodeCondition> before = counted;
+    counted = conditions;
+    List<NodeCondition> begun = conditions.stream().filter(each -> !before.contains(each)).toList();
+    damageFound.increment((double) begun.stream().filter(ConditionKind.DAMAGED::is).count());
+    repairs.increment((double) begun.stream().filter(ConditionKind.REPAIRED::is).count());
   }
 
   void leaderChanged() {

@@ -2,10 +2,13 @@ package io.rafty.vertx.metrics;
 
 import io.micrometer.core.instrument.Clock;
 import io.rafty.vertx.Configuration;
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,26 +23,29 @@ final class PolledMeters {
   private static final long QUIET_INTERVAL_OF_GROUPS = 60_000;
 
   /** What a node knows of the margin without asking. */
-  private record View(Optional<String> leader, Configuration members, int alive, boolean well) {
+  private record View(Optional<String> leader, Configuration members, int alive, boolean well,
+                      List<NodeCondition> conditions) {
 
-    static View of(NodeVitals vitals) {
+    static View of(NodeVitals vitals, List<NodeCondition> conditions) {
       int alive = 0;
       for (NodeVitals.Follower follower : vitals.followers()) {
         alive += follower.alive() ? 1 : 0;
       }
       return new View(vitals.state().leaderId(), vitals.state().configuration(), alive,
-        !vitals.diskStalled() && vitals.failedAt() == 0);
+        !vitals.diskStalled() && vitals.failedAt() == 0, conditions);
     }
   }
 
-  private record Values(double margin, JsonObject report) {
+  private record Values(double margin, double attention, JsonObject report) {
 
-    static final Values UNKNOWN = new Values(Double.NaN, new JsonObject());
+    static final Values UNKNOWN = new Values(Double.NaN, Double.NaN, new JsonObject());
 
-    static Values of(ClusterStatus status) {
+    static Values of(Diagnosis diagnosis) {
+      ClusterStatus status = diagnosis.status();
       JsonObject report = status.servers().stream().filter(server -> server.member().id().equals(status.server()))
         .flatMap(own -> own.report().stream()).findFirst().orElse(UNKNOWN.report);
-      return new Values(status.margin().isPresent() ? status.margin().getAsInt() : Double.NaN, report);
+      return new Values(status.margin().isPresent() ? status.margin().getAsInt() : Double.NaN,
+        NodeMeters.bit(diagnosis.needsAttention()), report);
     }
 
     JsonObject disk() {
@@ -59,7 +65,7 @@ final class PolledMeters {
   private final AtomicReference<Poll> latest;
   private volatile double certificateExpiry = Double.NaN;
   private volatile long electionTimeout;
-  private volatile View view = new View(Optional.empty(), Configuration.NONE, 0, false);
+  private volatile View view = new View(Optional.empty(), Configuration.NONE, 0, false, List.of());
 
   PolledMeters(RaftNode node, MeterSet meters, Clock clock, RaftMetersOptions options) {
     this.node = node;
@@ -72,6 +78,9 @@ final class PolledMeters {
     meters.gauge("rafty.quorum.margin", "",
       "Voters that the cluster can still lose; negative if it has lost too many, NaN if this server cannot tell",
       () -> values().margin());
+    meters.gauge("rafty.attention", "",
+      "1 if the cluster is not known to work, or a server is missing or has a condition that needs attention",
+      () -> values().attention());
     ofDisk(meters, "rafty.log.size", "Size of the files of the log", "logBytes");
     ofDisk(meters, "rafty.snapshot.size", "Size of all snapshot files of the node", "snapshotBytes");
     ofDisk(meters, "rafty.disk.free", "Free space on the disk of the log", "freeBytes");
@@ -83,7 +92,7 @@ final class PolledMeters {
 
   void turned(NodeVitals vitals) {
     electionTimeout = vitals.maxElectionTimeout();
-    view = View.of(vitals);
+    view = View.of(vitals, node.conditions());
     pollIfDue();
   }
 
@@ -101,7 +110,7 @@ final class PolledMeters {
     if (!last.open() && now - last.began() >= interval
       && (now - last.began() >= quietInterval || !seen.equals(last.view()) || Double.isNaN(last.values().margin()))
       && latest.compareAndSet(last, new Poll(now, seen, true, last.values()))) {
-      ClusterStatus.of(node).map(Values::of).otherwise(Values.UNKNOWN).onSuccess(this::noteCertificate)
+      Diagnosis.of(node).map(Values::of).otherwise(Values.UNKNOWN).onSuccess(this::noteCertificate)
         .onSuccess(values -> latest.set(new Poll(now, seen, false, values)));
     }
   }

@@ -5,7 +5,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.http.events.ServerSentEvents;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.status.Diagnosis;
 import io.rafty.vertx.status.ServerStatus;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -13,7 +13,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -180,9 +179,12 @@ final class ClusterPoller {
     });
     reports.keySet().retainAll(members());
     answers.keySet().retainAll(members());
-    ClusterStatus status = ClusterStatus.of(node.state(), answers);
-    JsonObject view = status.toJson().put("now", now)
-      .put("servers", new JsonArray(status.servers().stream().map(server -> server(server, now)).toList()));
+    Diagnosis diagnosis = Diagnosis.of(node.state(), answers);
+    JsonObject view = diagnosis.toJson().put("now", now);
+    List<ServerStatus> servers = diagnosis.status().servers();
+    for (int i = 0; i < servers.size(); i++) {
+      addForPage(view.getJsonArray("servers").getJsonObject(i), servers.get(i).member(), now);
+    }
     latest = Optional.of(view);
     List<Promise<JsonObject>> due = waiting;
     waiting = new ArrayList<>();
@@ -191,13 +193,11 @@ final class ClusterPoller {
     viewers.forEach(viewer -> viewer.show(message));
   }
 
-  private JsonObject server(ServerStatus server, long now) {
-    Member member = server.member();
-    JsonObject json = server.toJson().put("self", member.id().equals(node.state().id()))
+  private void addForPage(JsonObject json, Member member, long now) {
+    json.put("self", member.id().equals(node.state().id()))
       .put("page", member.address().isEmpty() ? "" : pages.apply(member));
     Optional.ofNullable(reports.get(member.id()))
       .ifPresent(last -> json.put("report", last.report()).put("ago", now - last.at()));
-    return json;
   }
 
   /** A server-sent event. The JSON has no line breaks, which would end the event. */

@@ -8,6 +8,7 @@ import io.rafty.vertx.http.PeerAddress;
 import io.rafty.vertx.input.WrittenText;
 import io.rafty.vertx.tool.backup.BackupCommand;
 import io.rafty.vertx.tool.backup.RestoreCommand;
+import io.rafty.vertx.tool.folder.LogCommand;
 import io.rafty.vertx.tool.folder.MigrateCommand;
 import io.rafty.vertx.tool.folder.VerifyCommand;
 import io.rafty.vertx.tool.recovery.RecoverCommand;
@@ -104,7 +105,7 @@ public final class Rafty {
     List<?> all = List.of(new StatusCommand(context), new MembersCommand(context), new AddCommand(context),
       new RemoveCommand(context), new LeadCommand(context), new SnapshotCommand(context), new SkipCommand(context),
       new RepairCommand(context), new BackupCommand(context), new RestoreCommand(context), new VerifyCommand(context),
-      new RecoverCommand(context), new MigrateCommand(context), new CompletionCommand());
+      new LogCommand(context), new RecoverCommand(context), new MigrateCommand(context), new CompletionCommand());
     List<?> named = all.stream().filter(command -> !(command instanceof CompletionCommand)
       && command.getClass().getAnnotation(Command.class).name().equals(name)).toList();
     return named.isEmpty() ? all : named;

@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.conditions.DiskFullException;
 import io.rafty.vertx.log.Disk;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -364,7 +365,7 @@ public final class SimDisk implements Disk {
       }
       if (writesFail) {
         failed = true;
-        throw new IOException("No space left on device (simulated)");
+        throw new DiskFullException("No space left on device (simulated)", null);
       }
     }
 

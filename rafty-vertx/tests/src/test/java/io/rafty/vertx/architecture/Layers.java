@@ -25,7 +25,7 @@ final class Layers {
   private static final String BASE = API + JDK + VERTX + ".round.* ";
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
-  private static final String PARTS = ".node.. .log.* .http.* .server.* " + WEB;
+  private static final String PARTS = ".node.. .log.* .log.files.Origin .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
@@ -53,7 +53,8 @@ final class Layers {
     new Row(".input..", BASE + "com.fasterxml.jackson.core.."),
     new Row(".options.*", "java.(util|math|io|nio).. io.vertx.core.json.. io.vertx.core.(Vertx|VerticleBase)"),
     new Row(".entries.*", ".spi.(LogEntry|EntryType) java.util.* io.vertx.core.buffer.Buffer"),
-    new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.."),
+    new Row(".conditions.*", ".(NodeCondition|RaftEvent) java.util.. java.io.IOException "
+      + "io.vertx.core.json.JsonObject"),
     new Row(".guard.*", "java.util.. io.vertx.core.(Future|CompositeFuture|Promise|Completable|Handler|AsyncResult)"),
     new Row(".round.*", "java.util.. io.vertx.core.(Context|Handler)"),
     new Row(".quorum.*", ".(Configuration|Member|MemberRole) java.util.."),
@@ -65,7 +66,7 @@ final class Layers {
     new Row(".divergence.*", BASE),
     new Row(".log.*", BASE + ".log.."),
     new Row(".http.*", HTTP + ".http.."),
-    new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits"),
+    new Row(".server.*", BASE + PARTS + HEADERS + ".http.link.PeerLimits .groups.ServerConditions"),
     new Row(".service.*", BASE + WEB + ".service.. .transaction.* .http.* .http.events.* .node.Env "
       + "com.fasterxml.jackson.core.*"),
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
@@ -99,7 +100,13 @@ final class Layers {
   private static final List<Row> CLASSES = List.of(
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
-    new Row(".RaftGroups", ".groups.(Roster|Seat)"),
+    new Row(".RaftGroups", ".groups.(Roster|Seat|ServerConditions)"),
+    // they report on the keys of a node, and wait for its next heartbeat
+    new Row(".http.KeyWatch .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
+    // a timeout is no proof that nothing listens
+    new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
+    // rafty log
+    new Row("..(LogCommand|EntryText)", ".log.journal.FolderEntries .session.LoggedCommand"),
     // loggers, the tracer, and the end of a context
     new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),

@@ -13,6 +13,7 @@ import io.rafty.vertx.spi.Peer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.net.ConnectException;
 
 /** A peer over the simulated network. Messages pass through the production codec. */
 final class SimPeer implements Peer, ForwardedRequests, Trusted {
@@ -47,7 +48,8 @@ final class SimPeer implements Peer, ForwardedRequests, Trusted {
     boolean overtakes = overtaking.sends(kind.asking(), request, response.future());
     send(kind.asking(), to.id(), bytes.length(), overtakes, () -> {
       if (!to.running() || !to.address().equals(address)) {
-        sendBack(to, caller, 0, overtakes, () -> response.tryFail("Connection refused by " + address));
+        sendBack(to, caller, 0, overtakes,
+          () -> response.tryFail(new ConnectException("Connection refused by " + address)));
         return;
       }
       Q arrived;

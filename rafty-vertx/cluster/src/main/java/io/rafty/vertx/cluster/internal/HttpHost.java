@@ -24,6 +24,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.Hosts;
+import io.rafty.vertx.server.NodeAssembly;
 import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
 import io.rafty.vertx.server.RepairableFolder;
@@ -317,7 +318,7 @@ public final class HttpHost implements Host {
                         Supplier<List<String>> seeds) {
     PeersProvider connections = peers(group).group(group, List.of());
     RaftOptions secured = new RaftOptions(nodeOptions).setPort(port()).setSecurity(options.getSecurity());
-    LocalNode node = LocalNode.create(env, secured, storage.log(), storage.snapshots(), machines, new PeersProvider() {
+    PeersProvider provider = new PeersProvider() {
       @Override
       public Future<List<String>> addresses() {
         return Future.succeededFuture(seeds.get());
@@ -327,7 +328,9 @@ public final class HttpHost implements Host {
       public Peer connect(String address) {
         return connections.connect(address);
       }
-    }, storage.folder().map(Hosting.managed()::in).orElseGet(Hosting::managed));
+    };
+    LocalNode node = NodeAssembly.create(vertx, secured, NodeAssembly.Part.of(storage.log()),
+      NodeAssembly.Part.of(storage.snapshots()), machines, provider, Hosting.managed());
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

@@ -1,5 +1,6 @@
 package io.rafty.vertx.http.exchange;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
@@ -16,6 +17,7 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.RequestOptions;
+import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -57,6 +59,11 @@ public final class ClientExchange {
 
     /** Fails a request that was certainly not sent. */
     void notSent(Reason reason, String why);
+
+    /** Fails a request that was not sent, because nothing listens at the port. */
+    default void connectionRefused(String why) {
+      notSent(Reason.NO_LEADER, why);
+    }
 
     /** True if no other request of the same turn is likely, for which this one should wait. */
     default boolean travelsAlone() {
@@ -125,6 +132,7 @@ public final class ClientExchange {
   /** The status of the response, or 0 before it arrives. */
   private int status;
   private boolean agreed;
+  private boolean connectionRefused;
   private long heard;
   private long silence;
   /** True if the silence has begun since time was last counted, so that none of that time belongs to it. */
@@ -167,6 +175,8 @@ public final class ClientExchange {
       if (failure != null) {
         // for TLS, only the cause says what is wrong
         String why = failure instanceof SSLException ? ": " + failure.getCause() : "";
+        connectionRefused = !isOver() && failure instanceof ConnectException
+          && !(failure instanceof ConnectTimeoutException);
         end("not connected: " + failure.getMessage() + why);
       } else if (isOver()) {
         connected.exceptionHandler(reset -> { }).reset();
@@ -397,6 +407,11 @@ public final class ClientExchange {
     return agreed;
   }
 
+  /** True if the exchange has ended because nothing listens at the port. */
+  public boolean wasConnectionRefused() {
+    return connectionRefused;
+  }
+
   public boolean awaitsAgreement() {
     return state == State.ASKING;
   }
@@ -440,6 +455,8 @@ public final class ClientExchange {
     outstanding.forEach((id, call) -> {
       if (id <= lastWritten) {
         call.lost(why);
+      } else if (connectionRefused) {
+        call.connectionRefused(why);
       } else {
         call.notSent(Reason.NO_LEADER, why);
       }

@@ -78,6 +78,7 @@ final class Channel implements ClientExchange.Owner {
   private int slowest = SLOW;
   private String lastFailure = "";
   private boolean refused;
+  private boolean connectionRefused;
   /** The milliseconds that are left until the next attempt to connect. */
   private long pause;
   private boolean pauseCut;
@@ -96,6 +97,8 @@ final class Channel implements ClientExchange.Owner {
     if (current != null) {
       current.send(call);
       tickSoon();
+    } else if (pause > 0 && connectionRefused) {
+      call.connectionRefused(lastFailure);
     } else if (pause > 0) {
       call.notSent(Reason.NO_LEADER, lastFailure);
     } else {
@@ -321,6 +324,7 @@ final class Channel implements ClientExchange.Owner {
       use(next);
       lastFailure = dialer.address() + ": " + why;
       refused = !exchange.hasAgreed();
+      connectionRefused = exchange.wasConnectionRefused();
       if (refused) {
         listener.failed(why);
       }

@@ -2,6 +2,7 @@ package io.rafty.vertx.http.link;
 
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
+import io.rafty.vertx.conditions.MissingReport;
 import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.wire.Frames;
@@ -40,6 +41,16 @@ public record PendingCall<Q, A>(String group, RaftCall<Q, A> call, Q request, in
   @Override
   public void unwritable(RuntimeException why) {
     promise.fail(why);
+  }
+
+  @Override
+  public void connectionRefused(String why) {
+    if (call == RaftCall.COMMAND) {
+      promise.tryFail(new RejectedException(RejectedException.Reason.NO_LEADER, why)
+        .initCause(new MissingReport(MissingReport.Cause.DOWN)));
+    } else {
+      lost(why);
+    }
   }
 
   @Override

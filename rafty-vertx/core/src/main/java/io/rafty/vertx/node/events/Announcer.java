@@ -7,6 +7,7 @@ import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.conditions.DiskFullException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.LogLines;
 import io.vertx.core.Handler;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Publishes the node's state, conditions and events to the log and to handlers, from its creation to its end. State and
@@ -31,6 +33,7 @@ public final class Announcer {
   private NodeState announced;
   private List<NodeCondition> announcedConditions = List.of();
   private boolean over;
+  private volatile boolean diskFull;
 
   public Announcer(String nodeId, LogLines lines) {
     this.lines = lines;
@@ -51,7 +54,8 @@ public final class Announcer {
   public List<NodeCondition> latestConditions() {
     NodeState state = latest;
     return state.running() ? conditions.all()
-      : List.of(new NodeCondition(ConditionKind.STOPPED.stableName(), "", state.note()));
+      : (diskFull ? Stream.of(ConditionKind.STOPPED, ConditionKind.DISK_FULL) : Stream.of(ConditionKind.STOPPED))
+        .map(kind -> new NodeCondition(kind.stableName(), "", state.note())).toList();
   }
 
   public void onConditions(Handler<List<NodeCondition>> handler) {
@@ -144,7 +148,8 @@ public final class Announcer {
   }
 
   /** The node has ended, maybe in the middle of a turn: whatever the rest of that turn publishes is ignored. */
-  public void ended(String why) {
+  public void ended(String why, Throwable cause) {
+    diskFull |= !over && DiskFullException.caused(cause);
     publish(new NodeState(latest.id(), Role.STOPPED, latest.term(), latest.votedFor(), Optional.empty(),
       latest.commitIndex(), latest.lastApplied(), latest.lastIndex(), latest.durableIndex(), latest.configuration(),
       false, why));

@@ -1,14 +1,16 @@
 package io.rafty.vertx.node.events;
 
+import io.netty.channel.ConnectTimeoutException;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftEvent;
 import io.rafty.vertx.RaftyVersion;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.MissingReport;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
@@ -22,6 +24,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -119,7 +122,7 @@ public final class Inspection {
       .put("diskStalled", vitals.diskStalled())
       .put("snapshotTrouble", vitals.snapshotTrouble())
       .put("openRequests", vitals.openRequests())
-      .put("conditions", new JsonArray(announcer.latestConditions().stream().map(NodeCondition::toJson).toList()))
+      .put("conditions", new JsonArray(announcer.latestConditions().stream().map(ConditionKind::toReport).toList()))
       .put("followers", followers)
       .put("transfers", transfers)
       .put("events", past)
@@ -250,24 +253,41 @@ public final class Inspection {
   public Future<JsonObject> ask(Member member, String clusterId, Buffer question) {
     Promise<JsonObject> promise = env.promise();
     Env.Timer patience = env.schedule(context.options().getMaxElectionTimeout(),
-      () -> promise.tryFail(silent(member, "no answer in time")));
-    Guard.call(() -> peers.apply(member.address())
-        .command(new CommandRequest(clusterId, CommandRequest.Kind.INSPECT, question, 0)))
-      .compose(CommandResponse::toFuture)
-      .map(JsonObject::new)
-      .onComplete(answer -> env.execute(() -> {
-        patience.cancel();
-        if (answer.succeeded()) {
-          if (answer.result().getValue("disk") instanceof JsonObject disk
-            && disk.getValue("freeBytes") instanceof Number free) {
-            freeSpace.put(member.id(), new FreeSpace(free.longValue(), env.now()));
-          }
-          promise.tryComplete(answer.result());
-        } else {
-          promise.tryFail(silent(member, answer.cause().getMessage()));
+      () -> promise.tryFail(silent(member, "no answer in time", MissingReport.Cause.UNKNOWN)));
+    promise.future().onComplete(end -> patience.cancel());
+    send(member, clusterId, question).map(JsonObject::new).onComplete(answer -> env.execute(() -> {
+      if (answer.succeeded()) {
+        if (answer.result().getValue("disk") instanceof JsonObject disk
+          && disk.getValue("freeBytes") instanceof Number free) {
+          freeSpace.put(member.id(), new FreeSpace(free.longValue(), env.now()));
         }
-      }));
+        promise.tryComplete(answer.result());
+      } else {
+        causeOf(answer.cause(), member, question).onSuccess(cause ->
+          promise.tryFail(silent(member, answer.cause().getMessage(), cause)));
+      }
+    }));
     return promise.future();
+  }
+
+  private Future<Buffer> send(Member member, String clusterId, Buffer question) {
+    return Guard.call(() -> peers.apply(member.address())
+      .command(new CommandRequest(clusterId, CommandRequest.Kind.INSPECT, question, 0)))
+      .compose(CommandResponse::toFuture);
+  }
+
+  /** Completes on the node's thread. Only a server without data responds to a request that names no cluster. */
+  private Future<MissingReport.Cause> causeOf(Throwable failure, Member member, Buffer question) {
+    Reason reason = failure instanceof RejectedException rejected ? rejected.reason() : Reason.NONE;
+    if (reason == Reason.FOREIGN_CLUSTER && question.length() == 0) {
+      return Future.future(known -> send(member, Configuration.NO_CLUSTER, question).onComplete(again ->
+        env.execute(() -> known.complete(again.succeeded() ? MissingReport.Cause.EMPTY
+          : MissingReport.Cause.FOREIGN))));
+    }
+    // from an application's own transport
+    boolean refused = failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
+    return Future.succeededFuture(refused || reason == Reason.STOPPED ? MissingReport.Cause.DOWN
+      : MissingReport.causeOf(failure));
   }
 
   /**
@@ -294,8 +314,8 @@ public final class Inspection {
     return null;
   }
 
-  private static RejectedException silent(Member member, String why) {
+  private static Throwable silent(Member member, String why, MissingReport.Cause cause) {
     return new RejectedException(Reason.NOT_CONFIRMED, "server '" + member.id() + "' at " + member.address()
-      + " cannot be inspected: " + why);
+      + " cannot be inspected: " + why).initCause(new MissingReport(cause));
   }
 }

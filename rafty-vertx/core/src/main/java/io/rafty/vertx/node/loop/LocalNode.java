@@ -31,6 +31,7 @@ import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.node.machine.MachineLife;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.BadCopy;
+import io.rafty.vertx.node.repair.RecentRepairs;
 import io.rafty.vertx.node.repair.RepairOrder;
 import io.rafty.vertx.node.repair.StartRepair;
 import io.rafty.vertx.protocol.members.MemberManager;
@@ -46,6 +47,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.streams.ReadStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,6 +73,7 @@ public final class LocalNode implements RaftNode {
   private final NodeContext context;
   private final Announcer announcer;
   private final Inspection inspection;
+  private final RecentRepairs repairs;
   private final Instrumentation instrumentation;
   private final LogLines lines;
   private final MachineLife life;
@@ -81,6 +84,9 @@ public final class LocalNode implements RaftNode {
   private final Env.Timer home;
   private Lifecycle lifecycle = Lifecycle.NEW;
   private int stretched = 1;
+  private volatile boolean routed;
+  /** Pauses that must end with the node, whose timers may be cancelled then. */
+  private final List<Promise<Void>> pauses = new ArrayList<>();
   private Optional<NodeLoop> loop = Optional.empty();
   private Optional<StartRepair> repair = Optional.empty();
   /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
@@ -118,6 +124,7 @@ public final class LocalNode implements RaftNode {
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
     context.replace(CheckedLog.of(context, log), CheckedStore.of(context, snapshots));
     this.announcer = new Announcer(id, lines);
+    this.repairs = new RecentRepairs(env, announcer);
     this.peerCache = new PeerCache(context, peers, this::tell);
     this.instrumentation = new Instrumentation(env, lines, id, group());
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
@@ -149,7 +156,7 @@ public final class LocalNode implements RaftNode {
   }
 
   private Start newStart() {
-    repair = Optional.of(new StartRepair(context, hosting.folder(), peerCache, inspection, permit -> {
+    repair = Optional.of(new StartRepair(context, hosting.folder(), peerCache, inspection, repairs, permit -> {
       if (stopped.isEmpty() && left.isEmpty()) {
         renew(start -> start.with(permit));
       }
@@ -171,7 +178,7 @@ public final class LocalNode implements RaftNode {
       return;
     }
     close();
-    announcer.ended(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString));
+    announcer.ended(Objects.requireNonNullElseGet(failure.getMessage(), failure::toString), failure);
     release().onComplete(released -> {
       started.tryFail(failure);
       ended.tryFail(failure);
@@ -275,7 +282,8 @@ public final class LocalNode implements RaftNode {
 
   private Future<Void> end(String why, Throwable cause) {
     loop.ifPresent(running -> running.abandon("node '" + options.getNodeId() + "': " + why));
-    announcer.ended(why);
+    announcer.ended(why, cause);
+    List.copyOf(pauses).forEach(Promise::tryComplete);
     release().onComplete(done -> started.tryFail(cause));
     loop.ifPresent(running -> running.farewell().endLeave(why));
     return released;
@@ -283,6 +291,7 @@ public final class LocalNode implements RaftNode {
 
   private Future<Void> release() {
     home.cancel();
+    repairs.close();
     Promise<Void> over = Promise.promise();
     Map<String, Future<?>> closing = new TreeMap<>(Map.of("Log.close()", Guard.call(context.log()::close),
       "SnapshotStore.close()", Guard.call(context.store()::close), "Peer.close()", peerCache.close(),
@@ -301,6 +310,33 @@ public final class LocalNode implements RaftNode {
     }
     released = over.future();
     return released;
+  }
+
+  /** Logs a warning about the way in which the node is set up. May be called from any thread. */
+  public void advise(String what) {
+    lines.advise(what);
+  }
+
+  /** Logs these warnings after the start, unless {@link #hasRoutes} was called by then. */
+  public void adviseUnlessRouted(List<String> warnings) {
+    if (!warnings.isEmpty()) {
+      started.future().onSuccess(running ->
+        context.later(() -> warnings.stream().filter(any -> !routed).forEach(lines::advise)));
+    }
+  }
+
+  /** The node has a router, which applies its security options. */
+  public void hasRoutes() {
+    routed = true;
+  }
+
+  /** Completes after one heartbeat interval, or when the node has ended. May be called from any thread. */
+  public Future<Void> afterHeartbeat() {
+    return inbox.call(() -> lifecycle != Lifecycle.RUNNING ? Future.succeededFuture() : Future.future(over -> {
+      env.schedule(options.getHeartbeatInterval(), over::tryComplete);
+      pauses.add(over);
+      over.future().onComplete(end -> pauses.remove(over));
+    }));
   }
 
   /** Reports why files with keys and secrets cannot be used; empty once they can. May be called from any thread. */

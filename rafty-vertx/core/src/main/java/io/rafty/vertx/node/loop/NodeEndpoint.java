@@ -1,5 +1,7 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.ClientCommand;
@@ -40,6 +42,12 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
   @Override
   public Future<CommandResponse> command(CommandRequest request) {
     Future<Buffer> answer = inbox.call(() -> {
+      if (request.kind() == CommandRequest.Kind.INSPECT && request.body().length() == 0
+        && node.conditions().stream().anyMatch(ConditionKind.DISK_FULL::is)) {
+        // a rejection could name that cause only in words; the next start may have other versions
+        return Future.succeededFuture(inspection.report(NodeVitals.notRunning(node.state()))
+          .put("machineVersions", new JsonObject()).toBuffer());
+      }
       NodeLoop loop = node.loop();
       loop.refuseForeign(request.clusterId());
       return request.kind() == CommandRequest.Kind.INSPECT ? inspected(loop, request)

@@ -1,6 +1,7 @@
 package io.rafty.vertx.node.repair;
 
 import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.node.peers.SecondClusterException;
 import io.rafty.vertx.session.DatabaseBehindException;
 import java.util.List;
@@ -16,7 +17,19 @@ import java.util.stream.Stream;
  * @param addresses servers of that cluster, besides the peers
  * @param hasState  true if the state machine may have been given commands or a snapshot
  */
-public record BadCopy(String what, String clusterId, List<String> addresses, boolean hasState) {
+public record BadCopy(Cause cause, String what, String clusterId, List<String> addresses, boolean hasState) {
+
+  /** The reasons for a repair, with their subjects in the condition {@code repaired}. */
+  public enum Cause {
+    DAMAGE("damage"), DATABASE_BEHIND("database-behind"), SECOND_CLUSTER("second-cluster"),
+    OUTDATED_COPY("outdated-copy"), OPERATOR(ConditionKind.BY_OPERATOR);
+
+    final String subject;
+
+    Cause(String subject) {
+      this.subject = subject;
+    }
+  }
 
   /** A state machine may pass a failure on as a cause of its own, and causes may form a circle. */
   private static final int MOST_CAUSES = 16;
@@ -29,10 +42,12 @@ public record BadCopy(String what, String clusterId, List<String> addresses, boo
 
   private static Optional<BadCopy> itself(Throwable cause, boolean hasState) {
     if (cause instanceof SecondClusterException second) {
-      return Optional.of(new BadCopy(what(cause), second.clusterId(), List.of(second.address()), second.hasState()));
+      return Optional.of(new BadCopy(Cause.SECOND_CLUSTER, what(cause), second.clusterId(), List.of(second.address()),
+        second.hasState()));
     }
     return cause instanceof CorruptLogException || cause instanceof DatabaseBehindException
-      ? Optional.of(new BadCopy(what(cause), "", List.of(), hasState)) : Optional.empty();
+      ? Optional.of(new BadCopy(cause instanceof CorruptLogException ? Cause.DAMAGE : Cause.DATABASE_BEHIND,
+        what(cause), "", List.of(), hasState)) : Optional.empty();
   }
 
   /** What is wrong, without the advice for a person that the message has. */

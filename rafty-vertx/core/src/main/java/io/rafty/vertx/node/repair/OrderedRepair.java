@@ -79,8 +79,8 @@ final class OrderedRepair {
     } else if (core.isLeader()) {
       return new Permit(Permit.Verdict.LEADS, self + " leads");
     }
-    start.endLife(new Permitted(new BadCopy("an operator has asked for it", core.clusterId(), List.of(), true),
-      members, copies));
+    start.endLife(new Permitted(new BadCopy(BadCopy.Cause.OPERATOR, "an operator has asked for it", core.clusterId(),
+      List.of(), true), members, copies));
     return Permit.GRANTED;
   }
 

@@ -23,11 +23,13 @@ final class SetAside {
 
   private final NodeContext context;
   private final DataFolder folder;
+  private final RecentRepairs repairs;
   /** Closes what is open, the latest first. */
   private final Deque<Supplier<Future<?>>> open = new ArrayDeque<>();
   private Future<?> closed = Future.succeededFuture();
 
-  SetAside(NodeContext context, DataFolder folder) {
+  SetAside(NodeContext context, DataFolder folder, RecentRepairs repairs) {
+    this.repairs = repairs;
     this.context = context;
     this.folder = folder;
   }
@@ -49,6 +51,8 @@ final class SetAside {
       .compose(awaitsState -> move(aside, awaitsState).map(moved -> {
         context.lines().advise("this server has set its data aside, in " + aside.describe() + ", and joins again: "
           + permit.bad().what() + ". It does not use that folder any more");
+        repairs.add(permit.bad().cause(), "this server was repaired, and its old data is in " + aside.describe() + ": "
+          + permit.bad().what());
         return new Rejoin(addresses(permit.members()), awaitsState);
       }))).transform(end -> context.step(this::close).compose(unlocked -> {
         if (end.failed()) {

@@ -39,6 +39,7 @@ public final class StartRepair {
   private final Optional<DataFolder> folder;
   private final PeerCache peers;
   private final Inspection inspection;
+  private final RecentRepairs repairs;
   private final Consumer<Permitted> endLife;
   private final Optional<SetAside> steps;
   private Stage stage = Stage.NONE;
@@ -51,13 +52,14 @@ public final class StartRepair {
    * @param endLife ends the life that this start begins, and starts the next one with a permit
    */
   public StartRepair(NodeContext context, Optional<DataFolder> folder, PeerCache peers, Inspection inspection,
-                     Consumer<Permitted> endLife) {
+                     RecentRepairs repairs, Consumer<Permitted> endLife) {
+    this.repairs = repairs;
     this.context = context;
     this.folder = folder;
     this.peers = peers;
     this.inspection = inspection;
     this.endLife = endLife;
-    this.steps = folder.map(own -> new SetAside(context, own));
+    this.steps = folder.map(own -> new SetAside(context, own, repairs));
   }
 
   /** Whether a server with these options and this folder sets a bad copy aside by itself. */
@@ -103,6 +105,8 @@ public final class StartRepair {
           }
           context.lines().advise("this server starts without its newest snapshot, which is now " + place.get() + ": "
             + BadCopy.what(cause) + ". Check its disk");
+          repairs.add(BadCopy.Cause.DAMAGE, "this server has started without its newest snapshot, which is now "
+            + place.get() + ": " + BadCopy.what(cause));
           context.replace(context.log(), folder.orElseThrow().snapshots());
           return intactSnapshot(log, open);
         }));

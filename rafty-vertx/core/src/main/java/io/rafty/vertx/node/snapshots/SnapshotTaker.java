@@ -48,6 +48,7 @@ final class SnapshotTaker {
   /** The skipped entries that the last snapshot notes, and when it began. */
   private List<Long> skips = List.of();
   private long begunAt = Long.MIN_VALUE / 2;
+  private final long startedAt;
 
   SnapshotTaker(NodeContext context, RaftCore core, StoreWriters writers, Snapshots owner) {
     this.context = context;
@@ -56,6 +57,7 @@ final class SnapshotTaker {
     this.owner = owner;
     this.spacing = new Spacing(context);
     this.copies = new Spacing(context);
+    this.startedAt = context.now();
     this.able = context.store() != SnapshotStore.none();
   }
 
@@ -84,6 +86,13 @@ final class SnapshotTaker {
     List<Long> unnoted = core.appliedState().skipped().unnoted();
     return !unnoted.isEmpty() && writers.state() == State.FREE && core.appliedState().failedAt() == 0
       && (!skips.containsAll(unnoted) || context.now() - begunAt >= context.options().getMaxElectionTimeout());
+  }
+
+  /** True if the option {@code interval} asks for a snapshot. */
+  boolean isIntervalOver(long appliedBytes) {
+    long interval = context.options().getSnapshots().getInterval();
+    return interval > 0 && able && appliedBytes > spacing.bytesAtLast
+      && context.now() - Math.max(startedAt, begunAt) >= interval;
   }
 
   /** Answers all requests with the newest snapshot, which already contains everything that they need. */
@@ -122,7 +131,8 @@ final class SnapshotTaker {
   void consider(long appliedBytes, boolean again) {
     if (!able) {
       refuse(appliedBytes);
-    } else if (writers.state() == State.FREE && (spacing.due(appliedBytes) || requested() || isNoteDue())) {
+    } else if (writers.state() == State.FREE
+      && (spacing.due(appliedBytes) || requested() || isNoteDue() || isIntervalOver(appliedBytes))) {
       writers.take();
       List<Long> listed = core.snapshots().next().configuration().skipped();
       skips = core.appliedState().decided().stream().filter(index -> !listed.contains(index)).toList();

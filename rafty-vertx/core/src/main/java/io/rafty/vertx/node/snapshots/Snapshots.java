@@ -206,7 +206,7 @@ public final class Snapshots implements Feature {
 
   /** True if a snapshot should begin although no command is applied. */
   public boolean wanted() {
-    return requested() || taker.isNoteDue();
+    return requested() || taker.isNoteDue() || taker.isIntervalOver(appliedBytes);
   }
 
   /** The state machine has failed, so no such snapshot can be taken. */

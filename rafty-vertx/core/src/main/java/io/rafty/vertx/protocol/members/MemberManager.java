@@ -40,6 +40,7 @@ public final class MemberManager {
   private final JoinClient joinClient;
   private final Greetings greetings;
   private final Seats seats;
+  private final UnreachableMembers unreachable;
   private final ChangeRules rules;
   private final Admission admission;
   private final Departures departures;
@@ -67,6 +68,7 @@ public final class MemberManager {
     this.joinClient = new JoinClient(replica, probes, founding, lone, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
+    this.unreachable = new UnreachableMembers(replica);
     this.rules = new ChangeRules(replica);
     this.admission = new Admission(replica, rules, probes, copyCheck, founding);
     this.departures = new Departures(replica, rules, seats, leaving);
@@ -337,6 +339,9 @@ public final class MemberManager {
       : new Promotion(now, replica.selfId(), leader.health(),
         id -> leader.matchIndex(id) >= replica.membership().index()).next())
       .filter(next -> !next.equals(now.members()));
+    if (better.isEmpty()) {
+      better = unreachable.remaining(leader.health());
+    }
     if (better.isEmpty()) {
       rules.suspendRollCall();
     }

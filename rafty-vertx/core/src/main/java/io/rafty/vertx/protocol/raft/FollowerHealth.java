@@ -164,6 +164,11 @@ public final class FollowerHealth {
       .filter(follower -> follower.storesSince(replica.now() - options.getMaxElectionTimeout())).isPresent();
   }
 
+  /** For how long this leader has listened to a member in vain. */
+  public long unreachedFor(String id) {
+    return Math.min(watched(id), silence(id));
+  }
+
   /** True if another member may take this one's place. A lag does not count while it is being sent a snapshot. */
   public boolean isGone(String id) {
     return followers.progress(id).filter(follower -> Math.min(watched(id),

@@ -182,8 +182,9 @@ public final class Composite implements Shape {
         throw Shape.wrong(in, "left out: there is no such field");
       }
       throw new UnknownKindException(layout.type().getSimpleName() + "." + name, since, rules.version(), "check the"
-        + " name, and run a version that has this field. If it was renamed, give its old name in @StoredAs. Only to"
-        + " discard its values, name it in @Removed");
+        + " name, and run a version that has this field: a new field without @Since is stored at once, and cannot be"
+        + " rolled back. If it was renamed, give its old name in @StoredAs. Only to discard its values, name it in"
+        + " @Removed");
     }
     extension.skipRemoved(in);
   }

@@ -163,7 +163,7 @@ public interface Shape {
     }
     Object instead = rules.strict() && !rules.requiresFields() ? empty() : null;
     if (instead == null && rules.strict()) {
-      throw wrong(in, "a value");
+      throw wrong(in, "a value, not null");
     }
     return instead;
   }

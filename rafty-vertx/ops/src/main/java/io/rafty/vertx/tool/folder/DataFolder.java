@@ -39,11 +39,7 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
 
   /** Reads and checks all files, with a progress bar. */
   public FolderReport verify(ToolContext context, boolean progress) throws IOException {
-    if (!Files.isDirectory(log)) {
-      throw new ToolException(ExitCode.NO_INPUT, "there is no folder " + log);
-    }
-    refuseOldGroups();
-    refuseServerOfGroups();
+    requireOneLog();
     try (ProgressBar bar = new ProgressBar(context.err(), progress && context.terminal(), "Reading",
       bytes(log) + bytes(snapshots))) {
       Disk logDisk = FolderDisk.readOnly(log, bar::add);
@@ -58,6 +54,14 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
         journal.ifPresent(Disk::close);
       }
     }
+  }
+
+  void requireOneLog() throws IOException {
+    if (!Files.isDirectory(log)) {
+      throw new ToolException(ExitCode.NO_INPUT, "there is no folder " + log);
+    }
+    refuseOldGroups();
+    refuseServerOfGroups();
   }
 
   /** A server of groups has no log of its own, so that nothing else would recognize its release. */
@@ -80,7 +84,7 @@ public record DataFolder(Path log, Path snapshots, String prefix) {
   }
 
   /** The journal of the server, if this is the folder of one of its groups. */
-  private Optional<Disk> journal() {
+  Optional<Disk> journal() {
     return Optional.of(log.toAbsolutePath().resolve("../..").resolve(Journal.FOLDER).normalize())
       .filter(Files::isDirectory).map(folder -> FolderDisk.readOnly(folder, bytes -> { }));
   }

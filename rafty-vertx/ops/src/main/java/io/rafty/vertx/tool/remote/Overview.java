@@ -1,6 +1,5 @@
 package io.rafty.vertx.tool.remote;
 
-import io.rafty.vertx.Configuration;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.Role;
 import io.rafty.vertx.status.ClusterStatus;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What {@code rafty status} prints. The verdict and its words are those of the server's {@link ClusterStatus}.
@@ -28,28 +28,22 @@ import java.util.stream.Collectors;
 record Overview(ExitCode code, String headline, String next, Table table, JsonObject json) {
 
   /** Reads the answer to {@code GET /status/cluster}. */
-  static Overview of(JsonObject json) {
+  static Overview of(JsonObject response) {
+    JsonObject json = OlderStatus.completed(response);
     List<JsonObject> servers = servers(json);
     Optional<JsonObject> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
       .map(server -> part(part(server, "report"), "state"));
     Table table = new Table("SERVER", "ADDRESS", "ROLE", "TERM", "LAG", "DISK", "FREE", "VERSION", "NOTE");
     servers.forEach(server -> addRow(table, server, leader));
     ExitCode code = switch (json.getString("health")) {
-      case "WELL", "AT_RISK" -> settled(servers, Cluster.configuration(leader.orElseThrow()))
-        && json.getString("headline").strip().startsWith("Works") ? ExitCode.OK : ExitCode.DEGRADED;
+      case "WELL", "AT_RISK" -> json.getBoolean("settled") ? ExitCode.OK : ExitCode.DEGRADED;
       case "STOPPED" -> ExitCode.STOPPED;
       default -> ExitCode.UNAVAILABLE;
     };
-    return new Overview(code, worded(json.getString("headline").strip()), json.getString("next").strip(), table, json);
+    return new Overview(code, json.getString("title").strip(), json.getString("next").strip(), table, json);
   }
 
-  /** "1 more" would read as if one were lost already. Programs may rely on that wording in JSON. */
-  private static String worded(String headline) {
-    return headline.replaceFirst("can lose (\\d+) more$", "would survive the loss of $1 servers")
-      .replace("loss of 1 servers", "loss of 1 server");
-  }
-
-  private static List<JsonObject> servers(JsonObject json) {
+  static List<JsonObject> servers(JsonObject json) {
     return json.getJsonArray("servers").stream().map(JsonObject.class::cast).toList();
   }
 
@@ -68,7 +62,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
         outside.add(new JsonObject().put("id", other.id()).put("address", address).put("note", other.note()));
       }
       if (other.running() && member.filter(known -> is(known, ServerStatus.Condition.DOWN)
-        && next.equals(known.getString("next"))).isPresent()) {
+        && other.id().equals(json.getString("about"))).isPresent()) {
         step = other.id() + " runs at " + address + ", but the cluster does not reach it: see its note.";
       }
     }
@@ -77,26 +71,20 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
 
   /** What {@code --wait} waits for. While the cluster works it gives no advice: a restart looks like a failure. */
   String pending() {
-    if (code != ExitCode.DEGRADED || json.containsKey("groups") || headline.startsWith("Two clusters")) {
+    if (code != ExitCode.DEGRADED || json.containsKey("groups") || json.getString("situation").equals("two-clusters")) {
       return headline + ". " + next;
     }
-    List<String> facts = servers(json).stream().filter(server -> !is(server, ServerStatus.Condition.WELL))
+    List<String> facts = servers(json).stream()
+      .filter(server -> !is(server, ServerStatus.Condition.WELL) || !server.getString("next").isEmpty())
       .map(server -> server.getString("summary")).toList();
     return headline + " (" + (facts.isEmpty() ? "members are changing" : String.join("; ", facts)) + ")";
-  }
-
-  /** True if there is nothing to wait for. A learner that is not a spare is about to get its vote. */
-  private static boolean settled(List<JsonObject> servers, Configuration members) {
-    return !members.joint() && servers.stream().allMatch(server -> is(server, ServerStatus.Condition.WELL)
-      || is(server, ServerStatus.Condition.STANDBY) && (isReadReplica(server)
-        || members.enoughVoters(part(server, "report").getInteger("maxVoters", 0))));
   }
 
   private static boolean isReadReplica(JsonObject server) {
     return server.getBoolean("readReplica", false);
   }
 
-  private static boolean is(JsonObject server, ServerStatus.Condition condition) {
+  static boolean is(JsonObject server, ServerStatus.Condition condition) {
     return condition.name().equals(server.getString("condition"));
   }
 
@@ -109,12 +97,21 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
       .map(entries -> Long.toString(Math.max(0, entries))).orElse(Table.UNKNOWN);
     String used = disk.containsKey("logBytes")
       ? Table.size(disk.getLong("logBytes") + disk.getLong("snapshotBytes", 0L)) : Table.UNKNOWN;
-    String note = state.getString("note", "");
+    String note = note(server, state.getString("note", ""));
     table.add(server.getString("id"), server.getString("address"), runs ? role(server, state) : Table.UNKNOWN,
       state.getValue("term", Table.UNKNOWN), lag, used,
       disk.containsKey("freeBytes") ? Table.size(disk.getLong("freeBytes")) : Table.UNKNOWN,
       version(report), is(server, ServerStatus.Condition.WELL) ? note
         : server.getString("summary") + (note.isEmpty() ? "" : ": " + note));
+  }
+
+  /** The note of a server has only some of its conditions. */
+  private static String note(JsonObject server, String own) {
+    Stream<String> others = server.getJsonArray("findings", new JsonArray()).stream().map(JsonObject.class::cast)
+      .filter(finding -> finding.getBoolean("attention") || finding.getString("kind").equals("repaired"))
+      .map(finding -> finding.getString("detail"))
+      .filter(detail -> is(server, ServerStatus.Condition.WELL) && !own.contains(detail));
+    return Stream.concat(Stream.of(own), others).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
   }
 
   /** The version of the library, and those of the state machines that name one. */
@@ -141,7 +138,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
     return role.equals(Role.LEADER.name()) ? "deposed" : role.toLowerCase(Locale.ROOT);
   }
 
-  private static JsonObject part(JsonObject json, String name) {
+  static JsonObject part(JsonObject json, String name) {
     return json.getJsonObject(name, new JsonObject());
   }
 

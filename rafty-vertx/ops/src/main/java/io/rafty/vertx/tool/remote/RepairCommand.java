@@ -3,6 +3,7 @@ package io.rafty.vertx.tool.remote;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,8 +41,13 @@ public final class RepairCommand implements Callable<Integer> {
       return new AllGroups(context, format).run(groups, AllGroups.FEW, "Server " + id + " is being repaired in",
         name -> {
           Cluster cluster = groups.settled(name);
-          boolean advised = cluster.members().member(id).isPresent()
-            && cluster.read("/status/cluster", this::isAdvised);
+          String action = cluster.members().member(id).isEmpty() ? "" : cluster.read("/status/cluster", this::action);
+          if (action.equals("choose-state")) {
+            throw new ToolException(ExitCode.REFUSED, "no majority agrees on a state, so you must choose it: see 'rafty"
+              + " status --group " + name + "', and then run 'rafty repair " + id + " --group " + name + "'");
+          }
+          // sound copies stay, so that the command can be repeated without filling the disk with folders
+          boolean advised = action.equals("repair");
           if (advised) {
             cluster.change("/repair", new JsonObject().put("id", id), answer -> answer, "status");
           }
@@ -50,10 +56,9 @@ public final class RepairCommand implements Callable<Integer> {
     }
   }
 
-  /** Sound copies stay, so that the command can be repeated without filling the disk with folders. */
-  private boolean isAdvised(JsonObject status) {
-    return status.getJsonArray("servers").stream().map(JsonObject.class::cast)
-      .anyMatch(server -> id.equals(server.getString("id")) && server.getString("next").contains("rafty repair " + id));
+  private String action(JsonObject status) {
+    return Overview.servers(OlderStatus.completed(status)).stream().filter(server -> id.equals(server.getString("id")))
+      .map(server -> server.getString("action")).findFirst().orElse("");
   }
 
   private int repairIn(Cluster cluster) {

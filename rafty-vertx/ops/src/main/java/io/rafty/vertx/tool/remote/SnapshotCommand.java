@@ -37,6 +37,10 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    ids.stream().filter(id -> id.contains("://")).findFirst().ifPresent(url -> {
+      throw new ToolException(ExitCode.USAGE, "'" + url + "' is not the id of a member: to name a server, write"
+        + " --servers " + url);
+    });
     try {
       return takeIn(options.cluster());
     } catch (Cluster.HasGroups groups) {

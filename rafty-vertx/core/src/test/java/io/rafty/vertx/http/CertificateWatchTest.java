@@ -1,4 +1,4 @@
-package io.rafty.vertx.server;
+package io.rafty.vertx.http;
 
 import static io.rafty.vertx.Waiting.await;
 import static io.rafty.vertx.Waiting.until;
@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.rafty.vertx.http.Security;
-import io.rafty.vertx.server.CertificateWatch.Dates;
-import io.rafty.vertx.server.CertificateWatch.Outlook;
+import io.rafty.vertx.http.CertificateWatch.Dates;
+import io.rafty.vertx.http.CertificateWatch.Outlook;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SSLOptions;

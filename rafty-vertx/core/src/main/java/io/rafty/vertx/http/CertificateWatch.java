@@ -1,4 +1,4 @@
-package io.rafty.vertx.server;
+package io.rafty.vertx.http;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,0 +1,41 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.events.Announcer;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** Reports each repair of a node as a condition for an hour, across its lives. Used on the node's thread. */
+public final class RecentRepairs {
+
+  /** Longer than a rolling restart takes to reach the next server. */
+  private static final long REPORTED_MILLIS = 3_600_000;
+
+  private final Env env;
+  private final Announcer announcer;
+  private final Map<BadCopy.Cause, Env.Timer> expiries = new EnumMap<>(BadCopy.Cause.class);
+
+  public RecentRepairs(Env env, Announcer announcer) {
+    this.env = env;
+    this.announcer = announcer;
+  }
+
+  void add(BadCopy.Cause cause, String detail) {
+    set(cause, detail);
+    Env.Timer earlier = expiries.put(cause, env.schedule(REPORTED_MILLIS, () -> set(cause, "")));
+    if (earlier != null) {
+      earlier.cancel();
+    }
+  }
+
+  private void set(BadCopy.Cause cause, String detail) {
+    announcer.conditions().set(ConditionKind.REPAIRED, cause.subject, detail);
+    announcer.publishConditions();
+  }
+
+  /** The node has ended. */
+  public void close() {
+    expiries.values().forEach(Env.Timer::cancel);
+  }
+}

@@ -1,0 +1,97 @@
+package io.rafty.vertx.server;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.spi.Log;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Finds the options that the user has set, but that cannot take effect in the way that a node is hosted. */
+public final class IgnoredOptions {
+
+  private static final RaftOptions DEFAULTS = new RaftOptions();
+  /** They configure a port that the library opens. */
+  private static final List<String> OF_PORTS =
+    List.of("clientHost", "maxHeaderBytes", "maxConnections", "idleTimeout", "requireClientCertificates");
+  private static final List<String> OF_ROUTES = List.of("keyPath", "secretPath", "clientSecretPath",
+    "operatorSecretPath", "reloadInterval");
+  private static final List<String> OF_SERVERS = List.of("nodeId", "host", "port", "address", "dataFolder", "zone");
+  private static final String OWN_SERVER = "the application has its own HTTP server: configure that server instead";
+
+  private IgnoredOptions() {
+  }
+
+  private static String warning(String option, String because) {
+    return "option '" + option + "' has no effect, because " + because;
+  }
+
+  private static Stream<String> ofSecurity(RaftOptions options, List<String> names, String because) {
+    JsonObject set = options.getSecurity().toJson();
+    JsonObject defaults = DEFAULTS.getSecurity().toJson();
+    return names.stream().filter(name -> !Objects.equals(set.getValue(name), defaults.getValue(name)))
+      .map(name -> warning("security." + name, because));
+  }
+
+  /** For a verticle on the routers of the application. */
+  static List<String> ofMountedNode(RaftOptions options, boolean oneRouter) {
+    return Stream.concat(ofSecurity(options, OF_PORTS, OWN_SERVER), !oneRouter ? Stream.empty()
+      : ofSecurity(options, List.of("clientPort"), "mountOn has got one router: pass it a second router for clients"))
+      .toList();
+  }
+
+  static List<String> ofEmbeddedNode(RaftOptions options) {
+    return Stream.of(ofSecurity(options, OF_PORTS, OWN_SERVER), ofSecurity(options, List.of("hostNames"),
+        "the application mounts the routes itself, unless it also mounts BrowserGate.hosts in front of them"),
+      // without a secret for servers, the option tells the routes that they have separate ports
+      ofSecurity(options, options.getSecurity().getSecretPath().isEmpty() ? List.of() : List.of("clientPort"),
+        "the node opens no port, unless the application serves mountClients there")).flatMap(each -> each).toList();
+  }
+
+  static List<String> withoutRoutes(RaftOptions options) {
+    return ofSecurity(options, OF_ROUTES, "the node has started without a RaftRouter, unless the application's own"
+      + " transport applies it: pass the result of Security.load to RaftRouter.create").toList();
+  }
+
+  /** The application's own kind of log may well read these options. */
+  static List<String> ofLog(RaftOptions options, NodeAssembly.Part<Log> log) {
+    boolean inMemory = log.instance() instanceof InMemoryLog;
+    List<String> warnings = new ArrayList<>();
+    if (!options.getDataFolder().equals(DEFAULTS.getDataFolder()) && (inMemory
+      || log.origin().filter(files -> !isWithin(files.folder(), options.getDataFolder())).isPresent())) {
+      warnings.add(warning("dataFolder", "the application has created a log "
+        + log.origin().map(files -> "in " + files.folder()).orElse("in memory")));
+    }
+    if (options.getSegmentBytes() != DEFAULTS.getSegmentBytes() && (inMemory
+      || log.origin().filter(files -> files.segmentBytes() != options.getSegmentBytes()).isPresent())) {
+      warnings.add(warning("segmentBytes", "the application has created its log without it"));
+    }
+    return warnings;
+  }
+
+  private static boolean isWithin(String inner, String outer) {
+    try {
+      return Path.of(inner).toAbsolutePath().normalize().startsWith(Path.of(outer).toAbsolutePath().normalize());
+    } catch (InvalidPathException noFolder) {
+      return inner.startsWith(outer);
+    }
+  }
+
+  /** A group has these options from its server. */
+  public static List<String> ofGroup(RaftOptions group, RaftOptions server) {
+    JsonObject set = group.toJson();
+    JsonObject ofServer = server.toJson();
+    JsonObject defaults = DEFAULTS.toJson();
+    String because = "a group has that of its server: set it in RaftGroups.create";
+    // an address that only repeats host and port was not set, and a group must have some id
+    defaults.put("address", new RaftOptions().setHost(group.getHost()).setPort(group.getPort()).getAddress());
+    return Stream.concat(OF_SERVERS.stream(), Stream.of("security"))
+      .filter(name -> !Objects.equals(set.getValue(name), ofServer.getValue(name))
+        && !Objects.equals(set.getValue(name), defaults.getValue(name)))
+      .map(name -> warning(name, because)).toList();
+  }
+}

@@ -1,0 +1,68 @@
+package io.rafty.vertx.server;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.log.FileLog;
+import io.rafty.vertx.log.FileSnapshots;
+import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.node.repair.DataFolder;
+import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Vertx;
+import java.util.Optional;
+
+/**
+ * Puts a node together, however it is hosted. A node whose log and snapshots are the library's files can repair them,
+ * and options that cannot take effect are reported.
+ */
+public final class NodeAssembly {
+
+  /** A log or a snapshot store, with the origin of its files if it has any. */
+  public record Part<T>(T instance, Optional<Origin<T>> origin) {
+
+    /** A new instance. */
+    public static <T> Part<T> from(Origin<T> origin) {
+      return new Part<>(origin.again(), Optional.of(origin));
+    }
+
+    /** A log that the application has created. */
+    public static Part<Log> of(Log log) {
+      return new Part<>(log, log instanceof FileLog files ? files.origin() : Optional.empty());
+    }
+
+    /** A store that the application has created. */
+    public static Part<SnapshotStore> of(SnapshotStore store) {
+      return new Part<>(store, store instanceof FileSnapshots files ? files.origin() : Optional.empty());
+    }
+  }
+
+  private NodeAssembly() {
+  }
+
+  /** Creates a node on the current context. */
+  public static LocalNode create(Vertx vertx, RaftOptions options, Part<Log> log, Part<SnapshotStore> snapshots,
+                                 StateMachines machines, PeersProvider peers, Hosting hosting) {
+    Optional<DataFolder> folder = log.origin.flatMap(files -> snapshots.origin
+      .or(() -> Optional.of(snapshots.instance).filter(SnapshotStore.none()::equals)
+        .map(none -> new Origin<>(files.folder() + "/" + RepairableFolder.SNAPSHOTS, path -> none, 0)))
+      .map(stores -> RepairableFolder.of(vertx, files, stores)));
+    LocalNode node = LocalNode.create(Env.of(vertx), options, log.instance, snapshots.instance, machines, peers,
+      folder.map(hosting::in).orElse(hosting));
+    IgnoredOptions.ofLog(options, log).forEach(node::advise);
+    return node;
+  }
+
+  /** Creates a node that the application serves itself. */
+  public static RaftNode createEmbedded(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
+                                        StateMachines machines, PeersProvider peers) {
+    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, Hosting.alone());
+    IgnoredOptions.ofEmbeddedNode(options).forEach(node::advise);
+    node.adviseUnlessRouted(IgnoredOptions.withoutRoutes(options));
+    return node;
+  }
+}

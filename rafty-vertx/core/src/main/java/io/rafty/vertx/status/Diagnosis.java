@@ -1,0 +1,117 @@
+package io.rafty.vertx.status;
+
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.node.loop.LocalNode;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+
+/**
+ * A {@link ClusterStatus} with the data that programs decide by. The exit code of {@code rafty status}, the health
+ * check, the meters and the cluster page all follow from it. Every server responds to {@code GET /status/cluster} with
+ * its {@link #toJson()}.
+ */
+public final class Diagnosis {
+
+  /** A handover takes a round trip and a write or two. */
+  private static final int ROUNDS_DURING_HANDOVER = 5;
+
+  private final Verdict verdict;
+  private final Wording wording;
+  private final ClusterStatus status;
+
+  private Diagnosis(Verdict verdict) {
+    Survey survey = verdict.survey();
+    this.verdict = verdict;
+    this.wording = new Wording(verdict);
+    this.status = new ClusterStatus(survey.own().id(), verdict.health(), wording.headline(), wording.next(),
+      verdict.health() == ClusterStatus.Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(verdict.margin()),
+      survey.members().stream().map(member -> server(verdict, member)).toList(),
+      verdict.works() ? ZoneLoss.describe(survey.configuration(), verdict::counts) : "");
+  }
+
+  private static ServerStatus server(Verdict verdict, Member member) {
+    Survey survey = verdict.survey();
+    String id = member.id();
+    ServerWording words = new ServerWording(survey, id);
+    return new ServerStatus(member, survey.leader().filter(leader -> leader.id().equals(id)).isPresent(),
+      survey.condition(id), words.summary(), survey.shownDetail(id), words.step(verdict.advice(id)),
+      survey.report(id).map(Report::json));
+  }
+
+  /**
+   * Asks all members for their reports, and judges them. Waits one election timeout for a member, and never fails. While
+   * all voters run and leadership is moving, it asks again, for up to five heartbeat intervals.
+   */
+  public static Future<Diagnosis> of(RaftNode node) {
+    return of(node, ROUNDS_DURING_HANDOVER);
+  }
+
+  private static Future<Diagnosis> of(RaftNode node, int roundsLeft) {
+    NodeState own = node.state();
+    Map<String, Future<JsonObject>> answers = new TreeMap<>();
+    answers.put(own.id(), node.inspect(own.id()));
+    own.configuration().everybody().forEach(member -> answers.computeIfAbsent(member.id(), node::inspect));
+    return Future.join(List.copyOf(answers.values())).otherwiseEmpty().compose(all -> {
+      Diagnosis found = of(own, answers);
+      return roundsLeft > 0 && found.verdict.isChangingLeader() && answers.values().stream().allMatch(Future::succeeded)
+        && node instanceof LocalNode local
+        ? local.afterHeartbeat().transform(paused -> of(node, roundsLeft - 1)) : Future.succeededFuture(found);
+    });
+  }
+
+  /**
+   * Judges reports that the caller has collected.
+   *
+   * @param own     the state of the node that has asked
+   * @param answers the results of {@link RaftNode#inspect} by member id, including that of the node itself
+   */
+  public static Diagnosis of(NodeState own, Map<String, ? extends AsyncResult<JsonObject>> answers) {
+    return new Diagnosis(new Verdict(new Survey(own, answers)));
+  }
+
+  /** The health, the margin, and the sentences for people. */
+  public ClusterStatus status() {
+    return status;
+  }
+
+  /**
+   * True if the cluster is not known to work, or a server is missing or has a condition that an operator must look at.
+   * Never use it for a probe that restarts or removes servers: such a condition may hold on all of them.
+   */
+  public boolean needsAttention() {
+    return verdict.needsAttention();
+  }
+
+  /** True if nothing needs attention, all servers have caught up, and no change of members is in progress. */
+  public boolean isSettled() {
+    return verdict.isSettled();
+  }
+
+  /**
+   * {@link ClusterStatus#toJson()} with {@code attention}, {@code settled}, {@code situation}, {@code action}, {@code
+   * title}, and {@code about} if the next step is that of a server. Each server also has {@code action} and {@code
+   * findings}. Monitoring, in the manual, describes these fields.
+   */
+  public JsonObject toJson() {
+    JsonObject json = status.toJson().put("attention", needsAttention()).put("settled", isSettled())
+      .put("situation", verdict.outcome().situation().name().toLowerCase(Locale.ROOT).replace('_', '-'))
+      .put("action", verdict.action()).put("title", wording.title());
+    verdict.outcome().advised().ifPresent(id -> json.put("about", id));
+    for (int i = 0; i < status.servers().size(); i++) {
+      String id = status.servers().get(i).member().id();
+      ServerWording words = new ServerWording(verdict.survey(), id);
+      json.getJsonArray("servers").getJsonObject(i).put("action", verdict.advice(id).action).put("findings",
+        new JsonArray(verdict.survey().findings(id).stream().map(words::described).map(Finding::toJson).toList()));
+    }
+    return json;
+  }
+}
