@@ -19,6 +19,7 @@ import io.rafty.vertx.server.DamagedJournal;
 import io.rafty.vertx.server.IgnoredOptions;
 import io.rafty.vertx.server.NodeHost;
 import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.RepairSpace;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.vertx.core.Context;
@@ -71,7 +72,7 @@ public final class RaftGroups extends VerticleBase {
 
   /** What the groups share while this verticle is deployed. */
   private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks, Journal journal,
-                        Roster roster) {
+                        Roster roster, RepairSpace repairSpace) {
   }
 
   private final RaftOptions options;
@@ -237,10 +238,11 @@ public final class RaftGroups extends VerticleBase {
       Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal,
         deletionHandlers);
       journal.damage().onSuccess(found -> context.runOnContext(hop ->
-        DamagedJournal.handle(vertx, bound, found, roster.conditions(), () -> nodes().values())));
+        DamagedJournal.handle(vertx, bound, found, roster.conditions(), roster.sharedGroupHasLeader())));
       router.answerAsServer(roster::answer);
       router.listAlso(roster::names, roster::servers);
-      shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster));
+      shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster,
+        RepairSpace.shared(env::now)));
       ports.routers().mount(router::mountPeers, ports::guard, authentication, router::mountClients);
       return bound;
     }).recover(failure -> ports.close().transform(ignored -> Future.failedFuture(failure)));
@@ -340,12 +342,13 @@ public final class RaftGroups extends VerticleBase {
         new Origin<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(server.disks, path), 0),
         () -> server.peers.group(name, groupOptions.getPeers()),
-        hosting(server), node -> serve(server, routers, node)));
+        hosting(server), server.repairSpace, node -> serve(server, routers, node)));
     }
 
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
     private Hosting hosting(Shared server) {
-      Hosting among = Hosting.among(busyLeaders, () -> mayBeCalled(server));
+      Hosting among = Hosting.among(busyLeaders, () -> mayBeCalled(server))
+        .withRegistry(() -> server.roster.registeredClusters(name));
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
         ? among.sharing(memory.join(HeapShare.heap())) : among;
     }

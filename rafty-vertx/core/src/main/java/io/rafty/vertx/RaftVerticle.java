@@ -241,7 +241,7 @@ public final class RaftVerticle extends VerticleBase {
     PeersProvider peers = ownPeers.orElseGet(resources.peers());
     LocalNode made = NodeAssembly.create(vertx, bound,
       ownLog.map(Part::of).orElseGet(() -> Part.from(resources.log())), snapshots(resources), machines, peers,
-      resources.hosting());
+      resources.hosting(), resources.repairSpace());
     node = Optional.of(made);
     eventAddress.ifPresent(bus -> made.onEvent(event -> vertx.eventBus().publish(bus, event.toJson())));
     RaftRouter own = RaftRouter.create(vertx, made, bound, resources.security());

@@ -71,7 +71,9 @@ public interface ReplicatedMachine {
 
   /**
    * Answers a query from the current state of this server. The cluster has been in that state, but it may be of any
-   * age. This works without a leader, and on a server that is cut off from all others.
+   * age. This works without a leader, and on a server that is cut off from all others. After a clean restart, the state
+   * is at least as new as before; after a crash, it may be older. A server that has no state yet waits for a leader,
+   * and rejects the read when the request timeout is over.
    *
    * @return as {@link #read}
    */

@@ -3,6 +3,7 @@ package io.rafty.vertx.groups;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.DeletedGroup;
 import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.NodeState;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
@@ -137,12 +138,14 @@ final class Lives {
 
   /** Notes the cluster of a deployed group, and its voters. */
   void see(Seat seat) {
-    Configuration members = seat.node().state().configuration();
+    NodeState state = seat.node().state();
+    Configuration members = state.configuration();
     String id = members.clusterId();
     if (id.isEmpty()) {
       return;
     }
-    if (!members.equals(seen.put(seat.name(), members))) {
+    // a crash may still undo a bootstrap that is not durable, and the name must then be free
+    if (state.durableIndex() > 0 && !members.equals(seen.put(seat.name(), members))) {
       register.add(new Fact(Kind.EXISTS, seat.name(), id));
       note(seat.name(), members);
     }
@@ -176,8 +179,9 @@ final class Lives {
   /**
    * Adds facts, and carries out the deletions among them.
    *
-   * @param ordered true if they come straight from the caller of a deletion. Otherwise this server was away, and may
-   *                have commands that the caller did not know of, so it only sets the folder aside
+   * @param ordered true if they come straight from the caller of a deletion, or while this server is in contact with
+   *                all others. Otherwise it was away, and may have commands that the caller did not know of, so it
+   *                only sets the folder aside
    */
   Future<?> learn(List<Fact> facts, boolean ordered) {
     List<Fact> news = facts.stream().filter(register::add).toList();

@@ -8,6 +8,7 @@ import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.node.Env;
+import io.rafty.vertx.protocol.raft.Threshold;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
 import io.vertx.core.Future;
@@ -23,8 +24,12 @@ final class Neighbours {
   /** What the answers mean. */
   interface Listener {
 
-    /** A server has answered, after so many milliseconds. */
-    void answered(String server, Answer answer, long millis);
+    /**
+     * A server has answered, after so many milliseconds.
+     *
+     * @param inContact true if this server already had all earlier facts of all others, and none of them is away
+     */
+    void answered(String server, Answer answer, long millis, boolean inContact);
 
     /** A question has failed or is overdue, or a server is asked no more. */
     void silent(String server);
@@ -36,15 +41,14 @@ final class Neighbours {
     void isBack(String server);
   }
 
-  /** A server counts as away once a question has been open for so many election timeouts. */
-  private static final long AWAY = 3;
-
   private static final class Neighbour {
     private final Peer peer;
     private long process;
     private int next;
     private Future<?> open = Future.succeededFuture();
     private boolean away;
+    /** True if its last answer had all its facts. */
+    private boolean complete;
 
     private Neighbour(Peer peer) {
       this.peer = peer;
@@ -113,7 +117,7 @@ final class Neighbours {
   private Future<?> ask(String server, Neighbour neighbour, List<Fact> order, String about) {
     long began = env.now();
     Promise<Answer> answered = Promise.promise();
-    Env.Timer patience = env.schedule(AWAY * listener.patience() * options.getMaxElectionTimeout(),
+    Env.Timer patience = env.schedule(listener.patience() * Threshold.UNCALLABLE.millis(options),
       () -> answered.tryFail("no answer in time"));
     Question question = new Question(neighbour.process, neighbour.next, order, about);
     CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);
@@ -136,12 +140,14 @@ final class Neighbours {
 
   private void heard(String server, Neighbour neighbour, Answer answer, long millis) {
     boolean restarted = neighbour.process != answer.process();
+    boolean inContact = !restarted && known.values().stream().allMatch(each -> each.complete && !each.away);
+    neighbour.complete = !answer.more();
     neighbour.process = answer.process();
     neighbour.next = answer.next();
     if (restarted || neighbour.away) {
       neighbour.away = false;
       listener.isBack(server);
     }
-    listener.answered(server, answer, millis);
+    listener.answered(server, answer, millis, inContact);
   }
 }

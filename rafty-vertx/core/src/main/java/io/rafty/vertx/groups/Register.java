@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,9 @@ final class Register {
   /** By group and cluster. */
   private final Map<List<String>, Fact> voters = new HashMap<>();
 
+  /** By group, the clusters that hold its name. */
+  private final Map<String, List<String>> living = new ConcurrentHashMap<>();
+
   /** True if the fact is news. */
   boolean add(Fact fact) {
     boolean news = switch (fact.kind()) {
@@ -39,6 +43,11 @@ final class Register {
     };
     if (news) {
       facts.add(fact);
+    }
+    if (news && fact.kind().isShared()) {
+      living.put(fact.name(), about(fact.name()).stream()
+        .filter(each -> each.kind() == Kind.EXISTS && !isDeleted(each.name(), each.id())).map(Fact::id).sorted()
+        .toList());
     }
     return news;
   }
@@ -80,10 +89,9 @@ final class Register {
     return about(group).stream().anyMatch(fact -> fact.kind().deletes());
   }
 
-  /** The clusters that hold the name. */
+  /** The clusters that hold the name. Only this method may be called from any thread. */
   List<String> living(String group) {
-    return about(group).stream().filter(fact -> fact.kind() == Kind.EXISTS && !isDeleted(group, fact.id()))
-      .map(Fact::id).sorted().toList();
+    return living.getOrDefault(group, List.of());
   }
 
   /** The names that are held. */

@@ -38,21 +38,27 @@ final class RegisterFile {
     if (!disk.list().contains(NAME)) {
       return facts;
     }
+    String content = read();
+    boolean damaged = !content.isEmpty() && !content.endsWith("\n");
+    for (String line : content.lines().toList()) {
+      Optional<Fact> fact = parse(line);
+      fact.ifPresent(facts::add);
+      damaged |= fact.isEmpty();
+    }
+    if (damaged) {
+      facts.removeIf(fact -> fact.kind().isOfServer());
+      rewrite(facts);
+    }
+    return facts;
+  }
+
+  /** Closes the file again, because Windows forbids a rename over an open file. */
+  private String read() throws IOException {
     try (Disk.DiskFile file = disk.open(NAME)) {
       ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
       file.read(0, content);
-      boolean damaged = false;
-      for (String line : new String(content.array(), StandardCharsets.UTF_8).lines().toList()) {
-        Optional<Fact> fact = parse(line);
-        fact.ifPresent(facts::add);
-        damaged |= fact.isEmpty();
-      }
-      if (damaged || (content.capacity() > 0 && content.get(content.capacity() - 1) != '\n')) {
-        facts.removeIf(fact -> fact.kind().isOfServer());
-        rewrite(facts);
-      }
+      return new String(content.array(), StandardCharsets.UTF_8);
     }
-    return facts;
   }
 
   private static Optional<Fact> parse(String line) {

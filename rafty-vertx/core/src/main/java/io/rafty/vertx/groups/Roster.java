@@ -78,6 +78,7 @@ public final class Roster {
 
   /** Completes when another server has told which groups were deleted meanwhile, or none is likely to. */
   private final Promise<Void> informed = Promise.promise();
+  private final Promise<Void> sharedGroupHasLeader = Promise.promise();
 
   private volatile Set<String> servers = Set.of();
   private int leaderless;
@@ -123,6 +124,16 @@ public final class Roster {
   /** For use on the context of the server. */
   public ServerConditions conditions() {
     return conditions;
+  }
+
+  /** Completes when a group that also runs on other servers first has a leader. */
+  public Future<Void> sharedGroupHasLeader() {
+    return sharedGroupHasLeader.future();
+  }
+
+  /** The ids of the clusters that hold the name of a group. */
+  public List<String> registeredClusters(String name) {
+    return lives.register().living(name);
   }
 
   private boolean isOther(String server) {
@@ -172,6 +183,9 @@ public final class Roster {
         terms.put(seat.name(), state.term());
       }
       leaderless += state.running() && state.leaderId().isEmpty() ? 1 : 0;
+      if (state.leaderId().isPresent() && state.configuration().members().size() > 1) {
+        sharedGroupHasLeader.tryComplete();
+      }
     }
     balance.leads(env.now(), terms);
     leads = terms.size();
@@ -296,12 +310,12 @@ public final class Roster {
   private final class Answers implements Neighbours.Listener {
 
     @Override
-    public void answered(String server, Answer answer, long millis) {
+    public void answered(String server, Answer answer, long millis, boolean inContact) {
       if (closed || answer.process() == process) {
         return;
       }
       congestion.answered(server, millis);
-      lives.learn(answer.facts(), false);
+      lives.learn(answer.facts(), inContact);
       if (!answer.more() && answer.peers().equals(peers)) {
         // others found groups without counting a read replica, so what it has heard is void once it votes
         lives.register().add(new Fact(answer.readReplica() ? Kind.HEARD_REPLICA : Kind.HEARD, server, answer.id(),

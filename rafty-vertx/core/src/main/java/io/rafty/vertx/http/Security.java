@@ -157,9 +157,11 @@ public final class Security {
 
   /** The files with keys, passwords and secrets that every user of this machine may read. */
   public Future<List<String>> exposed() {
-    return vertx.executeBlocking(() -> Stream.of(options.getKeyPath(), options.getStorePasswordPath(),
-      options.getSecretPath(), options.getClientSecretPath(), options.getOperatorSecretPath())
-      .filter(path -> !path.isEmpty() && isExposed(Path.of(path))).distinct().toList());
+    List<String> paths = Stream.of(options.getKeyPath(), options.getStorePasswordPath(), options.getSecretPath(),
+      options.getClientSecretPath(), options.getOperatorSecretPath()).filter(path -> !path.isEmpty()).distinct()
+      .toList();
+    return paths.isEmpty() ? Future.succeededFuture(paths)
+      : vertx.executeBlocking(() -> paths.stream().filter(path -> isExposed(Path.of(path))).toList());
   }
 
   private static boolean isExposed(Path file) {

@@ -5,10 +5,12 @@ import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.log.segments.AppliedMarkFile;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -263,6 +265,19 @@ public final class FileLog implements Log, Trusted {
       failure.set(Optional.of(e));
       throw e;
     }
+  }
+
+  @Override
+  public Future<Void> writeAppliedMark(AppliedMark mark) {
+    return inspect(open -> {
+      AppliedMarkFile.write(disk, mark);
+      return mark;
+    }).mapEmpty();
+  }
+
+  @Override
+  public Future<Optional<AppliedMark>> readAppliedMark() {
+    return inspect(open -> AppliedMarkFile.read(disk));
   }
 
   @Override

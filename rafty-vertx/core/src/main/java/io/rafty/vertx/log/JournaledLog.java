@@ -8,6 +8,7 @@ import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
+import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
@@ -204,6 +205,16 @@ final class JournaledLog implements Log, Trusted {
       Future<Void> removed = files.compact(index, term);
       return files.change(storage -> lastIndex = storage.lastIndex()).map(removed);
     })).compose(removed -> removed.recover(cause -> change(() -> Future.failedFuture(cause))));
+  }
+
+  @Override
+  public Future<Void> writeAppliedMark(AppliedMark mark) {
+    return files.writeAppliedMark(mark);
+  }
+
+  @Override
+  public Future<Optional<AppliedMark>> readAppliedMark() {
+    return files.readAppliedMark();
   }
 
   @Override

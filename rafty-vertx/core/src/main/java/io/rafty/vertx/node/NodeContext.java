@@ -92,6 +92,8 @@ public final class NodeContext {
   public void onWake(Runnable task) {
     int own = life;
     turn = () -> run(own, task);
+    // a wake before this call has scheduled a task that does not call awake()
+    turnPending = false;
   }
 
   /** There is new input: schedules one turn, unless one is pending. */

@@ -8,6 +8,7 @@ import io.rafty.vertx.session.Envelope;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -49,6 +50,7 @@ public final class RequestLimits {
   private final GroupMemory.Parts shared;
   private final Supplier<String> leaderId;
   private final IntSupplier lingering;
+  private final AtomicInteger inboxRequests = new AtomicInteger();
   private final AtomicLong inboxBytes = new AtomicLong();
   private int open;
   private int readIndexes;
@@ -69,28 +71,41 @@ public final class RequestLimits {
     this.lingering = lingering;
   }
 
-  /**
-   * Why a request must not be copied into the inbox; empty if it may. Only the node's thread can ask whether a command
-   * is urgent, so all that are small enough may use the reserve here.
-   */
+  /** Why the inbox has no room for a request of so many bytes; empty if it has. */
   public Optional<RejectedException> refusalAtInbox(int length) {
+    int requests = inboxRequests.get();
     long waiting = inboxBytes.get();
-    long reserve = length <= Priority.URGENT.largest ? Priority.URGENT.bytes : 0;
-    if (length > options.getMaxCommandBytes()) {
-      return Optional.of(tooLarge(length));
+    if (requests >= options.getMaxPendingRequests()) {
+      return Optional.of(overloaded(requests + " requests wait for the node's thread; option maxPendingRequests allows "
+        + options.getMaxPendingRequests() + ". Retry a little later"));
     }
-    if (waiting >= options.getMaxPendingBytes() + reserve) {
+    if (waiting >= options.getMaxPendingBytes()) {
       return Optional.of(overloaded("requests of " + waiting + " bytes wait for the node's thread; option"
         + " maxPendingBytes allows " + options.getMaxPendingBytes() + ". Retry a little later"));
     }
-    return shared.inbox().lacks(length - reserve) ? Optional.of(shared.inbox().refusal(leaderId.get()))
-      : Optional.empty();
+    return shared.inbox().lacks(length) ? Optional.of(shared.inbox().refusal(leaderId.get())) : Optional.empty();
   }
 
-  /** So many bytes were copied into the inbox or, if negative, have left it. */
-  public void countInbox(long copied) {
+  /** Present if no request may have so many bytes. */
+  public Optional<RejectedException> refusalOfSize(int length) {
+    return length > options.getMaxCommandBytes() ? Optional.of(tooLarge(length)) : Optional.empty();
+  }
+
+  /** True if a command of so many bytes is small enough to be urgent. */
+  public static boolean mayBeUrgent(int length) {
+    return length <= URGENT_BYTES;
+  }
+
+  /** So many requests with so many bytes have entered the inbox or, if both are negative, have left it. */
+  public void countInbox(int requests, long copied) {
+    inboxRequests.addAndGet(requests);
     inboxBytes.addAndGet(copied);
-    shared.inbox().add(0, copied);
+    shared.inbox().add(requests, copied);
+  }
+
+  /** The number of requests in the inbox. */
+  public int inInbox() {
+    return inboxRequests.get();
   }
 
   /** Rejects a query that would exceed the limits. */

@@ -1,7 +1,6 @@
 package io.rafty.vertx.server;
 
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.groups.ServerConditions;
@@ -9,10 +8,9 @@ import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.log.Journal;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.LogLines;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.Collection;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * A damaged journal serves no group: those that need it repair themselves, and the others run without it. Its files
@@ -25,26 +23,21 @@ public final class DamagedJournal {
 
   /** Reports the damage. With self-repair, waits until a group with other servers has a leader, and sets it aside. */
   public static void handle(Vertx vertx, RaftOptions server, CorruptLogException damage, ServerConditions conditions,
-                            Supplier<Collection<RaftNode>> groups) {
+                            Future<Void> sharedGroupHasLeader) {
     Env.of(vertx).log(Env.Level.ERROR, String.valueOf(damage.getMessage()), Optional.empty());
     conditions.set(ConditionKind.JOURNAL_DAMAGED, "", "the journal of this server is damaged, so its groups write to"
       + " their own files, which is slower: check its disk");
     if (!server.isSelfRepair()) {
       return;
     }
-    vertx.setPeriodic(server.getMaxElectionTimeout(), timer -> {
-      if (groups.get().stream().anyMatch(group -> group.state().leaderId().isPresent()
-        && group.state().configuration().members().size() > 1)) {
-        vertx.cancelTimer(timer);
-        RepairableFolder.of(vertx, server.getDataFolder() + "/" + Journal.FOLDER, InMemoryLog::create).aside()
-          .compose(aside -> aside.move().eventually(aside::close).map(aside.describe()))
-          .onComplete(place -> {
-            conditions.clear(ConditionKind.JOURNAL_DAMAGED, "");
-            LogLines.advise(Env.of(vertx), server.getNodeId(), "the damaged journal is set aside, in " + place
-              + ": groups write to their own files until the next start");
-          }, failure -> conditions.set(ConditionKind.JOURNAL_DAMAGED, "", "the damaged journal cannot be set aside: "
-            + failure.getMessage()));
-      }
-    });
+    sharedGroupHasLeader.compose(led ->
+        RepairableFolder.of(vertx, server.getDataFolder() + "/" + Journal.FOLDER, InMemoryLog::create).aside())
+      .compose(aside -> aside.move().eventually(aside::close).map(aside.describe()))
+      .onComplete(place -> {
+        conditions.clear(ConditionKind.JOURNAL_DAMAGED, "");
+        LogLines.advise(Env.of(vertx), server.getNodeId(), "the damaged journal is set aside, in " + place
+          + ": groups write to their own files until the next start");
+      }, failure -> conditions.set(ConditionKind.JOURNAL_DAMAGED, "", "the damaged journal cannot be set aside: "
+        + failure.getMessage()));
   }
 }

@@ -46,11 +46,11 @@ public final class NodeAssembly {
 
   /** Creates a node on the current context. */
   public static LocalNode create(Vertx vertx, RaftOptions options, Part<Log> log, Part<SnapshotStore> snapshots,
-                                 StateMachines machines, PeersProvider peers, Hosting hosting) {
+                                 StateMachines machines, PeersProvider peers, Hosting hosting, RepairSpace space) {
     Optional<DataFolder> folder = log.origin.flatMap(files -> snapshots.origin
       .or(() -> Optional.of(snapshots.instance).filter(SnapshotStore.none()::equals)
         .map(none -> new Origin<>(files.folder() + "/" + RepairableFolder.SNAPSHOTS, path -> none, 0)))
-      .map(stores -> RepairableFolder.of(vertx, files, stores)));
+      .map(stores -> RepairableFolder.of(vertx, files, stores, space)));
     LocalNode node = LocalNode.create(Env.of(vertx), options, log.instance, snapshots.instance, machines, peers,
       folder.map(hosting::in).orElse(hosting));
     IgnoredOptions.ofLog(options, log).forEach(node::advise);
@@ -60,7 +60,8 @@ public final class NodeAssembly {
   /** Creates a node that the application serves itself. */
   public static RaftNode createEmbedded(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
                                         StateMachines machines, PeersProvider peers) {
-    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, Hosting.alone());
+    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, Hosting.alone(),
+      RepairSpace.UNSHARED);
     IgnoredOptions.ofEmbeddedNode(options).forEach(node::advise);
     node.adviseUnlessRouted(IgnoredOptions.withoutRoutes(options));
     return node;

@@ -33,7 +33,7 @@ public interface NodeHost {
    */
   record NodeResources(RaftOptions options, Security security, Routers routers, Consumer<Router> guard,
                        Origin<Log> log, Origin<SnapshotStore> snapshots, Supplier<PeersProvider> peers,
-                       Hosting hosting, Consumer<LocalNode> serve) {
+                       Hosting hosting, RepairSpace repairSpace, Consumer<LocalNode> serve) {
 
     /** For the only node of a server, whose log and snapshots each have a thread. */
     static NodeResources alone(Vertx vertx, RaftOptions options, Security security, Routers routers,
@@ -43,7 +43,7 @@ public interface NodeHost {
       return new NodeResources(options, security, routers, clients -> Routers.guard(clients, options, security),
         new Origin<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
         new Origin<>(folder + "/" + RepairableFolder.SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0), peers,
-        Hosting.alone(), serve);
+        Hosting.alone(), RepairSpace.UNSHARED, serve);
     }
   }
 

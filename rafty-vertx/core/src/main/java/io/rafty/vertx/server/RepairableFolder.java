@@ -1,7 +1,6 @@
 package io.rafty.vertx.server;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Verifier;
@@ -27,7 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * A data folder whose files can be set aside. They move to a new subfolder {@code aside-<number>}, which is then a data
- * folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the repair is the name of an empty file.
+ * folder itself. Snapshots on another disk move to a subfolder of that name in their own folder. The stage of the
+ * repair is the name of an empty file.
  */
 public final class RepairableFolder implements DataFolder {
 
@@ -61,27 +61,31 @@ public final class RepairableFolder implements DataFolder {
 
   private static final Pattern ASIDE = Pattern.compile("aside-(\\d{1,9})(/.*)?");
   /** First, since without a hard state the remaining entries are never taken for a shorter log. */
-  private static final Pattern HARD_STATE = Pattern.compile("hard-state(-copy)?");
+  private static final Pattern HARD_STATE = Pattern.compile("applied|hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
   private final Disks disks;
   private final Supplier<Log> logs;
+  private final RepairSpace space;
+  /** True if the files in the folder are those of the new copy. */
+  private volatile boolean moved;
 
-  public RepairableFolder(Disks disks, Supplier<Log> logs) {
+  public RepairableFolder(Disks disks, Supplier<Log> logs, RepairSpace space) {
+    this.space = space;
     this.disks = disks;
     this.logs = logs;
   }
 
   /** The folders of a log and of its snapshots in the file system. */
-  public static RepairableFolder of(Vertx vertx, Origin<Log> log, Origin<SnapshotStore> snapshots) {
-    return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::again);
+  public static RepairableFolder of(Vertx vertx, Origin<Log> log, Origin<SnapshotStore> snapshots, RepairSpace space) {
+    return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::again, space);
   }
 
   /** A data folder with the snapshots in its subfolder. */
   public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs) {
     return of(vertx, new Origin<>(folder, same -> logs.get(), 0),
-      new Origin<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0));
+      new Origin<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0), RepairSpace.UNSHARED);
   }
 
   private static String marker(Stage stage) {
@@ -170,21 +174,40 @@ public final class RepairableFolder implements DataFolder {
 
   @Override
   public Future<Void> requireRoom(long more) {
-    return usage("").compose(log -> usage(SNAPSHOTS).compose(snapshots -> disks.run(disks.at(""), () -> {
-      long logBytes = more + log.map(DiskUsage::bytes).orElse(0L);
-      long snapshotBytes = snapshots.map(DiskUsage::bytes).orElse(0L);
-      boolean shared = disks.volume("").equals(disks.volume(SNAPSHOTS));
-      log.ifPresent(usage -> requireFree(usage, logBytes + (shared ? snapshotBytes : 0)));
-      snapshots.filter(apart -> !shared).ifPresent(usage -> requireFree(usage, more + snapshotBytes));
-      return shared;
-    }))).mapEmpty();
+    return demands(more).compose(all -> Future.all(all.stream().map(space::check).toList())).mapEmpty();
   }
 
-  private static void requireFree(DiskUsage disk, long needed) {
-    if (disk.freeBytes() < needed) {
-      throw new LogUnavailableException("the disk has " + disk.freeBytes() + " free bytes, and a new copy needs "
-        + needed + ": make room, but delete no file of the log, and try again");
-    }
+  @Override
+  public Future<Void> reserveRoom() {
+    space.release(owner());
+    moved = false;
+    return demands(0).compose(all -> Future.all(all.stream().map(space::reserve).toList()))
+      .onFailure(refused -> space.release(owner())).mapEmpty();
+  }
+
+  private String owner() {
+    return disks.at("").describe();
+  }
+
+  /** One for each volume. */
+  private Future<List<RepairSpace.Demand>> demands(long more) {
+    return disks.run(disks.at(""), () -> List.of(disks.volume(""), disks.volume(SNAPSHOTS))).compose(volumes -> {
+      List<Future<RepairSpace.Demand>> all = volumes.get(0).equals(volumes.get(1))
+        ? List.of(demand(volumes.get(0), List.of("", SNAPSHOTS), more))
+        : List.of(demand(volumes.get(0), List.of(""), more), demand(volumes.get(1), List.of(SNAPSHOTS), more));
+      return Future.all(all).map(measured -> all.stream().map(Future::result).toList());
+    });
+  }
+
+  private Future<RepairSpace.Demand> demand(String volume, List<String> paths, long more) {
+    return bytes(paths).map(bytes -> new RepairSpace.Demand(owner(), volume, bytes + more, () -> usage(paths.get(0)),
+      () -> moved ? bytes(paths) : Future.succeededFuture(0L)));
+  }
+
+  private Future<Long> bytes(List<String> paths) {
+    List<Future<Long>> sizes = paths.stream().map(path -> usage(path).map(found -> found.map(DiskUsage::bytes)
+      .orElse(0L))).toList();
+    return Future.all(sizes).map(measured -> sizes.stream().mapToLong(Future::result).sum());
   }
 
   /** A folder of the file system measures on the caller's thread. */
@@ -231,8 +254,9 @@ public final class RepairableFolder implements DataFolder {
 
     @Override
     public Future<Void> move() {
-      return move(log, HARD_STATE, name).compose(moved -> move(log, ENTRIES, name))
-        .compose(moved -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)));
+      return move(log, HARD_STATE, name).compose(done -> move(log, ENTRIES, name))
+        .compose(done -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)))
+        .onSuccess(done -> moved = true);
     }
 
     private Future<Void> move(Disk from, Pattern files, String to) {

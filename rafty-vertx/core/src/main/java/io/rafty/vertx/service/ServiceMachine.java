@@ -171,12 +171,15 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
     Optional<Context> context = Optional.ofNullable(Vertx.currentContext());
     List<byte[]> all = new ArrayList<>();
     return chunks.forEach(chunk -> all.add(chunk.getBytes()))
-      .compose(read -> onWorker(context, () -> (Image) Objects.requireNonNull(Json.read(all, this::image)))
-        .map(image -> {
-          ledger = image.ledger();
-          state = image.state();
-          return image;
-        })).mapEmpty();
+      .compose(read -> {
+        // the heap may not have room for both states
+        state = service.newState();
+        return onWorker(context, () -> (Image) Objects.requireNonNull(Json.read(all, this::image)));
+      }).map(image -> {
+        ledger = image.ledger();
+        state = image.state();
+        return image;
+      }).mapEmpty();
   }
 
   private Image image(JsonParser in) throws IOException {

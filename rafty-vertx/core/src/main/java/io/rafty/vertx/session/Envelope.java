@@ -162,6 +162,11 @@ public final class Envelope implements Payload {
     return kind == PLAIN;
   }
 
+  /** True if the command is one of many in that session. */
+  public boolean isNumberedIn(SessionId other) {
+    return kind == NUMBERED && session.equals(other);
+  }
+
   boolean isKeyed() {
     return kind == KEYED;
   }
@@ -170,7 +175,8 @@ public final class Envelope implements Payload {
     return session;
   }
 
-  long number() {
+  /** The number of the command in its session. */
+  public long number() {
     return number;
   }
 

@@ -34,6 +34,7 @@ public final class Machines {
   private long furthest;
   private long restoredAt;
   private Optional<Future<Long>> opened = Optional.empty();
+  private Optional<IllegalStateException> outdated = Optional.empty();
 
   /** Creates the state machines of a node. {@code onContext} runs a task on its thread. */
   Machines(StateMachines machines, Consumer<Runnable> onContext) {
@@ -122,6 +123,21 @@ public final class Machines {
         slot.reach(version);
       }
     });
+    findOutdated();
+  }
+
+  private void findOutdated() {
+    outdated = byName.values().stream().flatMap(slot -> slot.outdated().stream()).findFirst();
+  }
+
+  /** Why the next command cannot be applied, if the cluster has reached a version that this server's code lacks. */
+  public Optional<IllegalStateException> outdated() {
+    return outdated;
+  }
+
+  /** True once a command has been applied to any state machine. */
+  public boolean haveChanged() {
+    return byName.values().stream().anyMatch(Slot::hasChanged);
   }
 
   boolean isStateless() {
@@ -170,6 +186,7 @@ public final class Machines {
     byName.values().forEach(Slot::forget);
     furthest = 0;
     restoredAt = 0;
+    outdated = Optional.empty();
   }
 
   /** True if that snapshot was restored, and lacks a state machine that was added since and has got commands. */
@@ -214,6 +231,7 @@ public final class Machines {
   void restored(Notes notes) {
     byName.values().forEach(slot -> slot.restored(notes));
     restoredAt = notes.index();
+    findOutdated();
   }
 
   /**

@@ -116,6 +116,16 @@ final class Slot {
     lastTransaction = index;
   }
 
+  /** Present if the cluster has reached a version that this server's code lacks. */
+  Optional<IllegalStateException> outdated() {
+    return objection.filter(OutdatedException.class::isInstance);
+  }
+
+  /** True if a command has been applied to the state, in this process or an earlier one. */
+  boolean hasChanged() {
+    return lastChange > 0 || lastTransaction > 0 || startedWith > 0;
+  }
+
   boolean acceptsVersion() {
     return objection.isEmpty();
   }

@@ -86,6 +86,20 @@ public interface Log {
   Future<Void> compact(long index, long term);
 
   /**
+   * Replaces the stored mark. The node calls this every few seconds and before {@link #close}, also while an {@link
+   * #append} is in progress. The mark needs no sync, and a failure is harmless. By default nothing is stored: a server
+   * that restarts without a leader then serves local reads from its snapshot.
+   */
+  default Future<Void> writeAppliedMark(AppliedMark mark) {
+    return Future.succeededFuture();
+  }
+
+  /** Reads any mark that was stored before, usually the last; empty if there is none, or if it is damaged. */
+  default Future<Optional<AppliedMark>> readAppliedMark() {
+    return Future.succeededFuture(Optional.empty());
+  }
+
+  /**
    * Closes the log after all operations in progress. Completes even if the log had failed; closing twice is allowed.
    */
   Future<Void> close();

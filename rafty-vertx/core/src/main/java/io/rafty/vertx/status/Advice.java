@@ -25,6 +25,7 @@ enum Advice {
   START_OR_REPLACE("start"),
   START_OR_REMOVE("start"),
   START_WITH_DATA("start"),
+  START_INITIAL_MEMBERS("start"),
   FREE_SPACE("free-space"),
   FREE_SPACE_AND_RESTART("free-space"),
   RETURN_FOLDER_OR_REJOIN("check-disk"),

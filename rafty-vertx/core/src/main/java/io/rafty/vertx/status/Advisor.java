@@ -12,6 +12,9 @@ record Advisor(Survey survey) {
     if ((survey.down(id) || survey.empty(id)) && !survey.canChangeMembers() && survey.anyForeign()) {
       return Advice.LEAVE_AS_IT_IS;
     }
+    if ((survey.down(id) || survey.empty(id)) && !survey.canChangeMembers() && survey.neverJoined(id)) {
+      return Advice.START_INITIAL_MEMBERS;
+    }
     if (survey.showsDamage(id)) {
       return survey.leader().isPresent()
         && Quorum.of(survey.configuration(), other -> survey.stores(other) && !survey.fragile(other))

@@ -32,7 +32,7 @@ record ServerWording(Survey survey, String id) {
       case DOWN -> " is down";
       case DISK_FULL -> survey.outOfSpace(id) ? " has stopped: its disk is full"
         : " is down, and its disk was almost full at its last report";
-      case EMPTY -> " runs without its data";
+      case EMPTY -> survey.neverJoined(id) ? " runs, but has not joined yet" : " runs without its data";
       case FOREIGN -> " is missing: another cluster answers at its address";
       case DISK_LOW -> " is running out of disk space";
       case DISK_STALLED -> survey.folderLost(id) ? " has lost its data folder" : " has a disk that does not answer";
@@ -88,6 +88,8 @@ record ServerWording(Survey survey, String id) {
       case START_OR_REPLACE -> "Start %s. If it is permanently lost, replace it.";
       case START_OR_REMOVE -> "Start %s. If it is permanently lost, remove it.";
       case START_WITH_DATA -> "Start %s with its data folder.";
+      case START_INITIAL_MEMBERS -> "Start the other servers: %s was absent when this group was created, and cannot"
+        + " vote until a leader admits it. Do not delete the group.";
       case FREE_SPACE -> "Make room on the disk of %s, or the server will stop. Delete nothing in its data folder.";
       case FREE_SPACE_AND_RESTART -> "Make room on the disk of %s, then restart the server. Delete nothing in its data"
         + " folder.";

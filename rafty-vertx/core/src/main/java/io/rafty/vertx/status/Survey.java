@@ -287,6 +287,12 @@ final class Survey {
     return report.caughtUp() && !lags(id) ? Condition.WELL : Condition.BEHIND;
   }
 
+  /** True if the group was bootstrapped without this member, and no leader has admitted it since. It cannot vote. */
+  boolean neverJoined(String id) {
+    return configuration.member(id).filter(member -> member.incarnation() == 0).isPresent()
+      && configuration.members().stream().anyMatch(member -> member.incarnation() != 0);
+  }
+
   boolean isReadReplica(String id) {
     return configuration.member(id).filter(Member::readReplica).isPresent();
   }

@@ -157,7 +157,7 @@ final class Verdict {
 
   /** The servers that answer do not work. */
   private Outcome halted() {
-    if (Quorum.of(configuration, survey::silent)) {
+    if (Quorum.of(configuration, id -> survey.silent(id) && !(survey.empty(id) && survey.neverJoined(id)))) {
       return unconfirmed();
     } else if (!Quorum.of(configuration, counts)) {
       return withoutMajority();
@@ -196,7 +196,7 @@ final class Verdict {
 
   /** True if the cluster would work with that server. With witnesses or two sets of voters, not every server would do. */
   boolean suffices(String id) {
-    return margin(counts.or(id::equals)) >= 0;
+    return !survey.neverJoined(id) && margin(counts.or(id::equals)) >= 0;
   }
 
   boolean isWitness(String id) {

@@ -72,7 +72,8 @@ final class Layers {
     new Row(".service.state.*", JDK + VERTX + ".service.json.* .CommandFailedException "
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
-    new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName"),
+    new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
+      + ".protocol.raft.Threshold"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
       + ".transaction.QueryBytes .(Codec"

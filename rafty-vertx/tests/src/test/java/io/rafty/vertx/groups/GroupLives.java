@@ -54,6 +54,7 @@ final class GroupLives {
       // the invariants of the paper speak of one log
       cluster.add(id, ids.stream().map(each -> each + PATH).toList()).changedCluster();
       registers.put(id, new Register());
+      cluster.server(id).registry(() -> registers.get(id).living(GROUP));
     }
     ids.forEach(id -> ids.stream().filter(other -> !other.equals(id)).forEach(other -> hear(id, other)));
   }
@@ -112,6 +113,14 @@ final class GroupLives {
         deleted.add(fact.id());
         registers.get(id).add(fact);
       }
+    }
+  }
+
+  /** As {@code RaftGroups.delete} with each id that the registry names. */
+  void deleteLostClusters(String id) {
+    for (String lost : registers.get(id).living(GROUP)) {
+      deleted.add(lost);
+      registers.get(id).deletingOnly(GROUP, lost).forEach(registers.get(id)::add);
     }
   }
 
@@ -195,6 +204,7 @@ final class GroupLives {
     ids.forEach(this::start);
     run(5 * ROUND);
     ids.forEach(this::delete);
+    ids.forEach(this::deleteLostClusters);
     ids.forEach(this::round);
     awaitVoters(ids.size(), ids.size());
     return byMajority;

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Depth;
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.Simulated;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.status.ClusterStatus;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -56,6 +59,41 @@ class GroupLivesTest {
     group.run(30_000);
 
     assertFalse(group.cluster().leader().isPresent());
+  }
+
+  @Test
+  void aRegisteredGroupIsNotBootstrappedAgainUntilItIsDeleted() {
+    GroupLives group = new GroupLives(1, 3);
+    List<String> all = List.of("1", "2", "3");
+    all.forEach(group::start);
+    group.awaitVoters(3, 3);
+    group.run(10_000);
+    String clusterId = group.clusters().get(0);
+    group.cluster().servers().forEach(SimServer::wipe);
+    all.forEach(group::start);
+    group.run(30_000);
+    assertEquals(List.of(), group.clusters());
+    assertTrue(group.cluster().server("2").state().note().contains("already exists as cluster " + clusterId));
+
+    group.deleteLostClusters("2");
+    group.awaitVoters(3, 3);
+  }
+
+  @Test
+  void theStatusDoesNotCountOnAMemberThatHasNeverJoined() {
+    GroupLives group = new GroupLives(1, 3);
+    group.start("1");
+    group.start("2");
+    group.awaitVoters(3, 2);
+    RaftNode node = group.cluster().server("1").node();
+    assertEquals(0, group.cluster().await(ClusterStatus.of(node)).margin().orElseThrow());
+
+    group.cluster().server("2").kill();
+    group.start("3");
+    group.run(10_000);
+    ClusterStatus status = group.cluster().await(ClusterStatus.of(node));
+    assertEquals("Stopped: 1 of 3 voters answers; start 2", status.headline());
+    assertTrue(status.next().contains("Do not delete the group") && status.next().contains("rafty recover"));
   }
 
   @Test

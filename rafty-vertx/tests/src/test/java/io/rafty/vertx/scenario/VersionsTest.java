@@ -7,6 +7,8 @@ import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.sim.SimCluster;
+import io.rafty.vertx.sim.SimServer;
+import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -92,8 +94,49 @@ class VersionsTest {
   }
 
   @Test
+  void aWitnessDoesNotBlockTheVersionOfANewCluster() {
+    cluster.limits(options -> options.setWitness(options.getNodeId().equals("c"))).start("a", "b", "c");
+    cluster.runUntil("a runs", 5_000, () -> cluster.server("a").state().running());
+    assertEquals("1 by 1 in 1", cluster.await(cluster.request("a", "x")).toString());
+  }
+
+  @Test
+  void aSilentMemberDoesNotBlockTheVersionOfAClusterWithoutCommands() {
+    cluster.machines(() -> new Counting(0));
+    tallies.start();
+    cluster.server("c").kill();
+    cluster.machines(() -> new Counting(1));
+    Stream.of("a", "b").map(cluster::server).forEach(SimServer::kill);
+    Stream.of("a", "b").map(cluster::server).forEach(SimServer::start);
+    cluster.run(100);
+    assertEquals("1 by 1 in 1", cluster.await(cluster.request("a", "x")).toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aServerThatWasRolledBackReportsThatWithoutACommand(boolean fromSnapshot) {
+    tallies.start();
+    tallies.add(1);
+    if (fromSnapshot) {
+      tallies.snapshot("b");
+    }
+    cluster.server("b").kill();
+    cluster.machines(() -> new Counting(0));
+    cluster.server("b").start();
+    cluster.run(5_000);
+    assertTrue(cluster.await(cluster.server("b").node().vitals()).failedAt() > 0);
+    Diagnosis diagnosis = cluster.await(Diagnosis.of(cluster.server("a").node()));
+    assertEquals(List.of(false, "upgrade"), List.of(diagnosis.isSettled(), diagnosis.toJson().getString("action")));
+
+    run("b", 1);
+    cluster.run(5_000);
+    assertTrue(cluster.await(Diagnosis.of(cluster.server("a").node())).isSettled());
+  }
+
+  @Test
   void itRisesWithTheLastServerAndIsKnownWhileOneIsDown() {
     tallies.start();
+    tallies.add(1);
     run("a", 2);
     run("b", 2);
     cluster.server("c").kill();
@@ -108,7 +151,7 @@ class VersionsTest {
     run("b", 2);
     assertEquals(2, reached("b"));
     assertEquals(2, cluster.await(cluster.server("b").node().lowestVersion()));
-    assertEquals("1 by 2 in 2", tallies.read("b"));
+    assertEquals("2 by 2 in 2", tallies.read("b"));
   }
 
   @ParameterizedTest

@@ -196,12 +196,12 @@ final class DatabaseMachine implements DiskStateMachine {
 
   @Override
   public int machineVersion() {
-    return state.machineVersion();
+    return (cluster.isVersioned() ? observed : state).machineVersion();
   }
 
   @Override
   public void versionReached(int version) {
-    state.versionReached(version);
+    (cluster.isVersioned() ? observed : state).versionReached(version);
   }
 
   @Override

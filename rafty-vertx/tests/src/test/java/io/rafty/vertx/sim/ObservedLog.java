@@ -1,6 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.rafty.vertx.spi.LogEntry;
@@ -8,6 +9,7 @@ import io.rafty.vertx.spi.RecoveredLog;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Records what a log has reported durable: the ground truth for the invariants. The record belongs to the server and
@@ -174,8 +176,20 @@ final class ObservedLog implements Log, Trusted {
     return log.check(fromIndex, maxBytes);
   }
 
+  /** The seeds that find the planted bugs have no marks. */
+  @Override
+  public Future<Void> writeAppliedMark(AppliedMark mark) {
+    return cluster.plant() != Plant.NONE ? Future.succeededFuture()
+      : log.writeAppliedMark(mark).onFailure(cause -> server.localReads().logFailed());
+  }
+
+  @Override
+  public Future<Optional<AppliedMark>> readAppliedMark() {
+    return cluster.plant() == Plant.NONE ? log.readAppliedMark() : Future.succeededFuture(Optional.empty());
+  }
+
   @Override
   public Future<Void> close() {
-    return log.close();
+    return log.close().onSuccess(closed -> server.localReads().logClosed());
   }
 }

@@ -18,6 +18,8 @@ final class ObservedMachine implements StateMachine {
   private final StateMachine machine;
   private final SimServer server;
   private final SimCluster cluster;
+  private long stateIndex;
+  private int reached;
 
   ObservedMachine(StateMachine machine, SimServer server, SimCluster cluster) {
     this.machine = machine;
@@ -37,6 +39,13 @@ final class ObservedMachine implements StateMachine {
 
   /** A command that the state machine refuses counts as applied; one that fails with another exception does not. */
   private Future<Buffer> applied(long index, Buffer command, Supplier<Future<Buffer>> apply) {
+    if (cluster.isVersioned() && reached == 0) {
+      cluster.judges().observe(server, () -> {
+        throw new Violation("first version", server.id() + " applies entry " + index + " at version 0, which no member"
+          + " has ever had");
+      });
+    }
+    stateIndex = index;
     Future<Buffer> result;
     try {
       result = apply.get();
@@ -54,6 +63,7 @@ final class ObservedMachine implements StateMachine {
 
   @Override
   public Future<Buffer> query(long clusterMillis, Buffer query) {
+    server.localReads().read(stateIndex);
     return machine.query(clusterMillis, query);
   }
 
@@ -64,7 +74,10 @@ final class ObservedMachine implements StateMachine {
 
   @Override
   public Future<Void> restore(long index, ChunkSource chunks) {
-    return machine.restore(index, chunks).onSuccess(done -> cluster.judges().restored(server, index));
+    return machine.restore(index, chunks).onSuccess(done -> {
+      stateIndex = index;
+      cluster.judges().restored(server, index);
+    });
   }
 
   @Override
@@ -74,12 +87,13 @@ final class ObservedMachine implements StateMachine {
 
   @Override
   public int machineVersion() {
-    return machine.machineVersion();
+    return cluster.isVersioned() ? 1 : machine.machineVersion();
   }
 
   @Override
   public void versionReached(int version) {
-    machine.versionReached(version);
+    reached = version;
+    machine.versionReached(cluster.isVersioned() ? 0 : version);
   }
 
   @Override

@@ -47,6 +47,9 @@ public final class SimCluster {
   private boolean databases;
   private boolean journals;
   private boolean repairs;
+  private boolean versioned;
+  private boolean twoFileSystems;
+  private Optional<Buffer> queryAtStart = Optional.empty();
   private final TreeSet<Long> commands = new TreeSet<>();
   private Optional<SimCluster> neighbour = Optional.empty();
   private boolean losesGreetings;
@@ -145,6 +148,36 @@ public final class SimCluster {
   public SimCluster repairing() {
     repairs = true;
     return this;
+  }
+
+  /** Gives all state machines version 1. No command may then be applied before that version is reached. */
+  SimCluster withVersion() {
+    versioned = true;
+    return this;
+  }
+
+  boolean isVersioned() {
+    return versioned;
+  }
+
+  /** Puts the snapshots on another file system than the log. */
+  SimCluster onTwoFileSystems() {
+    twoFileSystems = true;
+    return this;
+  }
+
+  boolean hasTwoFileSystems() {
+    return twoFileSystems;
+  }
+
+  /** Each server makes this local read when it has started. After a clean stop, it must not see an older state. */
+  SimCluster readsAtStart(Buffer query) {
+    queryAtStart = Optional.of(query);
+    return this;
+  }
+
+  Optional<Buffer> queryAtStart() {
+    return queryAtStart;
   }
 
   boolean repairs() {

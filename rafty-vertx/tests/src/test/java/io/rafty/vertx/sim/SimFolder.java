@@ -9,7 +9,7 @@ import io.vertx.core.Future;
 import java.util.concurrent.Callable;
 
 /** The disks of a machine as one data folder. A file in a subfolder has its whole path as its name. */
-record SimFolder(SimDisks disks) implements RepairableFolder.Disks {
+record SimFolder(SimDisks disks, boolean twoFileSystems) implements RepairableFolder.Disks {
 
   @Override
   public Disk at(String path) {
@@ -19,6 +19,16 @@ record SimFolder(SimDisks disks) implements RepairableFolder.Disks {
   @Override
   public <T> Future<T> run(Disk disk, Callable<T> work) {
     return disk.submit(work);
+  }
+
+  @Override
+  public boolean canMoveSnapshotsUp() {
+    return !twoFileSystems;
+  }
+
+  @Override
+  public String volume(String path) {
+    return twoFileSystems ? path : "";
   }
 
   @Override

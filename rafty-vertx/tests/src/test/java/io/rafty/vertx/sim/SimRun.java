@@ -2,11 +2,13 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.kv.KeyValueStateMachine;
 import io.rafty.vertx.kv.KvCommand;
 import io.rafty.vertx.kv.KvResult;
 import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.fault.Fault;
 import io.rafty.vertx.sim.fault.Selection;
 import io.rafty.vertx.sim.invariant.NoAlarm;
@@ -14,7 +16,9 @@ import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.sim.invariant.TermsBegin;
 import io.rafty.vertx.sim.linearizability.Linearizability;
 import io.vertx.core.buffer.Buffer;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -42,6 +46,10 @@ public final class SimRun {
   /** The durations of faults, the sizes of commands and the judges rely on these. {@link ExtremeRun} draws them. */
   private static final Set<String> KEPT = Set.of("maxClockDrift", "maxCommandBytes", "maxVoters", "priority",
     "snapshots.chunkBytes", "snapshots.maxBytesPerSecond");
+  /** One of so many seeds is a group. */
+  private static final int GROUPS = 4;
+  /** The server that is down while a group is bootstrapped. */
+  private static final String ABSENT = "3";
   private static final String[] FIVE = {"1", "2", "3", "4", "5"};
 
   private final SimCluster cluster;
@@ -50,6 +58,7 @@ public final class SimRun {
   private final OptionEnds ends;
   private final Clients clients;
   private final Chaos chaos;
+  private final Set<Feature> features;
   private final NoAlarm noAlarm = new NoAlarm();
   private boolean faultsOver;
 
@@ -65,6 +74,7 @@ public final class SimRun {
     RandomGenerator random = cluster.world().split();
     mix = Mix.draw(random).less(selection);
     rarities = Rarities.draw(cluster.world().split("rarities"), mix.leases()).less(selection);
+    features = features(seed, plant);
     RandomGenerator ofEnds = cluster.world().split("ends");
     ends = ofEnds.nextInt(AT_THE_ENDS) == 0 ? OptionEnds.draw(ofEnds, KEPT) : OptionEnds.NONE;
     cluster.limits(options -> ends.applyTo(options.setMaxEntriesPerAppend(mix.entriesPerBatch())
@@ -74,29 +84,20 @@ public final class SimRun {
       .setSessionTimeout(mix.sessionMillis())
       .setSnapshots(new SnapshotOptions().setLogBytes(mix.snapshotBytes()).setChunkBytes(mix.chunkBytes()))
       .setLeaseReads(mix.leases()).setMaxClockDrift(mix.clockBound())
-      .setIdleSlowdown(isMostlyIdle(seed) ? 1 + random.nextInt(10) : 1)
+      .setIdleSlowdown(has(Feature.IDLE) ? 1 + random.nextInt(10) : 1)
       .setPriority(mix.preferences() ? Math.floorMod(options.getNodeId().hashCode(), 3) : 0)
       .setWitness(mix.witness() && witnesses(seed).contains(options.getNodeId()))
-      .setZone(hasZones(seed) ? "z" + Math.floorMod(options.getNodeId().hashCode(), 3) : "")
-      .setReadReplica(hasZones(seed) && seed % 2 == 0 && options.getNodeId().equals("2"))));
+      .setZone(has(Feature.ZONES) ? "z" + Math.floorMod(options.getNodeId().hashCode(), 3) : "")
+      .setReadReplica(has(Feature.READ_REPLICA) && options.getNodeId().equals("2"))));
     cluster.slowCommands(rarities.late());
-    // a planted bug has a node of its own making
-    if (plant == Plant.NONE && Math.floorMod(seed, SELF_REPAIR) != 0) {
-      cluster.repairing();
-    }
-    if (Math.floorMod(seed, 5) == 3) {
-      cluster.onDatabases();
-    }
-    if (Math.floorMod(seed, JOURNALS) == JOURNALS - 1) {
-      cluster.withJournals().coverage().count("clusters with journals");
-    }
+    setUpFeatures(seed);
     LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver
       ? random.nextLong(3_000_000) : 50 + random.nextLong(2_000);
     cluster.diskLatency(latency);
     for (String id : FIVE) {
       cluster.add(id, List.of(FIVE), Operators.clockRate(random, mix)).start();
     }
-    clients = new Clients(cluster, mix.clients(), mix.keys(), mix.thinkMillis() * (isMostlyIdle(seed) ? 20_000 : 1000));
+    clients = new Clients(cluster, mix.clients(), mix.keys(), mix.thinkMillis() * (has(Feature.IDLE) ? 20_000 : 1000));
     cluster.watch(new Observer() {
       @Override
       public void request(SimServer from, SimServer to, Object message) {
@@ -107,6 +108,69 @@ public final class SimRun {
     });
     cluster.watch(new TermsBegin()).watch(noAlarm).watch(new DeposedLeaders(cluster));
     chaos = new Chaos(cluster, mix, rarities, selection);
+  }
+
+  /** A planted bug has a node of its own making, and a recorded seed whose run must not change. */
+  private Set<Feature> features(long seed, Plant plant) {
+    RandomGenerator random = cluster.world().split("features");
+    boolean plain = plant == Plant.NONE;
+    boolean repairs = plain && Math.floorMod(seed, SELF_REPAIR) != 0;
+    Map<Feature, Boolean> drawn = new EnumMap<>(Feature.class);
+    drawn.put(Feature.GROUP, random.nextInt(GROUPS) == 0 && plain);
+    drawn.put(Feature.VERSIONS, random.nextBoolean() && plain);
+    drawn.put(Feature.REPAIR, repairs);
+    drawn.put(Feature.DATABASE, Math.floorMod(seed, 5) == 3);
+    drawn.put(Feature.ZONES, hasZones(seed));
+    drawn.put(Feature.READ_REPLICA, hasZones(seed) && seed % 2 == 0);
+    drawn.put(Feature.WITNESSES, mix.witness());
+    drawn.put(Feature.LEASE_READS, mix.leases());
+    drawn.put(Feature.IDLE, isMostlyIdle(seed));
+    drawn.put(Feature.FULL_DISKS, mix.disks() > 0);
+    drawn.put(Feature.TWO_FILE_SYSTEMS, random.nextBoolean() && repairs);
+    drawn.values().removeIf(on -> !on);
+    return drawn.keySet();
+  }
+
+  private boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+
+  private void setUpFeatures(long seed) {
+    Feature.pairs(features).forEach(cluster.coverage()::count);
+    if (has(Feature.REPAIR)) {
+      cluster.repairing();
+    }
+    if (has(Feature.DATABASE)) {
+      cluster.onDatabases();
+    }
+    if (has(Feature.GROUP) || Math.floorMod(seed, JOURNALS) == JOURNALS - 1) {
+      cluster.withJournals().coverage().count("clusters with journals");
+    }
+    if (has(Feature.VERSIONS)) {
+      cluster.withVersion();
+    }
+    if (has(Feature.TWO_FILE_SYSTEMS)) {
+      cluster.onTwoFileSystems();
+    }
+    if (cluster.plant() == Plant.NONE && !has(Feature.DATABASE)) {
+      cluster.readsAtStart(KvCommand.CODEC.encode(KvCommand.get("k0")));
+    }
+  }
+
+  /** The servers vouch that the group is new, as their registries would. The faults begin once it has a leader. */
+  private void bootstrapWithoutOneServer() {
+    cluster.server(ABSENT).crash();
+    for (SimServer server : cluster.servers()) {
+      List<Member> others = cluster.servers().stream().filter(other -> other != server).map(other ->
+        new Member(other.id(), other.address(), other.options().isReadReplica() ? MemberRole.LEARNER : MemberRole.VOTER)
+          .placed("", other.options().isReadReplica())).toList();
+      if (server.running()) {
+        cluster.await(((LocalNode) server.node()).whenStarted());
+        ((LocalNode) server.node()).vouch(others);
+      }
+    }
+    cluster.runUntil("a majority bootstraps the group", FAULTS_MILLIS, () -> cluster.leader().isPresent());
+    chaos.keepDown(cluster.server(ABSENT), cluster.world().split("absence").nextLong(10_000_000));
   }
 
   /** True if the cluster is idle so often that its leader slows down. Drawing this would change all existing seeds. */
@@ -151,6 +215,9 @@ public final class SimRun {
   }
 
   private void play() {
+    if (has(Feature.GROUP)) {
+      bootstrapWithoutOneServer();
+    }
     chaos.begin();
     cluster.run(FAULTS_MILLIS);
     clients.stop();
@@ -185,7 +252,8 @@ public final class SimRun {
 
   /** The faults and options of the run. */
   public String mix() {
-    return mix + " " + rarities + " " + ends + cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("");
+    return features + " " + mix + " " + rarities + " " + ends
+      + cluster.http().map(tuning -> " over HTTP, " + tuning).orElse("");
   }
 
   /** The faults that were played, in the order of their numbers. */

@@ -12,6 +12,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.loop.Hosting;
 import io.rafty.vertx.node.loop.LocalNode;
+import io.rafty.vertx.server.RepairSpace;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.spi.EntryType;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -40,6 +42,8 @@ public final class SimServer {
   private final Transport transport;
   private final ObservedLog.Record record = new ObservedLog.Record();
   private final Map<ServerId, List<LogEntry>> lost = new HashMap<>();
+  private final LocalReads localReads = new LocalReads(this);
+  private Supplier<List<String>> registeredClusters = List::of;
   private RaftOptions options;
   private List<String> seeds;
   private SimEnv env;
@@ -235,7 +239,8 @@ public final class SimServer {
     SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
     node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
       : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),
-        Hosting.alone().in(new RepairableFolder(new SimFolder(disks), () -> newLog(plant)))));
+        Hosting.alone().withRegistry(registeredClusters).in(new RepairableFolder(
+          new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(plant), RepairSpace.UNSHARED))));
     transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));
     node.onChange(state -> {
@@ -245,7 +250,19 @@ public final class SimServer {
       }
     });
     cluster.judges().starting(this);
-    return node.start().onFailure(this::nodeFailed).onSuccess(started -> node.ended().onFailure(this::nodeFailed));
+    return node.start().onFailure(this::nodeFailed).onSuccess(started -> {
+      node.ended().onFailure(this::nodeFailed);
+      cluster.queryAtStart().ifPresent(node::readLocal);
+    });
+  }
+
+  /** Sets the clusters that its registry of groups has. Only for a cluster that repairs. */
+  public void registry(Supplier<List<String>> clusters) {
+    registeredClusters = clusters;
+  }
+
+  LocalReads localReads() {
+    return localReads;
   }
 
   private Log newLog(Plant plant) {
@@ -258,6 +275,7 @@ public final class SimServer {
 
   /** Called before a log is opened. A server that has set its files aside counts as a new one. */
   void opening() {
+    localReads.opening();
     if (cluster.repairs() && !serverId().equals(ServerId.NONE)
       && disks.log().list().stream().noneMatch(name -> name.startsWith("hard-state"))) {
       cluster.tell(this, Kind.NOTE, "has set its data aside");
@@ -416,6 +434,7 @@ public final class SimServer {
 
   private void forget() {
     emptyLogs++;
+    localReads.forget();
     lost.put(serverId(), List.copyOf(record.durable()));
     record.clear();
   }

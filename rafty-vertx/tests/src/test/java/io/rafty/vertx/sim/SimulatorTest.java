@@ -40,6 +40,8 @@ class SimulatorTest {
 
   /** An event that has not happened in this many seeds never happens: fewer have always been enough. */
   private static final long NEVER = 3_000;
+  /** In this many seeds, every pair of features runs together. */
+  private static final long ALL_PAIRS = 1_000;
   private static final long FROM = Long.getLong("rafty.sim.from", 0);
   private static final int SOME = 2;
   private static final int REPORTS = 3;
@@ -71,7 +73,7 @@ class SimulatorTest {
     "folders set aside by their server",
     "damaged hard states", "destroyed entries", "addresses of another cluster", "messages of another cluster",
     "servers that left", "clusters with journals", "reads at deposed leaders", "clusters over HTTP",
-    "clusters behind a proxy", "exchanges of a leader broken");
+    "clusters behind a proxy", "exchanges of a leader broken", "clean restarts after a read");
 
   @Test
   void noSeedBreaksAnInvariant() {
@@ -98,6 +100,9 @@ class SimulatorTest {
     }
     System.out.println("What happened in " + batch.done() + " simulated clusters:\n" + coverage);
     assertEquals(Set.of(), batch.missed(MUST_HAPPEN), "events that never happened");
+    if (batch.done() >= ALL_PAIRS) {
+      assertEquals(Set.of(), batch.missed(Feature.pairs(Set.of(Feature.values()))), "features that never met");
+    }
     List<Long> richest = batch.richest(MUST_HAPPEN);
     if (seeds == null && !RICHEST.containsAll(richest)) {
       System.out.println("RICHEST no longer covers all events; replace it by: " + richest);

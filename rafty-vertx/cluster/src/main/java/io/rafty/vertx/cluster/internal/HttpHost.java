@@ -27,6 +27,7 @@ import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.server.NodeAssembly;
 import io.rafty.vertx.server.PortProbe;
 import io.rafty.vertx.server.Ports;
+import io.rafty.vertx.server.RepairSpace;
 import io.rafty.vertx.server.RepairableFolder;
 import io.rafty.vertx.server.Routers;
 import io.rafty.vertx.spi.Peer;
@@ -330,7 +331,7 @@ public final class HttpHost implements Host {
       }
     };
     LocalNode node = NodeAssembly.create(vertx, secured, NodeAssembly.Part.of(storage.log()),
-      NodeAssembly.Part.of(storage.snapshots()), machines, provider, Hosting.managed());
+      NodeAssembly.Part.of(storage.snapshots()), machines, provider, Hosting.managed(), RepairSpace.UNSHARED);
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

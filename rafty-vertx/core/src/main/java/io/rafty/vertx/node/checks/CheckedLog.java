@@ -4,6 +4,7 @@ import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.HardState;
@@ -220,6 +221,16 @@ public final class CheckedLog implements Log, Trusted {
   @Override
   public boolean inMemory() {
     return calls.flag("Log.inMemory()", log::inMemory);
+  }
+
+  @Override
+  public Future<Void> writeAppliedMark(AppliedMark mark) {
+    return calls.run("Log.writeAppliedMark()", () -> log.writeAppliedMark(mark));
+  }
+
+  @Override
+  public Future<Optional<AppliedMark>> readAppliedMark() {
+    return calls.get("Log.readAppliedMark()", log::readAppliedMark);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.ApplyStopwatch;
@@ -39,6 +40,8 @@ import java.util.stream.Stream;
  * operators, and those for the read index, take the same way.
  */
 public final class Commands implements Feature, RequestTable.Performer {
+
+  private static final int LARGE_RESULT_BYTES = 4 << 10;
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -269,6 +272,23 @@ public final class Commands implements Feature, RequestTable.Performer {
   @Override
   public long lastApplied() {
     return core.lastApplied();
+  }
+
+  @Override
+  public boolean hasAppliedAllCommitted() {
+    return core.lastApplied() >= core.appliedState().commitIndex();
+  }
+
+  /**
+   * This server has applied an entry. If it has forwarded that command, it takes a large result from its own state
+   * machine: a burst of such results exceeds what the leader can buffer or remember.
+   */
+  public void appliedHere(EntryRun run, long index, Answer answer) {
+    if (answer.length() > LARGE_RESULT_BYTES && answer.length() <= options.getMaxCommandBytes() && !core.isLeader()
+      && limits.open() > 0) {
+      Envelope.read(run.entry(index).data())
+        .ifPresent(command -> List.copyOf(tables.values()).forEach(table -> table.appliedHere(command, answer)));
+    }
   }
 
   /** The commands that are gathered, or wait in the log. */

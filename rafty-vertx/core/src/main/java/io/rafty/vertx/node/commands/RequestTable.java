@@ -52,6 +52,9 @@ public final class RequestTable {
 
     /** The last entry that this server has applied. */
     long lastApplied();
+
+    /** Whether this server has applied all entries that it knows to be committed. */
+    boolean hasAppliedAllCommitted();
   }
 
   /**
@@ -221,12 +224,32 @@ public final class RequestTable {
       case RESULT -> request.end(answer.result());
       case FAILED -> request.end(answer.failure());
       case EXPIRED -> expired(request, answer.index());
-      case FORGOTTEN -> request.end(new UnknownOutcomeException(answer.length() > 1 ? answer.result().toString()
-        : "the command was already applied or given up, and its answer is no longer known"));
+      case FORGOTTEN -> forgotten(request, answer);
       case REUSED -> request.end(new RejectedException(Reason.KEY_REUSED,
         "the idempotency key was used before, for another command: use a key for one command only"));
       case MALFORMED -> request.end(new RejectedException(Reason.MALFORMED,
         "the leader could not read the command: do all servers run the same version?"));
+    }
+  }
+
+  /** The leader no longer has the result. A follower that has yet to apply the command will compute it too. */
+  private void forgotten(PendingRequest request, Answer answer) {
+    boolean withheld = answer.length() > 1;
+    UnknownOutcomeException unknown = new UnknownOutcomeException(withheld ? answer.result().toString()
+      : "the command was already applied or given up, and its answer is no longer known");
+    if (withheld || performer.isLeader() || options.isWitness() || request.ownSession().isEmpty()) {
+      request.end(unknown);
+    } else {
+      request.awaitLocalResult(unknown, env.now() + options.getMaxElectionTimeout());
+    }
+  }
+
+  /** This server's state machine has given that answer to a command, which may be one of this table. */
+  void appliedHere(Envelope command, Answer answer) {
+    long place = command.number();
+    PendingRequest request = place >= lowest && place < next ? open[at(place)] : null;
+    if (request != null && request.ownSession().filter(command::isNumberedIn).isPresent()) {
+      answered(request, answer);
     }
   }
 
@@ -294,9 +317,9 @@ public final class RequestTable {
       boolean mayRepeat = each.repeatable() || each.allRejected();
       // the leader has the same timeout, and knows more about the outcome
       long deadline = each.deadline + (mayRepeat ? 0 : options.getHeartbeatInterval());
-      if (deadline <= now) {
+      if (deadline <= now || (each.awaitsLocalResult && each.retryAt <= now && performer.hasAppliedAllCommitted())) {
         each.giveUp();
-      } else if (mayRepeat && each.retryAt <= silence) {
+      } else if (mayRepeat && !each.awaitsLocalResult && each.retryAt <= silence) {
         attempt(now, each);
       }
     }
@@ -336,6 +359,7 @@ public final class RequestTable {
     private long retryAt;
     private int attempts;
     private int rejected;
+    private boolean awaitsLocalResult;
 
     /**
      * Creates a request that has not been sent yet.
@@ -358,6 +382,18 @@ public final class RequestTable {
 
     boolean over() {
       return caller == NOBODY;
+    }
+
+    /** Present if the command has its place in the table as its number, in a session of this server. */
+    Optional<SessionId> ownSession() {
+      return identity.filter(known -> known.number() == 0 && known.own()).map(Identity::session);
+    }
+
+    /** Makes no further attempt, and fails once this server is up to date, but not before that time. */
+    void awaitLocalResult(UnknownOutcomeException otherwise, long notBefore) {
+      awaitsLocalResult = true;
+      latest = Optional.of(otherwise);
+      retryAt = notBefore;
     }
 
     Envelope envelope() {
@@ -387,7 +423,7 @@ public final class RequestTable {
     }
 
     void failed(Throwable failure, long again) {
-      retryAt = Math.min(retryAt, again);
+      retryAt = awaitsLocalResult ? retryAt : Math.min(retryAt, again);
       if (failure instanceof RejectedException) {
         rejected++;
       }

@@ -106,6 +106,9 @@ public final class Inspection {
     JsonObject report = new JsonObject();
     groups.ifPresent(counts -> report.put("groups", counts.get()));
     certificateExpiry.ifPresent(expiry -> report.put("certificateExpiry", expiry));
+    if (context.options().isWitness()) {
+      report.put("witness", true);
+    }
     reachedVersions().ifPresent(reached -> report.put("reachedVersions", reached));
     if (vitals.state().running()) {
       additions.accept(report);

@@ -4,9 +4,11 @@ import io.rafty.vertx.InProcessPeers;
 import io.rafty.vertx.node.GroupMemory;
 import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.PeersProvider;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * What the owner of a node knows about the server around it.
@@ -17,9 +19,11 @@ import java.util.function.BooleanSupplier;
  * @param quiet       true if the owner reports on the cluster, so that the node logs only failures, disks and keys
  * @param memory      what the node holds of the memory that it shares with other groups
  * @param folder      where the node's log and snapshots are; empty if they cannot be set aside
+ * @param registeredClusters the ids of the clusters that hold the name of this group, asked on the node's thread
  */
 public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleLeaders, boolean quiet,
-                      GroupMemory.Parts memory, Optional<DataFolder> folder) {
+                      GroupMemory.Parts memory, Optional<DataFolder> folder,
+                      Supplier<List<String>> registeredClusters) {
 
   /** The only node of its server. */
   public static Hosting alone() {
@@ -28,26 +32,34 @@ public record Hosting(AtomicInteger busyLeaders, Optional<BooleanSupplier> idleL
 
   /** One of the groups of a server. */
   public static Hosting among(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
-    return new Hosting(busyLeaders, Optional.of(idleLeaders), false, GroupMemory.Parts.ALONE, Optional.empty());
+    return new Hosting(busyLeaders, Optional.of(idleLeaders), false, GroupMemory.Parts.ALONE, Optional.empty(),
+      List::of);
   }
 
   /** A node whose owner decides when to found a cluster, and what happens when two of them meet. */
   public static Hosting managed() {
-    return new Hosting(new AtomicInteger(), Optional.empty(), true, GroupMemory.Parts.ALONE, Optional.empty());
+    return new Hosting(new AtomicInteger(), Optional.empty(), true, GroupMemory.Parts.ALONE, Optional.empty(),
+      List::of);
   }
 
   /** The same for a group that shares its memory with others. */
   public Hosting sharing(GroupMemory.Parts parts) {
-    return new Hosting(busyLeaders, idleLeaders, quiet, parts, folder);
+    return new Hosting(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters);
   }
 
   /** The same for a node whose log and snapshots are those of this folder. */
   public Hosting in(DataFolder own) {
-    return new Hosting(busyLeaders, idleLeaders, quiet, memory, Optional.of(own));
+    return new Hosting(busyLeaders, idleLeaders, quiet, memory, Optional.of(own), registeredClusters);
+  }
+
+  /** The same for a group whose server has a registry. */
+  public Hosting withRegistry(Supplier<List<String>> clusters) {
+    return new Hosting(busyLeaders, idleLeaders, quiet, memory, folder, clusters);
   }
 
   /** No cluster outside this process can know a node whose peers are all within it. */
   Hosting reaching(PeersProvider peers) {
-    return peers instanceof InProcessPeers ? new Hosting(busyLeaders, Optional.empty(), quiet, memory, folder) : this;
+    return peers instanceof InProcessPeers
+      ? new Hosting(busyLeaders, Optional.empty(), quiet, memory, folder, registeredClusters) : this;
   }
 }

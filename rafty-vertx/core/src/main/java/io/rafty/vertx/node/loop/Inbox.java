@@ -15,6 +15,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,10 @@ final class Inbox {
   private final Instrumentation instrumentation;
   private final Supplier<NodeLoop> loop;
   private final Consumer<Throwable> broken;
+  private final InboxPacing pacing;
+  private final InboxReserve reserve = new InboxReserve();
+  /** By kind, the requests that were rejected on other threads, and that the meters still lack. */
+  private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
@@ -49,6 +54,7 @@ final class Inbox {
     this.instrumentation = instrumentation;
     this.loop = loop;
     this.broken = broken;
+    this.pacing = new InboxPacing(env);
   }
 
   /** Runs work on the node's thread. Its result completes on the caller's context, if there is one. */
@@ -69,7 +75,7 @@ final class Inbox {
   private <T> Future<T> schedule(Supplier<Future<T>> work, Promise<T> promise) {
     last = null;
     CallerPromise<T> caller = new CallerPromise<>(promise, Vertx.currentContext());
-    return env.execute(() -> guarded(work).onComplete(caller), caller.future());
+    return env.execute(() -> pacing.run(() -> guarded(work).onComplete(caller)), caller.future());
   }
 
   private <T> Future<T> guarded(Supplier<Future<T>> work) {
@@ -84,14 +90,51 @@ final class Inbox {
   }
 
   /**
-   * Makes a request with a copy of its body: the node reads it in a later turn, but the caller may reuse its buffer at
-   * once. One for which there is no room is not copied, but reaches the node all the same: its meters must count it.
+   * Makes a request for a state machine, with a copy of its body: the node reads it in a later turn, but the caller may
+   * reuse its buffer at once. A request for which there is no room is rejected on the caller's thread.
    */
-  Future<Buffer> requestWithCopy(RequestKind kind, Buffer body, Function<Buffer, Work> work) {
+  Future<Buffer> requestWithCopy(RequestKind kind, String machine, Buffer body, Function<Buffer, Work> work) {
     int length = body.length();
-    Optional<RejectedException> refusal = limits.refusalAtInbox(length);
-    return refusal.isPresent() ? request(kind, 0, (node, now, caller) -> caller.fail(refusal.get()))
-      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
+    Optional<RejectedException> tooLarge = limits.refusalOfSize(length);
+    Optional<RejectedException> refusal = tooLarge.isPresent() || env.callsAtOnce() ? tooLarge
+      : limits.refusalAtInbox(length);
+    if (refusal.isEmpty()) {
+      return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
+    }
+    Optional<Runnable> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND && RequestLimits.mayBeUrgent(length)
+      ? reserve.take(machine) : Optional.empty();
+    return reserved.isEmpty() ? reject(kind, refusal.get())
+      : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)))
+        .onComplete(end -> reserved.get().run());
+  }
+
+  private Future<Buffer> reject(RequestKind kind, RejectedException refusal) {
+    if (env.callsAtOnce()) {
+      return request(kind, 0, (node, now, caller) -> caller.fail(refusal));
+    }
+    if (uncountedRejections.getAndIncrement(kind.ordinal()) == 0) {
+      env.execute(() -> countRejections(kind, refusal), Future.succeededFuture());
+    }
+    instrumentation.span(kind).end(Map.of(), Optional.of(refusal));
+    if (!Context.isOnEventLoopThread()) {
+      // without a context, since its handlers would be tasks for an event loop
+      return Future.failedFuture(refusal);
+    }
+    // in a task of its own, since a handler that makes the next request would overflow the stack
+    CallerPromise<Buffer> caller = new CallerPromise<>(env.promiseForCaller(), Vertx.currentContext());
+    caller.fail(refusal);
+    return caller.future();
+  }
+
+  private void countRejections(RequestKind kind, RejectedException refusal) {
+    for (long left = uncountedRejections.getAndSet(kind.ordinal(), 0); left > 0; left--) {
+      instrumentation.observed(kind, (result, failure) -> { }).fail(refusal);
+    }
+  }
+
+  /** The node has ended. Called on its thread. */
+  void end() {
+    pacing.end();
   }
 
   /** Makes a command or a read, for which so many bytes were copied. It is observed from call to answer. */
@@ -114,14 +157,14 @@ final class Inbox {
       begin(env.now(), request);
       return request.future();
     }
-    limits.countInbox(copied);
+    limits.countInbox(1, copied);
     Request request = new Request(kind, copied, work, env.promiseForCaller(), Vertx.currentContext());
     Task open = last;
     if (open != null && open.takes(request)) {
       return request.future();
     }
     Task task = new Task(request);
-    Future<Buffer> result = env.execute(task, request.future());
+    Future<Buffer> result = env.execute(() -> pacing.run(task), request.future());
     // an environment that has refused the request will not run the task
     last = result.isComplete() ? null : task;
     return result;
@@ -147,15 +190,18 @@ final class Inbox {
     private final Thread caller = Thread.currentThread();
     /** Null once the task has begun. */
     private final AtomicReference<@Nullable Request> newest;
+    /** Used only on the caller's thread. */
+    private int size = 1;
 
     private Task(Request first) {
       this.newest = new AtomicReference<>(first);
     }
 
     private boolean takes(Request request) {
-      Request before = caller.equals(Thread.currentThread()) ? newest.get() : null;
+      Request before = caller.equals(Thread.currentThread()) && size < InboxPacing.BATCH_REQUESTS ? newest.get() : null;
       request.next = before;
       if (before != null && newest.compareAndSet(before, request)) {
+        size++;
         return true;
       }
       request.next = null;
@@ -172,15 +218,18 @@ final class Inbox {
         each = older;
       }
       long now = env.now();
-      long begun = 0;
+      long bytes = 0;
+      int requests = 0;
       while (oldest != null) {
         Request request = oldest;
         oldest = request.next;
         request.next = null;
-        begun += request.copied;
+        bytes += request.copied;
+        requests++;
         begin(now, request);
       }
-      limits.countInbox(-begun);
+      limits.countInbox(-requests, -bytes);
+      pacing.begun(requests, limits.inInbox());
     }
   }
 

@@ -309,6 +309,7 @@ public final class LocalNode implements RaftNode {
       over.future().onComplete(done -> timeout.cancel());
     }
     released = over.future();
+    inbox.end();
     return released;
   }
 

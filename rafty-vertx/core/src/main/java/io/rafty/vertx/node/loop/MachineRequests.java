@@ -19,7 +19,7 @@ record MachineRequests(String name, LocalNode node, Inbox inbox, Env env) implem
 
   @Override
   public Future<Buffer> request(Buffer command) {
-    return inbox.requestWithCopy(RequestKind.COMMAND, Objects.requireNonNull(command, "command"),
+    return inbox.requestWithCopy(RequestKind.COMMAND, name, Objects.requireNonNull(command, "command"),
       own -> new Command(name, own));
   }
 
@@ -44,24 +44,24 @@ record MachineRequests(String name, LocalNode node, Inbox inbox, Env env) implem
       return Future.failedFuture(new IllegalArgumentException("an idempotency key must have 1 to "
         + Envelope.MAX_KEY_LENGTH + " printable ASCII characters without spaces, not '" + key + "'"));
     }
-    return inbox.requestWithCopy(RequestKind.COMMAND, command, work);
+    return inbox.requestWithCopy(RequestKind.COMMAND, name, command, work);
   }
 
   @Override
   public Future<Buffer> read(Buffer query) {
-    return inbox.requestWithCopy(RequestKind.READ, Objects.requireNonNull(query, "query"),
+    return inbox.requestWithCopy(RequestKind.READ, name, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().read(name, own, 0, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readStale(Buffer query, long maxAgeMillis) {
-    return inbox.requestWithCopy(RequestKind.STALE_READ, Objects.requireNonNull(query, "query"),
+    return inbox.requestWithCopy(RequestKind.STALE_READ, name, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().read(name, own, maxAgeMillis, true).onComplete(caller));
   }
 
   @Override
   public Future<Buffer> readLocal(Buffer query) {
-    return inbox.requestWithCopy(RequestKind.LOCAL_READ, Objects.requireNonNull(query, "query"),
+    return inbox.requestWithCopy(RequestKind.LOCAL_READ, name, Objects.requireNonNull(query, "query"),
       own -> (loop, now, caller) -> loop.reads().local(name, own).onComplete(caller));
   }
 

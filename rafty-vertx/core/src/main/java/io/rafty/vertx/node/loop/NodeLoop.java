@@ -24,6 +24,7 @@ import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.machine.AppliedMarks;
 import io.rafty.vertx.node.machine.Applier;
 import io.rafty.vertx.node.machine.ServiceTasks;
 import io.rafty.vertx.node.peers.PeerCache;
@@ -50,6 +51,7 @@ final class NodeLoop {
 
   private final NodeContext context;
   private final Env env;
+  private final Hosting hosting;
   private final RaftCore core;
   private final Instrumentation instrumentation;
   private final RequestLimits limits;
@@ -74,6 +76,7 @@ final class NodeLoop {
            Instrumentation instrumentation, Inspection inspection, Start.Beginning beginning) {
     this.context = context;
     this.env = context.env();
+    this.hosting = hosting;
     this.instrumentation = instrumentation;
     this.core = new RaftCore(context.options(), beginning.recovered(), beginning.snapshot(), beginning.lastApplied(),
       env.random(), env.now());
@@ -83,6 +86,7 @@ final class NodeLoop {
         core.appliedState().awaitState();
       }
     });
+    AppliedMarks marks = new AppliedMarks(context, core, beginning.appliedMark());
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().opening());
     ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
@@ -101,7 +105,7 @@ final class NodeLoop {
         new ServiceTasks(context, core, commands, announcer.conditions(), instrumentation, name)).toList());
     this.farewell = new Farewell(context, core, commands);
     Feature store = this::store;
-    this.features = new Feature[] {peers, store, snapshots, repair, replies, applier, commands, reads, events,
+    this.features = new Feature[] {peers, store, snapshots, repair, replies, applier, marks, commands, reads, events,
       farewell};
     this.forEntries = new Feature[] {peers, store, replies, applier, commands, events::publishIndexes};
     inspection.show(report -> report.put("lagging", new JsonArray(core.lagging()))
@@ -150,6 +154,9 @@ final class NodeLoop {
 
   private void tick() {
     long now = env.now();
+    if (core.clusterId().isEmpty() && !context.log().inMemory()) {
+      core.members().registered(hosting.registeredClusters().get());
+    }
     for (Feature feature : features) {
       feature.tick(now);
     }

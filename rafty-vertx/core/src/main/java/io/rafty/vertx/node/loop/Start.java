@@ -19,6 +19,7 @@ import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.repair.Permitted;
 import io.rafty.vertx.node.repair.StartRepair;
 import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.PeersProvider;
 import io.rafty.vertx.spi.RecoveredLog;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -36,7 +37,8 @@ import java.util.function.Supplier;
 final class Start {
 
   /** What a node begins with. */
-  record Beginning(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied, StartRepair repair) {
+  record Beginning(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied,
+                   Optional<AppliedMark> appliedMark, StartRepair repair) {
   }
 
   private final NodeContext context;
@@ -209,6 +211,7 @@ final class Start {
         return Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
       });
     }).compose(index -> step("Log.compact()", replaceLog)
-      .map(new Beginning(recovered, snapshot, index, repair)));
+      .compose(replaced -> step("Log.readAppliedMark()", context.log()::readAppliedMark).otherwise(Optional.empty()))
+      .map(mark -> new Beginning(recovered, snapshot, index, mark, repair)));
   }
 }

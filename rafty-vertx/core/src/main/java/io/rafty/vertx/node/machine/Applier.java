@@ -50,6 +50,7 @@ public final class Applier implements Feature {
 
   private final NodeContext context;
   private final RaftCore core;
+  private final Commands commands;
   private final Proposals proposals;
   private final Reads reads;
   private final Snapshots snapshots;
@@ -84,6 +85,7 @@ public final class Applier implements Feature {
                  Snapshots snapshots, Events events, Inspection inspection, List<ServiceTasks> serviceTasks) {
     this.context = context;
     this.core = core;
+    this.commands = commands;
     this.proposals = commands.proposals();
     this.reads = reads;
     this.snapshots = snapshots;
@@ -120,6 +122,7 @@ public final class Applier implements Feature {
     feed.watchLeader();
     if (!busy) {
       feed.serve();
+      failIfOutdated();
     }
     advance();
     // otherwise these get their turn at the end of the current batch
@@ -158,6 +161,13 @@ public final class Applier implements Feature {
   /** Answers the leader, which compares the replicas. */
   public JsonObject compare(JsonObject question) {
     return check.answer(question);
+  }
+
+  /** A quiet cluster may not have a next command until all its servers are rolled back. */
+  private void failIfOutdated() {
+    if (context.machines().outdated().isPresent() && core.appliedState().failedAt() == 0) {
+      failedMachine.begin(appliedTo + 1, appliedTo + 1, context.machines().outdated().get());
+    }
   }
 
   /** The state machine has failed: fails all waiting requests. */
@@ -248,6 +258,7 @@ public final class Applier implements Feature {
     if (ahead == 0) {
       busy = false;
       feed.serve();
+      failIfOutdated();
       advance();
     }
   }
@@ -405,6 +416,7 @@ public final class Applier implements Feature {
       return;
     }
     busy = false;
+    failIfOutdated();
     alarms.look();
     serviceTasks.forEach(ServiceTasks::look);
     feed.serve();
@@ -464,6 +476,7 @@ public final class Applier implements Feature {
 
   private void answer(EntryRun run, long index, Answer result) {
     proposals.applied(index, run.term(), result);
+    commands.appliedHere(run, index, result);
     reads.applied(index);
   }
 }

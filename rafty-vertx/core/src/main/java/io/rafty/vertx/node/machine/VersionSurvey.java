@@ -13,6 +13,9 @@ import java.util.List;
 /**
  * Finds out when all members have a new version of a state machine, and notes that in the log. The leader asks only
  * while its own version is above the noted one: during an upgrade, and when a cluster is new.
+ *
+ * <p>A silent member may run old code, so it blocks a new version. A cluster without commands ignores it: its first
+ * commands would otherwise run at version 0, and lose their new fields when the member returns.
  */
 final class VersionSurvey {
 
@@ -23,6 +26,7 @@ final class VersionSurvey {
   /** The state machines that have a version on this server. */
   private final List<String> names;
   private boolean asking;
+  private long askedTerm;
   private long next;
   /** The last term in which a survey has ended, and the entry with its result. */
   private long surveyedTerm;
@@ -51,8 +55,8 @@ final class VersionSurvey {
 
   /** True while the first commands of a cluster should wait for the first survey: they would meet version 0. */
   boolean isStarting() {
-    return isAhead() && context.machine().commands() == 0 && (surveyedTerm != core.term() || awaitsNote())
-      && !core.appliedState().hasCommandsToApply();
+    return isAhead() && (surveyedTerm != core.term() || awaitsNote()) && !machines.haveChanged()
+      && core.appliedState().failedAt() == 0;
   }
 
   /** When {@link #tick} must be called next. */
@@ -60,7 +64,7 @@ final class VersionSurvey {
     if (!isAhead() || asking || !core.isLeader() || awaitsNote() || core.appliedState().failedAt() > 0) {
       return Long.MAX_VALUE;
     }
-    return surveyedTerm == core.term() ? next : context.now();
+    return askedTerm == core.term() ? next : context.now();
   }
 
   void tick(long now) {
@@ -68,11 +72,12 @@ final class VersionSurvey {
       List<Member> members = replicas();
       List<Future<JsonObject>> reports = members.stream()
         .filter(member -> !member.id().equals(context.options().getNodeId()))
-        .map(member -> inspection.of(member, core.clusterId()).otherwise(new JsonObject())).toList();
+        .map(member -> inspection.of(member, core.clusterId())).toList();
       long term = core.term();
       asking = true;
+      askedTerm = term;
       next = now + context.options().getMaxElectionTimeout();
-      context.back(Future.all(reports), (all, never) -> heard(term, members, reports));
+      context.back(Future.join(reports), (all, silent) -> heard(term, members, reports));
     }
   }
 
@@ -83,20 +88,27 @@ final class VersionSurvey {
   private void heard(long term, List<Member> asked, List<Future<JsonObject>> reports) {
     asking = false;
     context.wake();
-    if (!core.isLeader() || core.term() != term || !asked.equals(replicas())) {
+    boolean ignoresSilent = !machines.haveChanged();
+    if (!core.isLeader() || core.term() != term || !asked.equals(replicas()) || Guard.run(core::admit).isPresent()
+      || (ignoresSilent && reports.stream().anyMatch(Future::failed) && core.appliedState().hasCommandsToApply())) {
+      // undecided, so the first commands keep waiting
+      next = context.now() + context.options().getHeartbeatInterval();
       return;
     }
     surveyedTerm = term;
     notedAt = 0;
     JsonObject reached = new JsonObject();
     for (String name : names) {
-      int lowest = reports.stream().mapToInt(report -> version(report.result(), name))
+      // the first configuration lists a witness as an ordinary voter
+      int lowest = reports.stream()
+        .filter(report -> report.succeeded() ? !report.result().containsKey("witness") : !ignoresSilent)
+        .mapToInt(report -> report.succeeded() ? version(report.result(), name) : 0)
         .reduce(machines.version(name), Math::min);
       if (lowest > machines.reached(name)) {
         reached.put(name, lowest);
       }
     }
-    if (!reached.isEmpty() && Guard.run(core::admit).isEmpty()) {
+    if (!reached.isEmpty()) {
       notedAt = core.note(context.now(), context.machine().commandCheck().reaching(reached));
     }
   }

@@ -35,6 +35,7 @@ public final class Reads implements Feature {
   private static final int AT_ONCE = 1 << 20;
 
   private static final RequestTable.Attempts NO_ATTEMPTS = Optional::empty;
+  private static final long UNKNOWN = Long.MAX_VALUE;
 
   private static final class Read {
 
@@ -72,6 +73,8 @@ public final class Reads implements Feature {
   private long answeredBytes;
   private long confirmedAt = Long.MIN_VALUE / 2;
   private long confirmedIndex;
+  /** The entry that local reads wait for: the last that was known as committed when this server first knew any. */
+  private long localIndex = UNKNOWN;
   private Optional<Throwable> stopped = Optional.empty();
 
   public Reads(NodeContext context, RaftCore core, RequestLimits limits, Commands commands) {
@@ -130,8 +133,21 @@ public final class Reads implements Feature {
 
   public Future<Buffer> local(String name, Buffer query) {
     Read read = admit(name, query);
-    await(List.of(read), 0);
+    read.confirmation = this::withoutState;
+    await(List.of(read), localIndex);
     return read.caller.future();
+  }
+
+  private Optional<Throwable> withoutState() {
+    return localIndex != UNKNOWN ? Optional.empty() : Optional.of(new RejectedException(Reason.NOT_CONFIRMED,
+      "server '" + context.options().getNodeId() + "' has no state until it hears from a leader: ask another server"));
+  }
+
+  private void findLocalIndex() {
+    if (core.applicable() > 0 || context.machines().furthest() > 0) {
+      localIndex = core.applicable();
+      Optional.ofNullable(waiting.remove(UNKNOWN)).ifPresent(reads -> await(reads, localIndex));
+    }
   }
 
   private Read admit(String name, Buffer query) {
@@ -209,6 +225,9 @@ public final class Reads implements Feature {
 
   /** Answers the reads that need not wait. Never runs within the call that asks, which would be a recursion. */
   public void settle() {
+    if (localIndex == UNKNOWN) {
+      findLocalIndex();
+    }
     if (applying || pausing || waiting.isEmpty() || waiting.firstKey() > appliedTo) {
       return;
     }

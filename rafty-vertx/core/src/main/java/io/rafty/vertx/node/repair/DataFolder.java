@@ -66,6 +66,9 @@ public interface DataFolder {
   /** Fails if the disk has no room for a second copy of log and snapshots, and for that many bytes more. */
   Future<Void> requireRoom(long more);
 
+  /** The same check directly before the files move. The other groups of the server then leave that room free. */
+  Future<Void> reserveRoom();
+
   /** Locks the folder. */
   Future<Aside> aside();
 

@@ -74,9 +74,6 @@ final class Permits {
       }
       return Permit.busy("the leader is taking its first snapshot. If this lasts, see its note");
     }
-    if (permitted.equals(ServerId.NONE)) {
-      context.after(context.options().getMinElectionTimeout(), this::watch);
-    }
     permitted = member.get().serverId();
     permittedAt = context.now();
     return Permit.GRANTED;
@@ -100,10 +97,8 @@ final class Permits {
   }
 
   /** A server that has caught up once may lag again later, which is no repair. */
-  private void watch() {
-    if (isUnderRepair()) {
-      context.after(context.options().getMinElectionTimeout(), this::watch);
-    } else {
+  void tick() {
+    if (!permitted.equals(ServerId.NONE) && !isUnderRepair()) {
       permitted = ServerId.NONE;
     }
   }
@@ -115,7 +110,7 @@ final class Permits {
       if (!server.alive()) {
         return since < Threshold.GONE.millis(context.options());
       } else if (core.state().configuration().member(permitted).isPresent()) {
-        return since < 2 * context.options().getMaxElectionTimeout();
+        return since < Threshold.REPAIR_ORDER.millis(context.options());
       }
       return server.matchIndex() == 0 || core.lagging().contains(server.id());
     }).isPresent();

@@ -24,7 +24,7 @@ import java.util.Optional;
  * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
  * takes a new snapshot, and removes the damaged entries from its log. It votes all the while. If that takes long or is
  * not possible, a leader hands over to a server that can send what a follower needs. A witness has no state, and a
- * second cluster has no use: they set their data aside, if a leader permits that.
+ * second cluster or an outdated copy has no use: they set their data aside, if a leader permits that.
  */
 public final class Repair implements Feature {
 
@@ -47,6 +47,7 @@ public final class Repair implements Feature {
   private long nextAttempt = Long.MAX_VALUE;
   private boolean repairing;
   private boolean asking;
+  private long nextRequestAsOutdated = Long.MIN_VALUE;
 
   public Repair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
                 StartRepair start) {
@@ -94,10 +95,21 @@ public final class Repair implements Feature {
 
   /** Ends this life to set the data aside, if a leader permits that. Otherwise the server goes on as it is. */
   public void giveUp(RuntimeException why) {
+    giveUp(BadCopy.of(why, true).orElseThrow());
+  }
+
+  private void giveUp(BadCopy bad) {
     if (!asking && stage == Stage.NONE && StartRepair.isOn(context, folder)) {
       asking = true;
-      context.back(start.permit(BadCopy.of(why, true).orElseThrow(), core.state().configuration()), start::endLife,
-        refused -> asking = false);
+      context.back(start.permit(bad, core.state().configuration()), start::endLife, refused -> asking = false);
+    }
+  }
+
+  private void giveUpIfOutdated(long now) {
+    if (core.members().isOutdatedCopy() && now >= nextRequestAsOutdated) {
+      nextRequestAsOutdated = now + context.callTimeout();
+      giveUp(new BadCopy(BadCopy.Cause.OUTDATED_COPY, "its data is outdated, because it has run with another folder",
+        core.clusterId(), List.of(), core.applicable() > 0 || context.machines().furthest() > 0));
     }
   }
 
@@ -226,6 +238,8 @@ public final class Repair implements Feature {
   @Override
   public void tick(long now) {
     check.tick(now);
+    permits.tick();
+    giveUpIfOutdated(now);
     if (now >= nextAttempt && context.options().isWitness()) {
       giveUp(new CorruptLogException("the log or the snapshot of this witness is damaged"));
       retryAfter(context.callTimeout());

@@ -6,6 +6,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.protocol.raft.Threshold;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 
@@ -28,7 +29,7 @@ public final class RepairOrder {
     this.inspection = inspection;
     this.member = node.state().configuration().member(id).orElseThrow(() -> refusal("'" + id + "' is not a member"));
     this.clusterId = node.state().configuration().clusterId();
-    this.deadline = context.now() + 2 * context.options().getMaxElectionTimeout();
+    this.deadline = context.now() + Threshold.REPAIR_ORDER.millis(context.options());
   }
 
   /** Called on the node's thread. Completes when the member has stopped, to move its files. */

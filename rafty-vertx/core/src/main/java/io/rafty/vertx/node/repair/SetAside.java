@@ -80,9 +80,10 @@ final class SetAside {
   }
 
   private Future<Void> move(Aside aside, boolean awaitsState) {
-    return step(folder::stage).compose(was -> step(() -> folder.stage(was == Stage.COPYING ? was : Stage.MOVING))
-      .compose(noted -> step(aside::move))
-      .compose(moved -> step(() -> folder.stage(awaitsState || was == Stage.COPYING ? Stage.COPYING : Stage.DONE))));
+    return step(folder::reserveRoom).compose(reserved -> step(folder::stage))
+      .compose(was -> step(() -> folder.stage(was == Stage.COPYING ? was : Stage.MOVING))
+        .compose(noted -> step(aside::move))
+        .compose(moved -> step(() -> folder.stage(awaitsState || was == Stage.COPYING ? Stage.COPYING : Stage.DONE))));
   }
 
   /** The leader's snapshot will replace a database, which may be the only copy of something. True if there is one. */

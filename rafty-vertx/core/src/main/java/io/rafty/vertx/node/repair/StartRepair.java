@@ -198,8 +198,10 @@ public final class StartRepair {
 
   /** Asks for a permit for this server, which still runs with these members. */
   Future<Permitted> permit(BadCopy bad, Configuration members) {
+    // an outdated copy is not the member, which must be silent and have the same address
+    boolean isMember = bad.cause() != BadCopy.Cause.OUTDATED_COPY;
     return context.step(() -> folder.orElseThrow().requireRoom(0)).compose(enough -> new PermitSearch(context, peers,
-      inspection, bad, new Remains(HardState.EMPTY, members), true).run(List.of()))
+      inspection, bad, new Remains(HardState.EMPTY, members), isMember).run(List.of()))
       .map(theirs -> new Permitted(bad, theirs, false));
   }
 

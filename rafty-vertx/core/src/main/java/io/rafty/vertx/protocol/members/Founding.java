@@ -51,6 +51,7 @@ final class Founding {
 
   /** The other servers by address, while this server vouches. */
   private final Map<String, Member> known = new TreeMap<>();
+  private List<String> registered = List.of();
 
   Founding(Replica replica) {
     this.replica = replica;
@@ -65,6 +66,17 @@ final class Founding {
   void vouch(List<Member> others) {
     known.clear();
     others.forEach(other -> known.put(other.address(), other));
+  }
+
+  /** The registry of groups has these clusters under this group's name. While there is any, no other is founded. */
+  void registered(List<String> clusterIds) {
+    registered = clusterIds;
+  }
+
+  private String alreadyRegistered() {
+    return registered.isEmpty() ? "" : "this group already exists as cluster " + String.join(" and ", registered)
+      + ", so this server does not bootstrap it again: put a server that runs the group into its peers, or put its"
+      + " folder back. Only if its data is lost or no longer needed, call RaftGroups.delete with the name and that id";
   }
 
   /** What this fresh server tells a founder, if anything: itself as a member, and as a voter only if it vouches. */
@@ -90,7 +102,7 @@ final class Founding {
 
   /** Founds a cluster of this server alone. Returns why it must wait; empty if it has founded one. */
   String withoutPeers(LoneStart lone) {
-    String objection = lone.objection();
+    String objection = registered.isEmpty() ? lone.objection() : alreadyRegistered();
     if (replica.options().isReadReplica()) {
       return NO_VOTER;
     }
@@ -143,6 +155,9 @@ final class Founding {
           + " other, and move their data folders aside"
         : "the cluster was founded without this server: waiting for its leader to add it";
     }
+    if (!registered.isEmpty()) {
+      return alreadyRegistered();
+    }
     if (!peers.get(0).equals(replica.options().getAddress())) {
       return "waiting for " + peers.get(0) + " to found the cluster";
     }
@@ -163,7 +178,7 @@ final class Founding {
   /** True if some servers are absent, all others are fresh, a majority vouches, and this server is its first. */
   private boolean isForMajority(List<String> peers, Map<String, JoinResponse> answers, Predicate<String> recent) {
     String self = replica.options().getAddress();
-    if (known.isEmpty() || replica.options().isReadReplica()
+    if (known.isEmpty() || !registered.isEmpty() || replica.options().isReadReplica()
       || replica.now() - began < PATIENCE * replica.options().getMaxElectionTimeout()
       || !peers.stream().allMatch(peer -> peer.equals(self) || known.containsKey(peer))
       || !answers.values().stream().allMatch(answer -> answer.standing() == Standing.FRESH

@@ -68,6 +68,7 @@ final class JoinClient {
   private long pause;
   /** The server at which the admission is under way, until it is asked again; otherwise empty. */
   private String admitting = "";
+  private boolean outdatedCopy;
 
   JoinClient(Replica replica, Probes probes, Founding founding, LoneStart lone, CopyCheck copyCheck, Leaving leaving) {
     this.replica = replica;
@@ -318,6 +319,10 @@ final class JoinClient {
       return;
     }
     leaderAddress = response.leaderAddress();
+    if (response.standing() == Standing.PENDING || response.standing() == Standing.UNREACHABLE) {
+      // the leader forgets the result of its address check after an election timeout
+      nextRound = Math.min(nextRound, replica.now() + replica.options().getMinElectionTimeout() / 2);
+    }
     if (response.server().name().equals(replica.leaderId()) && response.term() == replica.term()
       && response.configuration().member(replica.self()).filter(Member::readReplica).isPresent()) {
       knownInTerm = replica.term();
@@ -328,6 +333,8 @@ final class JoinClient {
     } else if (response.configuration().clusterId().equals(replica.clusterId())) {
       if (response.standing() == Standing.FOREIGN) {
         replica.leaveCluster();
+        outdatedCopy = response.configuration().member(replica.selfId()).filter(member ->
+          !member.serverId().equals(replica.self()) && Addresses.same(member.address(), self())).isPresent();
       }
       switch (response.standing()) {
         case FOREIGN -> advised(REMOVED);
@@ -337,6 +344,11 @@ final class JoinClient {
         default -> waiting(purpose());
       }
     }
+  }
+
+  /** True if this server has once run with another data folder, whose incarnation has taken its place. */
+  boolean isOutdatedCopy() {
+    return outdatedCopy && !replica.fresh() && needed();
   }
 
   private String purpose() {

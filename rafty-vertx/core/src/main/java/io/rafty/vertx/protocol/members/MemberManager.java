@@ -133,6 +133,16 @@ public final class MemberManager {
     founding.vouch(others);
   }
 
+  /** See {@link Founding#registered}. */
+  public void registered(List<String> clusterIds) {
+    founding.registered(clusterIds);
+  }
+
+  /** True if the cluster has replaced this server by a later incarnation at the same address. */
+  public boolean isOutdatedCopy() {
+    return joinClient.isOutdatedCopy();
+  }
+
   /** The leader calls. True if this server takes its entries, which a read replica does only if it is known as one. */
   public boolean follows() {
     if (!replica.options().isReadReplica() || joinClient.isKnownAsReadReplica()) {

@@ -15,8 +15,13 @@ public enum Threshold {
   OFFER_PAUSE(20),
   /** A server leads for this long before it hands over because of its disk: the next disk may be as slow. */
   SETTLED(2),
-  /** A leader hands over if it cannot be called for this long. Followers try to connect again in half the time. */
+  /**
+   * A server that cannot be called for this long counts as away, and a leader hands over. Followers try to connect
+   * again in half the time.
+   */
   UNCALLABLE(4),
+  /** An order to repair a server, and the leader's permit for it, are used within this time or not at all. */
+  REPAIR_ORDER(2),
   /** A leader has this long to replace damaged data that a follower needs. The next leader may have damage too. */
   MENDED(5),
   /** An address that keeps giving the same answer, or none, is asked this seldom. */

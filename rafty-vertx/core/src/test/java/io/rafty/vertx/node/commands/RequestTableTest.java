@@ -16,6 +16,7 @@ import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.session.Answer;
 import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.SessionId;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
@@ -48,6 +49,8 @@ class RequestTableTest implements Env {
   private long index;
   private boolean losing;
   private boolean leading;
+  private boolean upToDate;
+  private final List<Envelope> sent = new ArrayList<>();
   private Completable<Answer> handler = (result, failure) -> { };
 
   private final class Leader implements RequestTable.Performer {
@@ -57,6 +60,7 @@ class RequestTableTest implements Env {
     public void perform(long time, Envelope command, Completable<Answer> outcome) {
       Buffer envelope = command.toBuffer();
       handler = outcome;
+      sent.add(command);
       assertTrue(Envelope.read(envelope).isPresent(), () -> "no envelope: "
         + envelope.getBuffer(0, Envelope.MAX_OVERHEAD));
       Buffer answer = machine.apply(++index, envelope).result();
@@ -78,6 +82,11 @@ class RequestTableTest implements Env {
     @Override
     public long lastApplied() {
       return index;
+    }
+
+    @Override
+    public boolean hasAppliedAllCommitted() {
+      return upToDate;
     }
   }
 
@@ -136,6 +145,26 @@ class RequestTableTest implements Env {
     lost("proposed");
     pass(options.getRequestTimeout() / 2);
     assertEquals(before + 1, index, "the answer comes when the entry is applied");
+  }
+
+  @Test
+  void aFollowerTakesAResultThatTheLeaderHasForgottenFromItsOwnStateMachine() {
+    Answer forgotten = Answer.read(Buffer.buffer().appendByte((byte) Answer.Kind.FORGOTTEN.ordinal()));
+    Future<Buffer> first = lost("first");
+    handler.succeed(forgotten);
+    Future<Buffer> second = lost("second");
+    handler.succeed(forgotten);
+    pass(2 * options.getMaxElectionTimeout());
+    assertEquals(2, sent.size());
+
+    Answer result = Answer.read(Answer.EMPTY.toBuffer().appendString("result"));
+    table.appliedHere(new Envelope.Writer().numbered(SessionId.ofClient("other"), 2, 1, 0, 1, Buffer.buffer()), result);
+    table.appliedHere(sent.get(0), result);
+    assertEquals("result", first.result().toString());
+    assertFalse(second.isComplete());
+    upToDate = true;
+    pass(options.getHeartbeatInterval());
+    assertTrue(second.cause() instanceof UnknownOutcomeException);
   }
 
   /** Lets time pass in steps of a heartbeat, and loses all answers. */

@@ -14,6 +14,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.entries.Bytes;
 import io.rafty.vertx.log.InMemoryLog;
+import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -24,6 +25,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -120,6 +122,42 @@ class InboxTest {
   }
 
   @Test
+  void aFloodIsRejectedOnItsOwnThreadAndLeavesRoomForOtherThreads() {
+    LongAdder measured = new LongAdder();
+    node.measure(new RaftMeasurements() {
+      @Override
+      public void requestEnded(RequestKind kind, Outcome outcome, long nanos) {
+        measured.increment();
+      }
+    });
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    context.runOnContext(hold -> busy.join());
+    int admitted = new RaftOptions().getMaxPendingRequests() + InboxReserve.REQUESTS_PER_CALLER;
+    List<Future<Buffer>> flood = Stream.generate(() -> node.request(Buffer.buffer("x"))).limit(admitted + 100).toList();
+    long rejectedAtOnce = flood.stream().filter(Future::failed).count();
+    Future<Buffer> urgent = CompletableFuture.supplyAsync(() -> node.request(Buffer.buffer("urgent")),
+      task -> new Thread(task).start()).join();
+    busy.complete(null);
+
+    assertEquals(100, rejectedAtOnce);
+    assertEquals("urgent", urgent.await().toString());
+    Future.join(flood).otherwiseEmpty().await();
+    assertEquals(flood.size() + 1, measured.sum());
+  }
+
+  @Test
+  void aBacklogIsRejectedWhenTheNodeStopsDuringAPause() {
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    context.runOnContext(hold -> busy.join());
+    List<Future<Buffer>> backlog = Stream.generate(() -> node.request(Buffer.buffer("x"))).limit(20_000).toList();
+    context.runOnContext(behind -> node.stop());
+    busy.complete(null);
+    Future.join(backlog).otherwiseEmpty().await();
+    assertEquals(RejectedException.Reason.STOPPED,
+      assertInstanceOf(RejectedException.class, backlog.get(backlog.size() - 1).cause()).reason());
+  }
+
+  @Test
   void aCommandThatTheStateKeepsHoldsNoOthersInMemory() {
     Future.future(done -> context.runOnContext(start -> Future.all(commands(0).stream().map(Buffer::buffer)
       .map(node::request).toList()).<Object>mapEmpty().onComplete(done))).await();
@@ -164,6 +202,11 @@ class InboxTest {
       applied.add(command.toString());
       kept.add(command);
       return Future.succeededFuture(command);
+    }
+
+    @Override
+    public boolean isUrgent(Buffer command) {
+      return command.toString().equals("urgent");
     }
 
     @Override

@@ -1,0 +1,94 @@
+package io.rafty.vertx.server;
+
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.spi.DiskUsage;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The disk space that repairs need. A repair keeps the old data, and gets its new copy only later, so the free space
+ * alone would let all groups of a server begin at once. May be called from any thread.
+ */
+public final class RepairSpace {
+
+  /** That of a server with a single node, which has one repair at a time. */
+  public static final RepairSpace UNSHARED = new RepairSpace(() -> 0, false);
+
+  /** A new copy can stay smaller than the old one, so its reservation must expire. */
+  private static final long RESERVATION_MILLIS = 3_600_000;
+  /** The groups without damage keep a twentieth of the disk, but no more than this. */
+  private static final long MAX_HEADROOM_BYTES = 1L << 30;
+  private static final int HEADROOM_DIVISOR = 20;
+
+  /**
+   * What one repair needs on one volume.
+   *
+   * @param owner   the data folder
+   * @param measure measures the volume
+   * @param copied  measures how much of the new copy is there
+   */
+  record Demand(String owner, String volume, long bytes, Supplier<Future<Optional<DiskUsage>>> measure,
+                Supplier<Future<Long>> copied) {
+  }
+
+  private record Reservation(Demand demand, long expiresAt) {
+  }
+
+  private final LongSupplier clock;
+  private final boolean shared;
+  private final AtomicReference<List<Reservation>> reservations = new AtomicReference<>(List.of());
+
+  private RepairSpace(LongSupplier clock, boolean shared) {
+    this.clock = clock;
+    this.shared = shared;
+  }
+
+  /** The space of a server with groups, with a clock in milliseconds. */
+  public static RepairSpace shared(LongSupplier clock) {
+    return new RepairSpace(clock, true);
+  }
+
+  /** Fails if the demand does not fit beside the repairs that have begun. */
+  Future<Void> check(Demand demand) {
+    return check(demand, Objects.requireNonNull(reservations.get()));
+  }
+
+  /** The same, and keeps the space. Of two concurrent calls, the second counts the first. */
+  Future<Void> reserve(Demand demand) {
+    long now = clock.getAsLong();
+    return !shared ? check(demand) : check(demand, reservations.getAndUpdate(all -> Stream.concat(
+      all.stream().filter(each -> each.expiresAt > now), Stream.of(new Reservation(demand, now + RESERVATION_MILLIS)))
+      .toList()));
+  }
+
+  /** Ends all reservations of a data folder. */
+  void release(String owner) {
+    reservations.updateAndGet(all -> all.stream().filter(each -> !each.demand.owner.equals(owner)).toList());
+  }
+
+  private Future<Void> check(Demand demand, List<Reservation> earlier) {
+    List<Future<Long>> outstanding = earlier.stream().filter(each -> each.expiresAt > clock.getAsLong())
+      .map(Reservation::demand).filter(other -> other.volume.equals(demand.volume) && !other.owner.equals(demand.owner))
+      .map(other -> other.copied.get().map(copied -> Math.max(0, other.bytes - copied))).toList();
+    // the free space last, so that what the others copy meanwhile is not missed
+    return Future.all(outstanding).compose(measured -> demand.measure.get()).map(usage -> {
+      usage.ifPresent(disk -> require(disk, demand.bytes, outstanding.stream().mapToLong(Future::result).sum()));
+      return usage;
+    }).mapEmpty();
+  }
+
+  private void require(DiskUsage disk, long needed, long reserved) {
+    long forOthers = reserved + (shared ? Math.min(MAX_HEADROOM_BYTES, disk.totalBytes() / HEADROOM_DIVISOR) : 0);
+    if (disk.freeBytes() < needed + forOthers) {
+      throw new LogUnavailableException("the disk has " + disk.freeBytes() + " free bytes, and a new copy needs "
+        + needed + (shared ? " besides " + forOthers + " for the other groups" : "")
+        + ": make room, but delete no file of the log, and try again");
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package io.rafty.vertx.sim;
+
+/** The invariant that the reads of a server do not go back in time across a clean restart. */
+final class LocalReads {
+
+  private final SimServer server;
+  /** The last command that a read has seen, in this process or since the last unclean end. */
+  private long seen;
+  private boolean logFailed;
+  private boolean closed;
+
+  LocalReads(SimServer server) {
+    this.server = server;
+  }
+
+  /** A log is being opened. */
+  void opening() {
+    if (!closed || logFailed) {
+      seen = 0;
+    } else if (seen > 0) {
+      server.cluster().coverage().count("clean restarts after a read");
+    }
+    closed = false;
+    logFailed = false;
+  }
+
+  /** The log could not store how far it was applied. */
+  void logFailed() {
+    logFailed = true;
+  }
+
+  void logClosed() {
+    closed = true;
+  }
+
+  /** The server has an empty disk. */
+  void forget() {
+    seen = 0;
+  }
+
+  /** A read sees the state after the command or snapshot at that index. */
+  void read(long index) {
+    long before = seen;
+    seen = index;
+    if (index < before && server.cluster().queryAtStart().isPresent()) {
+      server.cluster().judges().observe(server, () -> {
+        throw new Violation("local reads", server.id() + " reads the state after entry " + index + ", but had read"
+          + " that after entry " + before + " before its clean restart");
+      });
+    }
+  }
+}
