@@ -123,7 +123,8 @@ public final class RaftVerticle extends VerticleBase {
   }
 
   /**
-   * As {@link #mountOn(Router)}, with the routers of two ports. The routes for clients and operators are always mounted.
+   * As {@link #mountOn(Router)}, with the routers of two ports. The routes for clients and operators are always
+   * mounted.
    *
    * @param peers   gets the routes for other servers
    * @param clients gets the routes for clients and operators, and those of {@link #routes}

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The kinds of conditions, the most urgent first. A row is all that a new kind needs: status, note, log, reports, meters
- * and handlers follow from it. The names are stable, since programs and other servers compare them.
+ * The kinds of conditions, the most urgent first. A row is all that a new kind needs: status, note, log, reports,
+ * meters and handlers follow from it. The names are stable, since programs and other servers compare them.
  */
 public enum ConditionKind {
 

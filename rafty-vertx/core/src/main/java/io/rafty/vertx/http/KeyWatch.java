@@ -7,6 +7,7 @@ import io.rafty.vertx.node.loop.LocalNode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,7 +41,7 @@ final class KeyWatch {
     long interval = security.options().getReloadInterval();
     if (interval > 0) {
       timer = vertx.setPeriodic(interval, tick -> {
-        if (reloading.get().isComplete()) {
+        if (Objects.requireNonNull(reloading.get()).isComplete()) {
           reload();
         }
       });
@@ -81,8 +82,9 @@ final class KeyWatch {
   }
 
   void warnOnce(String what) {
-    if (!serverId.get().isEmpty() && !warned.contains(what) && warned.add(what)) {
-      LogLines.advise(Env.of(vertx), serverId.get(), what);
+    String id = Objects.requireNonNull(serverId.get());
+    if (!id.isEmpty() && !warned.contains(what) && warned.add(what)) {
+      LogLines.advise(Env.of(vertx), id, what);
     }
   }
 

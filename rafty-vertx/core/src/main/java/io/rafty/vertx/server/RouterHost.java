@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The {@link NodeHost} of a node on the application's own HTTP server. Its routes are below the path of its address. */
+/** The {@link NodeHost} of a node on the application's own HTTP server. Its routes are below its address's path. */
 public final class RouterHost implements NodeHost {
 
   /** Before all handlers of the application: a {@code BodyHandler} would wait for the end of an exchange. */

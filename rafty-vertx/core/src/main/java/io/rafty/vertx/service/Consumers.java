@@ -151,8 +151,8 @@ final class Consumers<E> {
   @SuppressWarnings("unchecked") // the shape is that of E
   private E decode(String event) {
     try {
-      return (E) Json.decode(service.eventOutput().shape(), Buffer.buffer(event),
-        new Shape.Rules(Integer.MAX_VALUE, Shape.Use.STATE));
+      return (E) Objects.requireNonNull(Json.decode(service.eventOutput().shape(), Buffer.buffer(event),
+        new Shape.Rules(Integer.MAX_VALUE, Shape.Use.STATE)));
     } catch (UnknownKindException e) {
       throw new UnreadableEventException(String.valueOf(e.getMessage()));
     }

@@ -208,7 +208,8 @@ final class Evaluator<S, E> {
       } catch (Throwable thrown) {
         undo(mark, lastId);
         if (!migrations.shrinkStep()) {
-          bug = Optional.of(new Evaluation.Bug("the migration to version " + migrations.current(ledger), thrown, false));
+          String what = "the migration to version " + migrations.current(ledger);
+          bug = Optional.of(new Evaluation.Bug(what, thrown, false));
           migrations.failed(ledger, thrown);
         }
       }

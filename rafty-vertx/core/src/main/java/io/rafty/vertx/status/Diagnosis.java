@@ -48,8 +48,8 @@ public final class Diagnosis {
   }
 
   /**
-   * Asks all members for their reports, and judges them. Waits one election timeout for a member, and never fails. While
-   * all voters run and leadership is moving, it asks again, for up to five heartbeat intervals.
+   * Asks all members for their reports, and judges them. Waits one election timeout for a member, and never fails.
+   * While all voters run and leadership is moving, it asks again, for up to five heartbeat intervals.
    */
   public static Future<Diagnosis> of(RaftNode node) {
     return of(node, ROUNDS_DURING_HANDOVER);

@@ -111,7 +111,7 @@ final class Survey {
   }
 
   /** The servers whose state differs, each with the first entry after which that is known. */
-  SortedMap<String, Long> diverged() {
+  Map<String, Long> diverged() {
     return diverged;
   }
 

@@ -194,7 +194,7 @@ final class Verdict {
       where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)).stream().findFirst());
   }
 
-  /** True if the cluster would work with that server. With witnesses or two sets of voters, not every server would do. */
+  /** True if the cluster would work with that server. With witnesses or two sets of voters, not any would do. */
   boolean suffices(String id) {
     return !survey.neverJoined(id) && margin(counts.or(id::equals)) >= 0;
   }

@@ -31,41 +31,45 @@ final class Wording {
   }
 
   String headline() {
-    return (situation.health == Health.UNKNOWN ? "Unknown: " : situation.health == Health.STOPPED ? "Stopped: " : "")
-      + switch (situation) {
-        case SELF_NOT_RUNNING -> self + " is not running, and cannot ask the others";
-        case SELF_REMOVED -> self + " was removed from the cluster";
-        case SELF_NOT_JOINED -> self + " has not joined a cluster yet";
-        case LEADER_SLOW -> named.get(0) + " leads, but commands are slow or stuck";
-        case LEADER_UNREACHABLE -> named.get(0) + " follows " + named.get(1) + ", which does not answer " + self;
-        case PERHAPS_REPLACED, REPLACED -> answering() + "; another cluster may have replaced this one";
-        case OTHERS_WITHOUT_DATA -> answering() + "; no data on " + list(named, "and");
-        case PERHAPS_CUT_OFF -> answering() + "; " + self + " may be cut off";
-        case SELF_IS_SECOND_CLUSTER -> self + " has founded a second cluster";
-        case SELF_GAVE_WAY -> self + " was restored or recovered beside another cluster";
-        case LEADER_CANNOT_APPLY -> named.get(0) + " leads, but cannot apply commands";
-        case ELECTING -> "no leader yet; " + answering();
-        case MACHINES_FAILED -> "the state machine has failed at " + firstReport().failed();
-        case ONLY_WITNESSES -> "only witnesses are left";
-        case FAILED_LEADER_NEEDED -> named.get(0) + " has failed at " + firstReport().failed() + ", and the majority"
-          + " needs a server that is behind";
-        case TOO_FEW_CAN_STORE -> (verdict.voters().size() - named.size()) + " of " + verdict.voters().size()
-          + " voters can store commands; repair " + choice();
-        case NO_QUORUM -> answering() + "; start " + choice();
-        case TWO_CLUSTERS -> "Two clusters: " + rival().address() + " belongs to cluster " + rival().clusterId()
-          + (rival().led() ? ", which has a leader too" : ", which has no leader now");
-        case REPLICAS_DIFFER -> "Replicas differ: " + list(named, "and") + ", at the latest since entry "
-          + named.stream().mapToLong(survey.diverged()::get).min().orElseThrow();
-        case NEXT_LOSS_STOPS -> "Works; the next loss stops it";
-        case NEXT_LOSS_MAY_STOP -> "Works; the next loss may stop it";
-        case TOLERATES_LOSS -> "Works; can lose " + verdict.margin() + " more";
-      };
+    Health health = situation.health;
+    return (health == Health.UNKNOWN ? "Unknown: " : health == Health.STOPPED ? "Stopped: " : "") + describe();
+  }
+
+  private String describe() {
+    return switch (situation) {
+      case SELF_NOT_RUNNING -> self + " is not running, and cannot ask the others";
+      case SELF_REMOVED -> self + " was removed from the cluster";
+      case SELF_NOT_JOINED -> self + " has not joined a cluster yet";
+      case LEADER_SLOW -> named.get(0) + " leads, but commands are slow or stuck";
+      case LEADER_UNREACHABLE -> named.get(0) + " follows " + named.get(1) + ", which does not answer " + self;
+      case PERHAPS_REPLACED, REPLACED -> answering() + "; another cluster may have replaced this one";
+      case OTHERS_WITHOUT_DATA -> answering() + "; no data on " + list(named, "and");
+      case PERHAPS_CUT_OFF -> answering() + "; " + self + " may be cut off";
+      case SELF_IS_SECOND_CLUSTER -> self + " has founded a second cluster";
+      case SELF_GAVE_WAY -> self + " was restored or recovered beside another cluster";
+      case LEADER_CANNOT_APPLY -> named.get(0) + " leads, but cannot apply commands";
+      case ELECTING -> "no leader yet; " + answering();
+      case MACHINES_FAILED -> "the state machine has failed at " + firstReport().failed();
+      case ONLY_WITNESSES -> "only witnesses are left";
+      case FAILED_LEADER_NEEDED -> named.get(0) + " has failed at " + firstReport().failed() + ", and the majority"
+        + " needs a server that is behind";
+      case TOO_FEW_CAN_STORE -> (verdict.voters().size() - named.size()) + " of " + verdict.voters().size()
+        + " voters can store commands; repair " + choice();
+      case NO_QUORUM -> answering() + "; start " + choice();
+      case TWO_CLUSTERS -> "Two clusters: " + rival().address() + " belongs to cluster " + rival().clusterId()
+        + (rival().led() ? ", which has a leader too" : ", which has no leader now");
+      case REPLICAS_DIFFER -> "Replicas differ: " + list(named, "and") + ", at the latest since entry "
+        + named.stream().mapToLong(survey.diverged()::get).min().orElseThrow();
+      case NEXT_LOSS_STOPS -> "Works; the next loss stops it";
+      case NEXT_LOSS_MAY_STOP -> "Works; the next loss may stop it";
+      case TOLERATES_LOSS -> "Works; can lose " + verdict.margin() + " more";
+    };
   }
 
   String next() {
     String step = verdict.outcome().advised().map(id -> new ServerWording(survey, id).step(verdict.advice(id)))
       .orElse("");
-    return (switch (situation) {
+    String next = switch (situation) {
       case SELF_NOT_RUNNING, SELF_REMOVED -> step + " " + ASK_ANOTHER;
       case SELF_NOT_JOINED -> "If this lasts, check that its peers run and reach it.";
       case LEADER_SLOW -> "If this lasts, check the load, the disks, and whether the state machine of " + named.get(0)
@@ -92,7 +96,8 @@ final class Wording {
         .map(id -> "Wait until " + id + " has joined.")
         .orElse("Add servers: it takes three voters, at most one of them a witness, to survive a loss.");
       case PERHAPS_REPLACED, REPLACED, ONLY_WITNESSES, TOO_FEW_CAN_STORE, REPLICAS_DIFFER, TOLERATES_LOSS -> step;
-    }).strip();
+    };
+    return next.strip();
   }
 
   private static String afterFailure(Report report) {

@@ -166,7 +166,8 @@ class MigrationsTest {
     Replica<Shop> replica = upgraded(indexing, 1000);
     runUntilIdle(replica);
     assertEquals(300, replica.state().total.get());
-    assertEquals(Optional.of(IllegalStateException.class.getName()), replica.work().migration().orElseThrow().failure());
+    assertEquals(Optional.of(IllegalStateException.class.getName()),
+      replica.work().migration().orElseThrow().failure());
     replica.pass(10_000);
     assertEquals("a bug", replica.commitBackground(5).bug().orElseThrow().cause().getMessage());
 

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
 /**
- * Lets consumers send requests to their cluster. Simulated time stands still during a call, so the simulation takes over
- * at its first request, and then looks for its end, and for further requests, once a millisecond.
+ * Lets consumers send requests to their cluster. Simulated time stands still during a call, so the simulation takes
+ * over at its first request, and then looks for its end, and for further requests, once a millisecond.
  */
 final class ConsumerRequests {
 

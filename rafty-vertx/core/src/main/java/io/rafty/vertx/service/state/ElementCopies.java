@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A set or map gets a copy of each new element or key that contains a collection or a cell. If the handler could change an element
- * within the tree, the order would break, and its write could not be undone.
+ * A set or map gets a copy of each new element or key that contains a collection or a cell. If the handler could
+ * change an element within the tree, the order would break, and its write could not be undone.
  */
 final class ElementCopies {
 

@@ -47,7 +47,7 @@ public final class LogCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (from.orElse(1L) < 1 || to.orElse(Long.MAX_VALUE) < from.orElse(1L)) {
-      throw new ToolException(ExitCode.USAGE, "the range is empty: --from must be 1 or more, and --to must not be less");
+      throw new ToolException(ExitCode.USAGE, "the range is empty: --from must be 1 or more, and at most --to");
     }
     DataFolder folder = DataFolder.of(place, Optional.empty());
     folder.requireOneLog();
@@ -70,7 +70,7 @@ public final class LogCommand implements Callable<Integer> {
     long last = Math.min(to.orElse(Long.MAX_VALUE), log.lastIndex());
     long first = Math.max(from.orElse(last - DEFAULT_ENTRIES + 1), log.firstIndex());
     if (log.needsJournal()) {
-      context.err().println("rafty: warning: entries after " + log.lastIndex() + " may be in the journal of the server");
+      context.err().println("rafty: warning: entries after " + log.lastIndex() + " may be in the server's journal");
     }
     PrintWriter out = context.out();
     out.println(format.json() ? "{\"firstIndex\":" + log.firstIndex() + ",\"lastIndex\":" + log.lastIndex()
@@ -79,7 +79,8 @@ public final class LogCommand implements Callable<Integer> {
     Optional<String> damage = Optional.empty();
     try {
       log.forEach(first, last, entry -> {
-        out.println(format.json() ? (entry.index() == first ? "" : ",") + EntryText.json(entry) : EntryText.line(entry));
+        String separator = entry.index() == first ? "" : ",";
+        out.println(format.json() ? separator + EntryText.json(entry) : EntryText.line(entry));
         return !out.checkError();
       });
       // a write in progress may look like damage
