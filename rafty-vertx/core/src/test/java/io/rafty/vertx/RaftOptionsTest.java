@@ -89,7 +89,7 @@ class RaftOptionsTest {
   void unknownOptionsAreNamed() {
     String message = assertThrows(IllegalArgumentException.class, () -> read("minElectionTimeOut", 5)).getMessage();
     assertTrue(message.startsWith("unknown option 'minElectionTimeOut'; known: address, "), message);
-    assertEquals("unknown option 'snapshots.chunk'; known: chunkBytes, logBytes, maxBytesPerSecond",
+    assertEquals("unknown option 'snapshots.chunk'; known: chunkBytes, interval, logBytes, maxBytesPerSecond",
       assertThrows(IllegalArgumentException.class,
         () -> read("snapshots", new JsonObject().put("chunk", 5))).getMessage());
   }

@@ -149,7 +149,7 @@ final class Deletions {
    * @param informed false if the name may have clusters that the order lacks
    */
   private Future<Void> order(Call call, String id, List<Fact> order, Voters voters, boolean informed) {
-    Future<?> here = lives.learn(order, true);
+    Future<?> here = lives.learnOrder(order);
     return askAll(call, voters, server -> neighbours.order(server, order)).compose(confirmed -> here.transform(done -> {
       if (done.succeeded() && informed && voters.areMetBy(confirmed::contains)) {
         unconfirmed.remove(call.name, id);

@@ -176,17 +176,25 @@ final class Lives {
     return noted.transform(read -> Future.succeededFuture(register.voters(name, id)));
   }
 
+  /** Adds the facts that come straight from the caller of a deletion, and carries them out. */
+  Future<?> learnOrder(List<Fact> order) {
+    order.forEach(register::add);
+    return carryOut(order, true);
+  }
+
   /**
-   * Adds facts, and carries out the deletions among them.
+   * Adds the facts of another server, and carries out the new deletions among them.
    *
-   * @param ordered true if they come straight from the caller of a deletion, or while this server is in contact with
-   *                all others. Otherwise it was away, and may have commands that the caller did not know of, so it
-   *                only sets the folder aside
+   * @param inContact false if this server was away, and may have commands that the caller of a deletion did not know
+   *                  of. It then only sets the folder aside
    */
-  Future<?> learn(List<Fact> facts, boolean ordered) {
-    List<Fact> news = facts.stream().filter(register::add).toList();
-    return Future.all((ordered ? facts : news).stream().filter(fact -> fact.kind().deletes()).map(Fact::name)
-      .distinct().map(name -> sweep(name, ordered)).toList()).compose(swept -> store());
+  Future<?> learn(List<Fact> facts, boolean inContact) {
+    return carryOut(facts.stream().filter(register::add).toList(), inContact);
+  }
+
+  private Future<?> carryOut(List<Fact> facts, boolean erase) {
+    return Future.all(facts.stream().filter(fact -> fact.kind().deletes()).map(Fact::name).distinct()
+      .map(name -> sweep(name, erase)).toList()).compose(swept -> store());
   }
 
   /** Carries out an order. A group that is stopped for good counts as deleted, however long its data takes to go. */
@@ -197,7 +205,7 @@ final class Lives {
         store().onSuccess(durable -> done.tryComplete());
       }
     });
-    learn(order, true).onSuccess(removed -> done.tryComplete()).onFailure(done::tryFail);
+    learnOrder(order).onSuccess(removed -> done.tryComplete()).onFailure(done::tryFail);
     return done.future().andThen(end -> late.cancel());
   }
 

@@ -126,7 +126,7 @@ public final class Security {
     Material before = material;
     if (!updatesServer && !read.of(options.getCertPath()).equals(before.of(options.getCertPath()))) {
       watch.warnOnce("the certificate has changed, but this node cannot update the application's own HTTP server:"
-        + " call updateSSLOptions on that server, for example in Security.onChange");
+        + " call updateSSLOptions on that server");
     }
     // a new object even for the same files, since keys that the options hold may have changed
     material = new Material(read.files, read.servers, read.clients, read.operators, read.keys, read.trust);

@@ -5,7 +5,7 @@
  * <p><b>Files.</b> {@code hard-state} contains the {@link io.rafty.vertx.spi.HardState}, and {@code hard-state-copy}
  * has the same content. Each {@code <first index>.log} is a segment: a header, then the records of contiguous entries,
  * then zeros up to its full size, or remains of entries up to the base. All numbers are big-endian. Every header,
- * record and hard state has a CRC32C. The optional file {@code applied} contains the {@link
+ * record and hard state has a CRC32C. The optional file {@code rafty-applied} contains the {@link
  * io.rafty.vertx.spi.AppliedMark}, and is never synced.
  *
  * <p><b>One write at a time.</b> All records of one {@link io.rafty.vertx.spi.Log#append} form one write: they carry

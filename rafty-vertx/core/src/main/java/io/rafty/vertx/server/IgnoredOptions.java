@@ -3,6 +3,7 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.spi.Log;
+import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ public final class IgnoredOptions {
     List.of("clientHost", "maxHeaderBytes", "maxConnections", "idleTimeout", "requireClientCertificates");
   private static final List<String> OF_ROUTES = List.of("keyPath", "secretPath", "clientSecretPath",
     "operatorSecretPath", "reloadInterval");
-  private static final List<String> OF_SERVERS = List.of("nodeId", "host", "port", "address", "dataFolder", "zone");
+  /** Without the nodeId, because the options of a group must have some id. */
+  private static final List<String> OF_SERVERS = List.of("host", "port", "address", "dataFolder", "zone");
   private static final String OWN_SERVER = "the application has its own HTTP server: configure that server instead";
 
   private IgnoredOptions() {
@@ -73,6 +75,11 @@ public final class IgnoredOptions {
     return warnings;
   }
 
+  static List<String> ofSnapshots(RaftOptions options, SnapshotStore store) {
+    return options.getSnapshots().getInterval() == 0 || !store.equals(SnapshotStore.none()) ? List.of()
+      : List.of(warning("snapshots.interval", "the node has no snapshot store: give it one beside its log"));
+  }
+
   private static boolean isWithin(String inner, String outer) {
     try {
       return Path.of(inner).toAbsolutePath().normalize().startsWith(Path.of(outer).toAbsolutePath().normalize());
@@ -87,7 +94,7 @@ public final class IgnoredOptions {
     JsonObject ofServer = server.toJson();
     JsonObject defaults = DEFAULTS.toJson();
     String because = "a group has that of its server: set it in RaftGroups.create";
-    // an address that only repeats host and port was not set, and a group must have some id
+    // an address that only repeats host and port was not set
     defaults.put("address", new RaftOptions().setHost(group.getHost()).setPort(group.getPort()).getAddress());
     return Stream.concat(OF_SERVERS.stream(), Stream.of("security"))
       .filter(name -> !Objects.equals(set.getValue(name), ofServer.getValue(name))

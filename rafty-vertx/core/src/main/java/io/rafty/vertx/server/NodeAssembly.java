@@ -54,6 +54,7 @@ public final class NodeAssembly {
     LocalNode node = LocalNode.create(Env.of(vertx), options, log.instance, snapshots.instance, machines, peers,
       folder.map(hosting::in).orElse(hosting));
     IgnoredOptions.ofLog(options, log).forEach(node::advise);
+    IgnoredOptions.ofSnapshots(options, snapshots.instance).forEach(node::advise);
     return node;
   }
 

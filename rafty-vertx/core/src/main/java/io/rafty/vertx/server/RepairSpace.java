@@ -20,8 +20,10 @@ public final class RepairSpace {
   /** That of a server with a single node, which has one repair at a time. */
   public static final RepairSpace UNSHARED = new RepairSpace(() -> 0, false);
 
-  /** A new copy can stay smaller than the old one, so its reservation must expire. */
-  private static final long RESERVATION_MILLIS = 3_600_000;
+  /** A repair may never finish, so its reservation must expire. */
+  private static final long COPY_MILLIS = 3_600_000;
+  /** A repair that has not moved its files within this time was given up. */
+  private static final long MOVE_MILLIS = 60_000;
   /** The groups without damage keep a twentieth of the disk, but no more than this. */
   private static final long MAX_HEADROOM_BYTES = 1L << 30;
   private static final int HEADROOM_DIVISOR = 20;
@@ -63,8 +65,21 @@ public final class RepairSpace {
   Future<Void> reserve(Demand demand) {
     long now = clock.getAsLong();
     return !shared ? check(demand) : check(demand, reservations.getAndUpdate(all -> Stream.concat(
-      all.stream().filter(each -> each.expiresAt > now), Stream.of(new Reservation(demand, now + RESERVATION_MILLIS)))
+      all.stream().filter(each -> each.expiresAt > now), Stream.of(new Reservation(demand, now + MOVE_MILLIS)))
       .toList()));
+  }
+
+  /** True if a data folder has a reservation. */
+  boolean isReserved(String owner) {
+    return Objects.requireNonNull(reservations.get()).stream()
+      .anyMatch(each -> each.demand.owner.equals(owner) && each.expiresAt > clock.getAsLong());
+  }
+
+  /** The files of a data folder have moved, and its new copy begins. */
+  void extend(String owner) {
+    long expiresAt = clock.getAsLong() + COPY_MILLIS;
+    reservations.updateAndGet(all -> all.stream()
+      .map(each -> each.demand.owner.equals(owner) ? new Reservation(each.demand, expiresAt) : each).toList());
   }
 
   /** Ends all reservations of a data folder. */

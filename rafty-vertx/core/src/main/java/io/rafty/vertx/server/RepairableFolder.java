@@ -61,7 +61,7 @@ public final class RepairableFolder implements DataFolder {
 
   private static final Pattern ASIDE = Pattern.compile("aside-(\\d{1,9})(/.*)?");
   /** First, since without a hard state the remaining entries are never taken for a shorter log. */
-  private static final Pattern HARD_STATE = Pattern.compile("applied|hard-state(-copy)?");
+  private static final Pattern HARD_STATE = Pattern.compile("rafty-applied|hard-state(-copy)?");
   private static final Pattern ENTRIES = Pattern.compile("\\d{19}\\.log");
   private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}-\\d{19}\\.snapshot");
 
@@ -179,10 +179,18 @@ public final class RepairableFolder implements DataFolder {
 
   @Override
   public Future<Void> reserveRoom() {
-    space.release(owner());
+    if (!moved && space.isReserved(owner())) {
+      return Future.succeededFuture();
+    }
+    releaseRoom();
     moved = false;
     return demands(0).compose(all -> Future.all(all.stream().map(space::reserve).toList()))
-      .onFailure(refused -> space.release(owner())).mapEmpty();
+      .onFailure(refused -> releaseRoom()).mapEmpty();
+  }
+
+  @Override
+  public void releaseRoom() {
+    space.release(owner());
   }
 
   private String owner() {
@@ -256,7 +264,10 @@ public final class RepairableFolder implements DataFolder {
     public Future<Void> move() {
       return move(log, HARD_STATE, name).compose(done -> move(log, ENTRIES, name))
         .compose(done -> move(snapshots, SNAPSHOT, snapshotsAside(name, snapshotsMoveUp)))
-        .onSuccess(done -> moved = true);
+        .onSuccess(done -> {
+          moved = true;
+          space.extend(owner());
+        });
     }
 
     private Future<Void> move(Disk from, Pattern files, String to) {

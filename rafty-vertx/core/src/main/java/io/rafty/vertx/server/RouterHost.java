@@ -13,12 +13,16 @@ import io.vertx.ext.web.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The {@link NodeHost} of a node on the application's own HTTP server. Its routes are below its address's path. */
 public final class RouterHost implements NodeHost {
 
-  /** Before all handlers of the application: a {@code BodyHandler} would wait for the end of an exchange. */
-  private static final int FIRST_ORDER = Integer.MIN_VALUE;
+  /**
+   * Before all handlers of the application: a {@code BodyHandler} would wait for the end of an exchange. Each route
+   * gets an order of its own, because a router cannot remove one of two routes with the same order.
+   */
+  private static final AtomicInteger NEXT_ORDER = new AtomicInteger(Integer.MIN_VALUE);
 
   private final RaftOptions options;
   private final Routers application;
@@ -47,7 +51,8 @@ public final class RouterHost implements NodeHost {
       security = Optional.of(loaded);
       return NodeResources.alone(vertx, options, loaded, own, () -> peers(vertx, loaded), node -> {
         IgnoredOptions.ofMountedNode(options, oneRouter).forEach(node::advise);
-        if (oneRouter && !options.getSecurity().guardsConnections()) {
+        SecurityOptions rules = options.getSecurity();
+        if (oneRouter && rules.getSecretPath().isEmpty() && !(rules.isTls() && rules.isRequireCertificates())) {
           node.advise("whoever can reach " + path + " on the application's HTTP server controls the cluster: set option"
             + " 'security.secretPath'");
         }
@@ -60,7 +65,7 @@ public final class RouterHost implements NodeHost {
   }
 
   private void mount(Router parent, String path, Router own) {
-    mounted.add(parent.route(path + "/*").order(FIRST_ORDER).subRouter(own));
+    mounted.add(parent.route(path + "/*").order(NEXT_ORDER.getAndIncrement()).subRouter(own));
   }
 
   private PeersProvider peers(Vertx vertx, Security loaded) {

@@ -35,7 +35,7 @@ class AppliedMarkTest {
     assertEquals(Optional.empty(), readAfterRestart());
     readAfterRestart(new AppliedMark("a longer id of a cluster", 1, 1), MARK);
     assertEquals(Optional.of(MARK), readAfterRestart());
-    assertEquals(FORMAT_1, HexFormat.of().formatHex(Files.readAllBytes(folder.resolve("applied"))));
+    assertEquals(FORMAT_1, HexFormat.of().formatHex(Files.readAllBytes(folder.resolve("rafty-applied"))));
   }
 
   @Test
@@ -45,7 +45,7 @@ class AppliedMarkTest {
       byte[] damaged = intact.clone();
       damaged[position] ^= 1;
       for (byte[] content : List.of(damaged, Arrays.copyOf(intact, position))) {
-        Files.write(folder.resolve("applied"), content);
+        Files.write(folder.resolve("rafty-applied"), content);
         assertEquals(Optional.empty(), readAfterRestart());
       }
     }

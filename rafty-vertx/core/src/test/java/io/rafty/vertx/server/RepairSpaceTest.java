@@ -52,7 +52,10 @@ class RepairSpaceTest {
   @Test
   void aReservationExpires() {
     assertTrue(begins("a") && begins("b") && begins("c"));
+    space.extend("a");
+    now += Duration.ofMinutes(2).toMillis();
+    assertEquals(List.of("a"), Stream.of("a", "b", "c").filter(space::isReserved).toList());
     now += Duration.ofHours(1).toMillis();
-    assertTrue(begins("d"));
+    assertTrue(begins("d") && begins("e") && begins("f"));
   }
 }

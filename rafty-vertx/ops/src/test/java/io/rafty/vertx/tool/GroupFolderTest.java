@@ -11,6 +11,7 @@ import io.rafty.vertx.ExpectSevere;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.RaftGroups;
+import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
@@ -186,6 +187,10 @@ class GroupFolderTest {
 
     assertThrows(CorruptLogException.class, () -> serve("killed"));
     Files.move(temp.resolve("killed/groups"), temp.resolve("elsewhere"));
-    assertEquals(1, count(serve("killed"), "a"));
+    RaftGroups server = serve("killed");
+    RaftNode lost = server.nodes().get("a");
+    Waiting.until("it names the registered cluster", () -> lost.state().note().contains("already exists as cluster "));
+    Waiting.await(server.delete("a", lost.state().note().replaceAll(".* as cluster (\\w+),.*", "$1")));
+    assertEquals(1, count(server, "a"));
   }
 }

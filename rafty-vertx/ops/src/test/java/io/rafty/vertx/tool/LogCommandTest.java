@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RaftVerticle;
+import io.rafty.vertx.log.Disk;
+import io.rafty.vertx.log.FolderDisk;
 import io.rafty.vertx.service.Command;
 import io.rafty.vertx.service.Service;
 import io.rafty.vertx.tool.terminal.ExitCode;
@@ -61,6 +63,14 @@ class LogCommandTest {
     Program result = Program.run("log", folder, "--json").ends(ExitCode.DAMAGED);
     assertEquals(1, indexes(result).get(0));
     assertTrue(result.json().getString("damage").contains(first.getFileName().toString()), result::toString);
+
+    Disk inUse = FolderDisk.of(folder);
+    inUse.lock();
+    try {
+      Program.run("log", folder).ends(ExitCode.DAMAGED);
+    } finally {
+      inUse.close();
+    }
   }
 
   @Test

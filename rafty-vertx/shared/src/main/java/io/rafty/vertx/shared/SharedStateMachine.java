@@ -3,6 +3,7 @@ package io.rafty.vertx.shared;
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.guard.StatelessUrgency;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.format.Bytes;
@@ -37,7 +38,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine {
+public final class SharedStateMachine implements StateMachine, StatelessUrgency {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;

@@ -125,7 +125,8 @@ class RaftMetersTest {
     }
     cluster.await(asked.node().readLocal(Buffer.buffer("query")));
     Future<Buffer> tooLarge = asked.node().request(Buffer.buffer(new byte[2 << 20]));
-    cluster.runUntil("the end of the request", 5_000, tooLarge::isComplete);
+    assertTrue(tooLarge.failed());
+    cluster.run(1);
     Timer ok = timer("rafty.request", asked, "kind", "command", "outcome", "ok");
     assertEquals(10, ok.count());
     assertTrue(ok.mean(TimeUnit.MICROSECONDS) > 300, () -> "two disks and a network take longer: " + ok.takeSnapshot());
@@ -278,6 +279,7 @@ class RaftMetersTest {
     RaftMeters.create(behind.node(), registry);
     cluster.runUntil("some of the snapshot", 20_000, () -> gauge("rafty.snapshot.receiving", behind) > 100
       && gauge("rafty.peer.snapshot.sent", leader(), "peer", behind.id()) > 0);
+    double replayed = applied(behind);
     double size = gauge("rafty.peer.snapshot.size", leader(), "peer", behind.id());
     double sent = gauge("rafty.peer.snapshot.sent", leader(), "peer", behind.id());
     assertTrue(sent > 0 && sent < size, () -> sent + " of " + size);
@@ -290,7 +292,7 @@ class RaftMetersTest {
     assertEquals(0, gauge("rafty.peer.snapshot.size", leader(), "peer", behind.id()));
     assertEquals(0, gauge("rafty.snapshot.receiving", behind));
     assertEquals(1, gauge("rafty.caught.up", behind));
-    assertEquals(behind.state().lastApplied() - restored, applied(behind));
+    assertEquals(replayed + behind.state().lastApplied() - restored, applied(behind));
   }
 
   @Test

@@ -48,6 +48,18 @@ class HousekeepingTest {
   }
 
   @Test
+  void votersThatAreDemotedWithoutAReplacementStayMembers() {
+    SimCluster cluster = SimCluster.of(1).limits(options -> options.setRemoveUnreachableAfter(LIMIT));
+    cluster.start("a", "b", "c", "d", "e").run(5_000);
+    List.of("d", "e").forEach(id -> cluster.server(id).kill());
+    cluster.run(2 * LIMIT);
+    assertEquals(3, cluster.leader().orElseThrow().state().configuration().voters().size());
+    cluster.await(cluster.server("a").node().transferLeadership());
+    cluster.run(2 * LIMIT);
+    assertEquals(List.of("a", "b", "c", "d", "e"), members(cluster));
+  }
+
+  @Test
   void aShortOutageAndAPausedLeaderRemoveNobody() {
     SimCluster cluster = removing(2, 1);
     SimServer leader = cluster.leader().orElseThrow();

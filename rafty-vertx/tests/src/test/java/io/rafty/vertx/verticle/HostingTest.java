@@ -299,6 +299,12 @@ class HostingTest {
         .forEach(wrong -> assertThrows(IllegalArgumentException.class,
           () -> server.vertx.deployVerticle(wrong.mountOn(router)).await()));
       assertEquals(List.of(), router.getRoutes());
+
+      List<String> two = Stream.of("/one", "/two").map(path -> server.vertx.deployVerticle(RaftVerticle
+        .create(new RaftOptions(server.options).setAddress(HOST + ":1" + path), new Journal())
+        .log(InMemoryLog.create()).mountOn(router)).await()).toList();
+      two.forEach(id -> server.vertx.undeploy(id).await());
+      assertEquals(List.of(), router.getRoutes());
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 public final class AppliedMarkFile {
 
   /** The name of the file in the folder of a log. */
-  public static final String NAME = "applied";
+  public static final String NAME = "rafty-applied";
 
   private static final byte VERSION = 1;
   private static final int HEADER_BYTES = Integer.BYTES + 1 + 2 * Long.BYTES;

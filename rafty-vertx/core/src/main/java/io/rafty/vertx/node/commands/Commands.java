@@ -4,7 +4,6 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.message.CommandRequest.Kind;
 import io.rafty.vertx.node.ApplyStopwatch;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -40,8 +40,6 @@ import java.util.stream.Stream;
  * operators, and those for the read index, take the same way.
  */
 public final class Commands implements Feature, RequestTable.Performer {
-
-  private static final int LARGE_RESULT_BYTES = 4 << 10;
 
   private final NodeContext context;
   private final RaftOptions options;
@@ -279,16 +277,15 @@ public final class Commands implements Feature, RequestTable.Performer {
     return core.lastApplied() >= core.appliedState().commitIndex();
   }
 
-  /**
-   * This server has applied an entry. If it has forwarded that command, it takes a large result from its own state
-   * machine: a burst of such results exceeds what the leader can buffer or remember.
-   */
-  public void appliedHere(EntryRun run, long index, Answer answer) {
-    if (answer.length() > LARGE_RESULT_BYTES && answer.length() <= options.getMaxCommandBytes() && !core.isLeader()
-      && limits.open() > 0) {
-      Envelope.read(run.entry(index).data())
-        .ifPresent(command -> List.copyOf(tables.values()).forEach(table -> table.appliedHere(command, answer)));
-    }
+  /** Gives a result of this server's state machine to the request that waits for it, if there is one. */
+  Optional<RequestTable.LocalResult> appliedHere(Envelope command, Answer answer) {
+    return List.copyOf(tables.values()).stream().flatMap(table -> table.appliedHere(command, answer).stream())
+      .findFirst();
+  }
+
+  /** True if this follower has commands that wait for the leader's response. */
+  boolean hasForwarded() {
+    return !core.isLeader() && limits.open() > 0;
   }
 
   /** The commands that are gathered, or wait in the log. */

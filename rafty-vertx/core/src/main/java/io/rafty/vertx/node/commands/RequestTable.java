@@ -38,6 +38,19 @@ public final class RequestTable {
     Optional<Throwable> latestFailure();
   }
 
+  /** A result of this server's own state machine, held for a request that it has forwarded. */
+  interface LocalResult {
+
+    /** False once the request has ended. */
+    boolean isHeld();
+
+    /** Ends the request with it, because a leader has applied the command too. */
+    void deliver();
+
+    /** Frees its memory. The request goes on waiting for the leader's response. */
+    void drop();
+  }
+
   /** Takes requests to the leader. */
   interface Performer {
 
@@ -239,18 +252,25 @@ public final class RequestTable {
       : "the command was already applied or given up, and its answer is no longer known");
     if (withheld || performer.isLeader() || options.isWitness() || request.ownSession().isEmpty()) {
       request.end(unknown);
+    } else if (request.isHeld()) {
+      request.deliver();
     } else {
       request.awaitLocalResult(unknown, env.now() + options.getMaxElectionTimeout());
     }
   }
 
-  /** This server's state machine has given that answer to a command, which may be one of this table. */
-  void appliedHere(Envelope command, Answer answer) {
+  /** This server's state machine has given that answer to a command. Present if a request of this table holds it. */
+  Optional<LocalResult> appliedHere(Envelope command, Answer answer) {
     long place = command.number();
     PendingRequest request = place >= lowest && place < next ? open[at(place)] : null;
-    if (request != null && request.ownSession().filter(command::isNumberedIn).isPresent()) {
-      answered(request, answer);
+    if (request == null || request.ownSession().filter(command::isNumberedIn).isEmpty()) {
+      return Optional.empty();
     }
+    request.localResult = Optional.of(answer);
+    if (request.awaitsLocalResult) {
+      request.deliver();
+    }
+    return Optional.<LocalResult>of(request).filter(LocalResult::isHeld);
   }
 
   /** The command's session may be among those forgotten. The command is sent again only if it was never applied. */
@@ -345,7 +365,7 @@ public final class RequestTable {
    * ends, it releases command, result and caller, because a repeated attempt may keep the request itself in memory for
    * seconds.
    */
-  private final class PendingRequest implements Completable<Answer>, Attempts {
+  private final class PendingRequest implements Completable<Answer>, Attempts, LocalResult {
 
     private final Kind kind;
     private final Optional<Identity> identity;
@@ -360,6 +380,7 @@ public final class RequestTable {
     private int attempts;
     private int rejected;
     private boolean awaitsLocalResult;
+    private Optional<Answer> localResult = Optional.empty();
 
     /**
      * Creates a request that has not been sent yet.
@@ -394,6 +415,21 @@ public final class RequestTable {
       awaitsLocalResult = true;
       latest = Optional.of(otherwise);
       retryAt = notBefore;
+    }
+
+    @Override
+    public boolean isHeld() {
+      return localResult.isPresent();
+    }
+
+    @Override
+    public void deliver() {
+      localResult.ifPresent(answer -> answered(this, answer));
+    }
+
+    @Override
+    public void drop() {
+      localResult = Optional.empty();
     }
 
     Envelope envelope() {
@@ -483,6 +519,7 @@ public final class RequestTable {
       Completable<Buffer> waiting = caller;
       caller = NOBODY;
       body = EMPTY;
+      drop();
       return waiting;
     }
 

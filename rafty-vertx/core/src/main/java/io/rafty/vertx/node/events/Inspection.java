@@ -285,7 +285,8 @@ public final class Inspection {
     if (reason == Reason.FOREIGN_CLUSTER && question.length() == 0) {
       return Future.future(known -> send(member, Configuration.NO_CLUSTER, question).onComplete(again ->
         env.execute(() -> known.complete(again.succeeded() ? MissingReport.Cause.EMPTY
-          : MissingReport.Cause.FOREIGN))));
+          : again.cause() instanceof RejectedException second && second.reason() == Reason.FOREIGN_CLUSTER
+            ? MissingReport.Cause.FOREIGN : MissingReport.Cause.UNKNOWN))));
     }
     // from an application's own transport
     boolean refused = failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);

@@ -40,17 +40,18 @@ final class Inbox {
   private final Supplier<NodeLoop> loop;
   private final Consumer<Throwable> broken;
   private final InboxPacing pacing;
-  private final InboxReserve reserve = new InboxReserve();
+  private final InboxReserve reserve;
   /** By kind, the requests that were rejected on other threads, and that the meters still lack. */
   private final AtomicLongArray uncountedRejections = new AtomicLongArray(RequestKind.values().length);
   /** The task that was scheduled last, if no other call has followed it. */
   private volatile @Nullable Task last;
 
   /** {@code loop} throws a rejection unless the node runs. */
-  Inbox(Env env, RequestLimits limits, Instrumentation instrumentation, Supplier<NodeLoop> loop,
+  Inbox(Env env, RequestLimits limits, InboxReserve reserve, Instrumentation instrumentation, Supplier<NodeLoop> loop,
         Consumer<Throwable> broken) {
     this.env = env;
     this.limits = limits;
+    this.reserve = reserve;
     this.instrumentation = instrumentation;
     this.loop = loop;
     this.broken = broken;
@@ -101,8 +102,8 @@ final class Inbox {
     if (refusal.isEmpty()) {
       return request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)));
     }
-    Optional<Runnable> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND && RequestLimits.mayBeUrgent(length)
-      ? reserve.take(machine) : Optional.empty();
+    Optional<Runnable> reserved = tooLarge.isEmpty() && kind == RequestKind.COMMAND ? reserve.take(machine, body)
+      : Optional.empty();
     return reserved.isEmpty() ? reject(kind, refusal.get())
       : request(kind, length, work.apply(Buffer.buffer(length).appendBuffer(body)))
         .onComplete(end -> reserved.get().run());
@@ -116,12 +117,13 @@ final class Inbox {
       env.execute(() -> countRejections(kind, refusal), Future.succeededFuture());
     }
     instrumentation.span(kind).end(Map.of(), Optional.of(refusal));
-    if (!Context.isOnEventLoopThread()) {
-      // without a context, since its handlers would be tasks for an event loop
+    Context context = Vertx.currentContext();
+    if (context == null) {
+      // not a promise of the node's context, whose handlers would be tasks for its event loop
       return Future.failedFuture(refusal);
     }
     // in a task of its own, since a handler that makes the next request would overflow the stack
-    CallerPromise<Buffer> caller = new CallerPromise<>(env.promiseForCaller(), Vertx.currentContext());
+    CallerPromise<Buffer> caller = new CallerPromise<>(env.promiseForCaller(), context);
     caller.fail(refusal);
     return caller.future();
   }

@@ -1,51 +1,58 @@
 package io.rafty.vertx.node.loop;
 
+import io.rafty.vertx.guard.StatelessUrgency;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.options.FixedLimits;
+import io.rafty.vertx.session.Machines;
+import io.vertx.core.buffer.Buffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
- * Room in a full inbox for commands that may be urgent. Only the node's thread can ask whether they are, so each
- * calling thread has its own share for each state machine, which a flood from other threads cannot use. May be called
- * from any thread.
+ * Room in a full inbox for commands that may be urgent. Only the node's thread can ask an application's state machine
+ * whether they are. So each calling thread has its own share for each state machine, which a flood from other threads
+ * cannot use. May be called from any thread.
  */
 final class InboxReserve {
 
-  static final int REQUESTS_PER_CALLER = 64;
+  static final int REQUESTS_PER_THREAD = 64;
   /** Bounds a flood that has a new thread for each request. */
-  private static final int REQUESTS_PER_MACHINE = 4096;
+  private static final int THREADS_PER_MACHINE = 64;
 
-  private record Caller(Thread thread, String machine) {
+  /** By state machine, the number of requests of each thread. The inner maps do not change. */
+  private final Map<String, AtomicReference<Map<Thread, Integer>>> taken = new HashMap<>();
+  private final Machines machines;
+
+  InboxReserve(Machines machines) {
+    this.machines = machines;
+    machines.names().forEach(name -> taken.put(name, new AtomicReference<>(Map.of())));
   }
 
-  /** The maps do not change. */
-  private record Taken(Map<Caller, Integer> byCaller, Map<String, Integer> byMachine) {
-
-    boolean hasRoom(Caller caller) {
-      return byCaller.getOrDefault(caller, 0) < REQUESTS_PER_CALLER
-        && byMachine.getOrDefault(caller.machine, 0) < REQUESTS_PER_MACHINE;
+  /** Takes room for a command of the current thread, and returns the task that frees it; empty if there is none. */
+  Optional<Runnable> take(String machine, Buffer command) {
+    AtomicReference<Map<Thread, Integer>> shares = taken.get(machine);
+    if (shares == null || !RequestLimits.mayBeUrgent(command.length())) {
+      return Optional.empty();
     }
-
-    Taken plus(Caller caller, int requests) {
-      return new Taken(plus(byCaller, caller, requests), plus(byMachine, caller.machine, requests));
+    boolean knowsUrgency = machines.named(machine) instanceof StatelessUrgency;
+    if (knowsUrgency && !machines.named(machine).isUrgent(command)) {
+      return Optional.empty();
     }
-
-    private static <K> Map<K, Integer> plus(Map<K, Integer> counts, K key, int requests) {
-      Map<K, Integer> changed = new HashMap<>(counts);
-      changed.merge(key, requests, Integer::sum);
-      changed.remove(key, 0);
-      return changed;
-    }
+    int limit = knowsUrgency ? FixedLimits.URGENT_REQUESTS : REQUESTS_PER_THREAD;
+    Thread caller = Thread.currentThread();
+    Predicate<Map<Thread, Integer>> hasRoom = counts -> counts.containsKey(caller)
+      ? counts.getOrDefault(caller, 0) < limit : counts.size() < THREADS_PER_MACHINE;
+    return hasRoom.test(shares.getAndUpdate(counts -> hasRoom.test(counts) ? plus(counts, caller, 1) : counts))
+      ? Optional.of(() -> shares.updateAndGet(counts -> plus(counts, caller, -1))) : Optional.empty();
   }
 
-  private final AtomicReference<Taken> taken = new AtomicReference<>(new Taken(Map.of(), Map.of()));
-
-  /** Takes room for one command of the current thread, and returns the task that frees it; empty if there is none. */
-  Optional<Runnable> take(String machine) {
-    Caller caller = new Caller(Thread.currentThread(), machine);
-    Taken before = taken.getAndUpdate(now -> now.hasRoom(caller) ? now.plus(caller, 1) : now);
-    return before.hasRoom(caller) ? Optional.of(() -> taken.updateAndGet(now -> now.plus(caller, -1)))
-      : Optional.empty();
+  private static Map<Thread, Integer> plus(Map<Thread, Integer> counts, Thread caller, int requests) {
+    Map<Thread, Integer> changed = new HashMap<>(counts);
+    changed.merge(caller, requests, Integer::sum);
+    changed.remove(caller, 0);
+    return changed;
   }
 }

@@ -130,7 +130,7 @@ public final class LocalNode implements RaftNode {
     this.inspection = new Inspection(context, address -> peerCache.at(address, env.now()), instrumentation, announcer);
     this.limits = new RequestLimits(context, hosting.memory(), () -> state().leaderId().orElse(Member.NO_ID),
       () -> loop.isPresent() ? loop.get().lingering() : 0);
-    this.inbox = new Inbox(env, limits, instrumentation, this::loop, this::fail);
+    this.inbox = new Inbox(env, limits, new InboxReserve(context.machines()), instrumentation, this::loop, this::fail);
     this.requests = machine(StateMachines.UNNAMED);
     this.endpoint = new NodeEndpoint(this, inbox, inspection);
     onEvent(inspection::told);

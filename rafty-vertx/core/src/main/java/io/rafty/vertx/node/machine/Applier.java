@@ -8,6 +8,7 @@ import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.changes.Feed;
 import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.LocalResults;
 import io.rafty.vertx.node.commands.Proposals;
 import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
@@ -50,7 +51,7 @@ public final class Applier implements Feature {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final Commands commands;
+  private final LocalResults localResults;
   private final Proposals proposals;
   private final Reads reads;
   private final Snapshots snapshots;
@@ -85,7 +86,7 @@ public final class Applier implements Feature {
                  Snapshots snapshots, Events events, Inspection inspection, List<ServiceTasks> serviceTasks) {
     this.context = context;
     this.core = core;
-    this.commands = commands;
+    this.localResults = new LocalResults(context, core, commands, inspection);
     this.proposals = commands.proposals();
     this.reads = reads;
     this.snapshots = snapshots;
@@ -456,6 +457,10 @@ public final class Applier implements Feature {
 
   /** Continues after a pause. An operator may have asked to skip an entry meanwhile: the batch ends before it. */
   private void continueBatch() {
+    if (localResults.isFull()) {
+      localResults.makeRoom(this::continueBatch);
+      return;
+    }
     stopwatch.reached(appliedCommands);
     long left = Math.max(0, core.applicable() - appliedTo);
     if (batch.size() - next > left) {
@@ -476,7 +481,7 @@ public final class Applier implements Feature {
 
   private void answer(EntryRun run, long index, Answer result) {
     proposals.applied(index, run.term(), result);
-    commands.appliedHere(run, index, result);
+    localResults.applied(run, index, result);
     reads.applied(index);
   }
 }

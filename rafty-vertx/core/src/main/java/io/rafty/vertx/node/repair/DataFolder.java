@@ -66,8 +66,11 @@ public interface DataFolder {
   /** Fails if the disk has no room for a second copy of log and snapshots, and for that many bytes more. */
   Future<Void> requireRoom(long more);
 
-  /** The same check directly before the files move. The other groups of the server then leave that room free. */
+  /** The same check before a node stops, or its files move. The other groups then leave that room free. */
   Future<Void> reserveRoom();
+
+  /** The new copy is complete. */
+  void releaseRoom();
 
   /** Locks the folder. */
   Future<Aside> aside();

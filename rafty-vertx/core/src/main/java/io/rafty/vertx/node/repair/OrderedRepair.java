@@ -68,9 +68,10 @@ final class OrderedRepair {
     orderedAt = context.now();
     // a state machine that has failed gives no snapshot while its node runs
     boolean copies = !context.options().isWitness() && core.appliedState().failedAt() == 0;
+    DataFolder folder = start.folder().orElseThrow();
     Future<Void> ready = kept.orElseGet(() -> (copies
       ? snapshots.request().compose(reader -> reader.close().map(reader.size())) : Future.succeededFuture(0L))
-      .compose(start.folder().orElseThrow()::requireRoom));
+      .compose(folder::requireRoom).compose(enough -> folder.reserveRoom()));
     kept = Optional.of(ready).filter(attempt -> !attempt.failed());
     if (ready.failed()) {
       return byHand(String.valueOf(ready.cause().getMessage()));

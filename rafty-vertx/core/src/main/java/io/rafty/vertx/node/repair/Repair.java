@@ -47,6 +47,8 @@ public final class Repair implements Feature {
   private long nextAttempt = Long.MAX_VALUE;
   private boolean repairing;
   private boolean asking;
+  private String lastRefusal = "";
+  private boolean holdsRoom;
   private long nextRequestAsOutdated = Long.MIN_VALUE;
 
   public Repair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
@@ -60,6 +62,7 @@ public final class Repair implements Feature {
     this.start = start;
     this.folder = start.folder();
     this.stage = start.stage();
+    this.holdsRoom = start.rejoin().isPresent();
     this.order = new OrderedRepair(context, core, snapshots, permits, start);
     snapshots.afterRestore(() -> stage != Stage.COPYING ? Future.succeededFuture()
       : context.step(context.machine()::sync).compose(durable -> advance(Stage.COPYING, Stage.DONE)));
@@ -101,7 +104,13 @@ public final class Repair implements Feature {
   private void giveUp(BadCopy bad) {
     if (!asking && stage == Stage.NONE && StartRepair.isOn(context, folder)) {
       asking = true;
-      context.back(start.permit(bad, core.state().configuration()), start::endLife, refused -> asking = false);
+      context.back(start.permit(bad, core.state().configuration()), start::endLife, refused -> {
+        asking = false;
+        if (!lastRefusal.equals(refused.getMessage())) {
+          lastRefusal = String.valueOf(refused.getMessage());
+          context.lines().advise("this server does not repair itself (" + bad.what() + "): " + lastRefusal);
+        }
+      });
     }
   }
 
@@ -240,6 +249,10 @@ public final class Repair implements Feature {
     check.tick(now);
     permits.tick();
     giveUpIfOutdated(now);
+    if (holdsRoom && core.lastApplied() > 0 && hasVote()) {
+      holdsRoom = false;
+      folder.ifPresent(DataFolder::releaseRoom);
+    }
     if (now >= nextAttempt && context.options().isWitness()) {
       giveUp(new CorruptLogException("the log or the snapshot of this witness is damaged"));
       retryAfter(context.callTimeout());
@@ -253,6 +266,12 @@ public final class Repair implements Feature {
         retryAfter(context.options().getMaxElectionTimeout());
       }, failed -> retryAfter(context.callTimeout()));
     }
+  }
+
+  /** A leader gives the new incarnation its vote when it has caught up. */
+  private boolean hasVote() {
+    return core.state().configuration().member(context.options().getNodeId())
+      .filter(member -> member.role().votes()).isPresent() && core.lastApplied() == core.lastIndex();
   }
 
   private void retryAfter(long millis) {

@@ -202,7 +202,7 @@ public final class StartRepair {
     boolean isMember = bad.cause() != BadCopy.Cause.OUTDATED_COPY;
     return context.step(() -> folder.orElseThrow().requireRoom(0)).compose(enough -> new PermitSearch(context, peers,
       inspection, bad, new Remains(HardState.EMPTY, members), isMember).run(List.of()))
-      .map(theirs -> new Permitted(bad, theirs, false));
+      .compose(theirs -> context.step(folder.orElseThrow()::reserveRoom).map(new Permitted(bad, theirs, false)));
   }
 
   Future<Permit> ask(Member leader, String clusterId, Permit.Request request) {

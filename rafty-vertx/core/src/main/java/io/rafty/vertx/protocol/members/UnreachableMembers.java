@@ -1,5 +1,6 @@
 package io.rafty.vertx.protocol.members;
 
+import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.protocol.raft.FollowerHealth;
@@ -12,13 +13,17 @@ import java.util.TreeMap;
 
 /**
  * Proposes to remove members under the option removeUnreachableAfter. Only those without a vote go, so no quorum
- * changes: whether a voter loses its vote is for {@link Seats} and {@link Promotion} to say.
+ * changes: whether a voter loses its vote is for {@link Seats} and {@link Promotion} to say. These also demote voters
+ * without a replacement, and such a member stays.
  */
 final class UnreachableMembers {
 
   private final Replica replica;
   /** When each member was first seen near its limit. To a leader that was paused, all members seem unreachable. */
   private final Map<String, Long> suspectedAt = new TreeMap<>();
+
+  /** For each member, how many voters there were when this leader last heard it with a vote; 0 without a vote. */
+  private final Map<String, Integer> votersBefore = new TreeMap<>();
 
   UnreachableMembers(Replica replica) {
     this.replica = replica;
@@ -33,12 +38,35 @@ final class UnreachableMembers {
     long grace = Threshold.ARRIVAL.millis(options);
     long limit = Math.max(options.getRemoveUnreachableAfter(), Threshold.GONE.millis(options));
     List<Member> members = replica.configuration().members();
-    List<String> suspects = members.stream()
-      .filter(member -> !member.role().votes() && health.unreachedFor(member.id()) >= limit - grace).map(Member::id)
-      .toList();
+    countVoters(members, health);
+    List<String> suspects = members.stream().filter(member -> !member.role().votes()
+      && health.unreachedFor(member.id()) >= limit - grace && isReplaced(member)).map(Member::id).toList();
     suspectedAt.keySet().retainAll(suspects);
     return suspects.stream()
       .filter(id -> replica.now() - suspectedAt.computeIfAbsent(id, first -> replica.now()) >= grace).toList().stream()
       .findFirst().map(gone -> members.stream().filter(member -> !member.id().equals(gone)).toList());
+  }
+
+  private void countVoters(List<Member> members, FollowerHealth health) {
+    // an even number of voters tolerates no more failures than one voter less
+    int voters = (replica.configuration().voters().size() - 1) | 1;
+    votersBefore.keySet().removeIf(id -> replica.configuration().member(id).isEmpty());
+    for (Member member : members) {
+      if (health.isAlive(member.id())) {
+        votersBefore.put(member.id(), member.role().votes() ? voters : 0);
+      } else if (member.role().votes()) {
+        votersBefore.putIfAbsent(member.id(), voters);
+      }
+    }
+  }
+
+  /** If an earlier leader has taken the vote, only the present configuration tells. */
+  private boolean isReplaced(Member learner) {
+    Configuration members = replica.configuration();
+    Integer before = votersBefore.get(learner.id());
+    int maxVoters = replica.options().getMaxVoters();
+    return before != null ? members.voters().size() >= before
+      : learner.readReplica() || (maxVoters > 0 && members.voters().size() >= maxVoters)
+        || members.members().stream().anyMatch(other -> other.role().votes() && other.since() > learner.since());
   }
 }

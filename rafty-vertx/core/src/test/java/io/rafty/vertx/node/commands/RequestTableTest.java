@@ -167,6 +167,15 @@ class RequestTableTest implements Env {
     assertTrue(second.cause() instanceof UnknownOutcomeException);
   }
 
+  @Test
+  void aLocalResultIsHeldUntilTheLeaderHasAppliedTheCommand() {
+    Future<Buffer> request = lost("command");
+    assertTrue(table.appliedHere(sent.get(0), Answer.EMPTY).isPresent());
+    assertFalse(request.isComplete());
+    handler.succeed(Answer.read(Buffer.buffer().appendByte((byte) Answer.Kind.FORGOTTEN.ordinal())));
+    assertTrue(request.succeeded());
+  }
+
   /** Lets time pass in steps of a heartbeat, and loses all answers. */
   private void pass(long millis) {
     losing = true;

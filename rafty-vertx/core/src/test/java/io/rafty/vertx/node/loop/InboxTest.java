@@ -132,7 +132,7 @@ class InboxTest {
     });
     CompletableFuture<Void> busy = new CompletableFuture<>();
     context.runOnContext(hold -> busy.join());
-    int admitted = new RaftOptions().getMaxPendingRequests() + InboxReserve.REQUESTS_PER_CALLER;
+    int admitted = new RaftOptions().getMaxPendingRequests() + InboxReserve.REQUESTS_PER_THREAD;
     List<Future<Buffer>> flood = Stream.generate(() -> node.request(Buffer.buffer("x"))).limit(admitted + 100).toList();
     long rejectedAtOnce = flood.stream().filter(Future::failed).count();
     Future<Buffer> urgent = CompletableFuture.supplyAsync(() -> node.request(Buffer.buffer("urgent")),

@@ -54,6 +54,8 @@ class ReadsTest {
       throw new AssertionError(cause);
     });
     limits = new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0);
+    core.appliedState().wasCommitted(1);
+    core.appliedState().appliedTo(1);
     return new Reads(context, core, limits, new Commands(context, core, limits,
       new ApplyStopwatch(turns, options, warning -> { }), new PendingReplies(context, core), null,
       new AtomicInteger(), null));

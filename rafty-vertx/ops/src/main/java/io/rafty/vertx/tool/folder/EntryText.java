@@ -6,7 +6,6 @@ import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.LogEntry;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,7 +36,7 @@ final class EntryText {
     Optional<LoggedCommand> command = entry.type() == EntryType.COMMAND ? LoggedCommand.of(entry.data())
       : Optional.empty();
     if (command.isPresent()) {
-      fields.put("time", Json.encode(Instant.ofEpochMilli(command.get().time()).toString()));
+      fields.put("clusterMillis", Long.toString(command.get().time()));
       if (!command.get().machine().isEmpty()) {
         fields.put("machine", Json.encode(command.get().machine()));
       }

@@ -59,14 +59,29 @@ public final class LogCommand implements Callable<Integer> {
       if (disk.list().stream().noneMatch(name -> name.startsWith("hard-state"))) {
         throw new ToolException(ExitCode.NO_INPUT, place + " is not a data folder: it has no hard state");
       }
-      return print(new FolderEntries(disk, journal), running).number();
+      return print(new FolderEntries(disk, journal), running ? Optional.of(disk) : Optional.empty()).number();
     } finally {
       disk.close();
       journal.ifPresent(Disk::close);
     }
   }
 
-  private ExitCode print(FolderEntries log, boolean running) throws IOException {
+  /** A write in progress may look like damage, so on a disk in use, a second scan must find it at the same place. */
+  private static void requireIntact(FolderEntries log, Optional<Disk> inUse) throws IOException {
+    try {
+      log.requireIntact();
+    } catch (CorruptLogException first) {
+      try {
+        (inUse.isPresent() ? new FolderEntries(inUse.get(), Optional.empty()) : log).requireIntact();
+      } catch (CorruptLogException second) {
+        if (second.file().equals(first.file()) && second.offset() == first.offset()) {
+          throw second;
+        }
+      }
+    }
+  }
+
+  private ExitCode print(FolderEntries log, Optional<Disk> inUse) throws IOException {
     long last = Math.min(to.orElse(Long.MAX_VALUE), log.lastIndex());
     long first = Math.max(from.orElse(last - DEFAULT_ENTRIES + 1), log.firstIndex());
     if (log.needsJournal()) {
@@ -83,10 +98,7 @@ public final class LogCommand implements Callable<Integer> {
         out.println(format.json() ? separator + EntryText.json(entry) : EntryText.line(entry));
         return !out.checkError();
       });
-      // a write in progress may look like damage
-      if (!running) {
-        log.requireIntact();
-      }
+      requireIntact(log, inUse);
     } catch (CorruptLogException e) {
       damage = Optional.of("file " + e.file() + ", offset " + e.offset() + ": " + e.what());
       context.err().println("rafty: the log is damaged (" + damage.get() + "): see 'rafty verify " + place + "'");

@@ -26,7 +26,7 @@ public final class Ownership {
 
   /** Whatever else lies in the folder is the operator's. */
   private static final Pattern WRITTEN = Pattern.compile(
-    "lock|applied|hard-state(-copy)?|[0-9-]{19,39}\\.(log|snapshot)(\\.part)?|" + Pattern.quote(AuditLog.NAME));
+    "lock|rafty-applied|hard-state(-copy)?|[0-9-]{19,39}\\.(log|snapshot)(\\.part)?|" + Pattern.quote(AuditLog.NAME));
 
   private final DataFolder folder;
   private final List<Path> newFolders;
