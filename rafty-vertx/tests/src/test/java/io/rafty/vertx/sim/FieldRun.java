@@ -28,6 +28,7 @@ public final class FieldRun {
     boolean leases = random.nextBoolean();
     boolean preferences = random.nextInt(4) == 0;
     int sessionMillis = random.nextBoolean() ? 0 : 600_000;
+    cluster.withoutAppliedMarks();
     cluster.diskLatency(() -> 200 + random.nextLong(2_000)).limits(options -> options.setSegmentBytes(1 << 16)
       .setSnapshots(new SnapshotOptions().setLogBytes(logBytes)).setLeaseReads(leases).setSessionTimeout(sessionMillis)
       .setPriority(preferences && options.getNodeId().equals("1") ? 1 : 0));

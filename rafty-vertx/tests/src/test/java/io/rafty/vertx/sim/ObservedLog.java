@@ -176,16 +176,15 @@ final class ObservedLog implements Log, Trusted {
     return log.check(fromIndex, maxBytes);
   }
 
-  /** The seeds that find the planted bugs have no marks. */
   @Override
   public Future<Void> writeAppliedMark(AppliedMark mark) {
-    return cluster.plant() != Plant.NONE ? Future.succeededFuture()
+    return !cluster.hasAppliedMarks() ? Future.succeededFuture()
       : log.writeAppliedMark(mark).onFailure(cause -> server.localReads().logFailed());
   }
 
   @Override
   public Future<Optional<AppliedMark>> readAppliedMark() {
-    return cluster.plant() == Plant.NONE ? log.readAppliedMark() : Future.succeededFuture(Optional.empty());
+    return cluster.hasAppliedMarks() ? log.readAppliedMark() : Future.succeededFuture(Optional.empty());
   }
 
   @Override

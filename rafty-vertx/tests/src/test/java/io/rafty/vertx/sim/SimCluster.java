@@ -48,6 +48,7 @@ public final class SimCluster {
   private boolean journals;
   private boolean repairs;
   private boolean versioned;
+  private boolean appliedMarks = true;
   private boolean twoFileSystems;
   private Optional<Buffer> queryAtStart = Optional.empty();
   private final TreeSet<Long> commands = new TreeSet<>();
@@ -154,6 +155,17 @@ public final class SimCluster {
   SimCluster withVersion() {
     versioned = true;
     return this;
+  }
+
+  /** For recorded seeds, whose runs would change with any further operation of a disk. */
+  SimCluster withoutAppliedMarks() {
+    appliedMarks = false;
+    return this;
+  }
+
+  /** The seeds that find the planted bugs are recorded too. */
+  boolean hasAppliedMarks() {
+    return appliedMarks && plant == Plant.NONE;
   }
 
   boolean isVersioned() {

@@ -61,6 +61,7 @@ public final class SimRun {
   private final Set<Feature> features;
   private final NoAlarm noAlarm = new NoAlarm();
   private boolean faultsOver;
+  private boolean bootstrapping;
 
   /** A run of a seed with a planted bug. */
   public SimRun(long seed, Plant plant) {
@@ -91,7 +92,7 @@ public final class SimRun {
       .setReadReplica(has(Feature.READ_REPLICA) && options.getNodeId().equals("2"))));
     cluster.slowCommands(rarities.late());
     setUpFeatures(seed);
-    LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver
+    LongSupplier latency = () -> random.nextDouble() < mix.slowDisks() && !faultsOver && !bootstrapping
       ? random.nextLong(3_000_000) : 50 + random.nextLong(2_000);
     cluster.diskLatency(latency);
     for (String id : FIVE) {
@@ -159,6 +160,8 @@ public final class SimRun {
 
   /** The servers vouch that the group is new, as their registries would. The faults begin once it has a leader. */
   private void bootstrapWithoutOneServer() {
+    // slow disks can make two attempts compete, which GroupLives covers with the addresses of a real group
+    bootstrapping = true;
     cluster.server(ABSENT).crash();
     for (SimServer server : cluster.servers()) {
       List<Member> others = cluster.servers().stream().filter(other -> other != server).map(other ->
@@ -170,6 +173,7 @@ public final class SimRun {
       }
     }
     cluster.runUntil("a majority bootstraps the group", FAULTS_MILLIS, () -> cluster.leader().isPresent());
+    bootstrapping = false;
     chaos.keepDown(cluster.server(ABSENT), cluster.world().split("absence").nextLong(10_000_000));
   }
 

@@ -9,6 +9,7 @@ import io.rafty.vertx.Simulated;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.sim.story.StoryEvent.Kind;
 import io.rafty.vertx.status.ClusterStatus;
+import io.rafty.vertx.status.ServerStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -162,7 +163,10 @@ class StoppedDamageTest {
         cluster.run(500);
         if (cluster.leader().isPresent()) {
           ClusterStatus status = cluster.await(ClusterStatus.of(cluster.leader().get().node()));
-          if (status.health() == ClusterStatus.Health.WELL) {
+          // a second repair for the same cause needs attention, although all servers are well again
+          if (status.health() == ClusterStatus.Health.WELL || (status.next().startsWith("Restart no further server")
+            && status.margin().orElse(0) == 1
+            && status.servers().stream().allMatch(server -> server.condition() == ServerStatus.Condition.WELL))) {
             return;
           }
           headline = status.headline() + ". " + status.next();
