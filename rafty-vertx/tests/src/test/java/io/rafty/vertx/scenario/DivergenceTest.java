@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.rafty.vertx.NodeCondition;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.sim.SimCluster;
@@ -119,7 +120,8 @@ class DivergenceTest {
     cluster.run(10_000);
     assertEquals(WORKS, tallies.status().headline());
     assertEquals("3", tallies.read("c"));
-    assertEquals(List.of(), cluster.server("c").node().conditions());
+    assertEquals(List.of("repaired"),
+      cluster.server("c").node().conditions().stream().map(NodeCondition::kind).toList());
   }
 
   @Test

@@ -2,9 +2,11 @@ package io.rafty.vertx.sim;
 
 import io.rafty.vertx.RaftOptions;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -24,6 +26,8 @@ record OptionEnds(SortedMap<String, Number> values) {
   private static final Pattern RANGE = Pattern.compile("allowed: (\\d+) to ([\\d.]+)$");
   /** These depend on each other. */
   private static final Set<String> TIMERS = Set.of("heartbeatInterval", "minElectionTimeout", "maxElectionTimeout");
+  /** These are drawn apart, so that recorded seeds keep their other options. */
+  private static final List<String> ADDED = List.of("removeUnreachableAfter", "snapshots.interval");
   /** A file has its whole size from the beginning, and the simulated ones are in memory. */
   private static final long LARGEST_FILE = 1 << 18;
   private static final SortedMap<String, Range> RANGES = ranges();
@@ -69,12 +73,17 @@ record OptionEnds(SortedMap<String, Number> values) {
   /** Puts about a third of the options at an end, but no timer, and none of those that are kept. */
   static OptionEnds draw(RandomGenerator random, Set<String> kept) {
     SortedMap<String, Number> values = new TreeMap<>();
-    RANGES.forEach((name, range) -> {
-      if (!kept.contains(name) && !TIMERS.contains(name) && random.nextInt(3) == 0) {
-        values.put(name, random.nextBoolean() ? range.max : range.low(random));
-      }
-    });
+    RANGES.keySet().stream().filter(name -> !kept.contains(name) && !TIMERS.contains(name) && !ADDED.contains(name))
+      .forEach(name -> draw(random, name, values));
+    RandomGenerator apart = new SplittableRandom(values.hashCode());
+    ADDED.stream().filter(name -> !kept.contains(name)).forEach(name -> draw(apart, name, values));
     return new OptionEnds(values);
+  }
+
+  private static void draw(RandomGenerator random, String name, Map<String, Number> values) {
+    if (random.nextInt(3) == 0) {
+      values.put(name, random.nextBoolean() ? RANGES.get(name).max : RANGES.get(name).low(random));
+    }
   }
 
   /**

@@ -73,7 +73,7 @@ public final class SimCluster {
   public static SimCluster scripted(long seed) {
     SimCluster cluster = of(seed);
     cluster.losesGreetings = true;
-    return cluster;
+    return cluster.withoutAppliedMarks();
   }
 
   boolean losesGreetings() {

@@ -45,7 +45,7 @@ public final class SimRun {
   private static final double BEHIND_A_PROXY = 0.2;
   /** The durations of faults, the sizes of commands and the judges rely on these. {@link ExtremeRun} draws them. */
   private static final Set<String> KEPT = Set.of("maxClockDrift", "maxCommandBytes", "maxVoters", "priority",
-    "snapshots.chunkBytes", "snapshots.maxBytesPerSecond");
+    "removeUnreachableAfter", "snapshots.chunkBytes", "snapshots.maxBytesPerSecond");
   /** One of so many seeds is a group. */
   private static final int GROUPS = 4;
   /** The server that is down while a group is bootstrapped. */

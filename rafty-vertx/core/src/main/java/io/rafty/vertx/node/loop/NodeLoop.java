@@ -63,6 +63,7 @@ final class NodeLoop {
   private final Snapshots snapshots;
   private final Repair repair;
   private final Applier applier;
+  private final AppliedMarks marks;
   private final Farewell farewell;
   /** In the order of a turn: messages leave before the disk is asked, and events tell of all that has happened. */
   private final Feature[] features;
@@ -86,7 +87,7 @@ final class NodeLoop {
         core.appliedState().awaitState();
       }
     });
-    AppliedMarks marks = new AppliedMarks(context, core, beginning.appliedMark());
+    this.marks = new AppliedMarks(context, core, beginning.appliedMark());
     context.machine().started();
     core.appliedState().openWith(context.machine().commandCheck().opening());
     ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
@@ -199,7 +200,9 @@ final class NodeLoop {
       }
       instrumentation.written(write.entries(), began);
       long now = env.now();
-      applier.written(atOnce ? 0 : now - core.writingSince());
+      long millis = atOnce ? 0 : now - core.writingSince();
+      applier.written(millis);
+      marks.logWritten(now, millis);
       core.persisted(now);
       if (write.reset().isPresent()) {
         applier.restore(write.reset().get());

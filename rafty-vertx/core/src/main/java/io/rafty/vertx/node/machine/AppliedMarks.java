@@ -33,6 +33,13 @@ public final class AppliedMarks implements Feature {
     });
   }
 
+  /** A write to the log has taken so long. A slow disk gets no mark while it has entries to write. */
+  public void logWritten(long now, long millis) {
+    if (millis > context.options().getHeartbeatInterval()) {
+      nextWriteAt = now + context.callTimeout();
+    }
+  }
+
   private Optional<AppliedMark> markAt(long index) {
     return index < core.snapshots().baseIndex() || index > core.lastIndex() ? Optional.empty()
       : Optional.of(new AppliedMark(core.clusterId(), index, core.snapshots().termAt(index)));
