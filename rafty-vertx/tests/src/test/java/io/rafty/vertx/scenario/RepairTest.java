@@ -62,11 +62,15 @@ class RepairTest extends Story {
   }
 
   private void heals(SimServer server, ServerId before) {
+    heals(server, before, ClusterStatus.Health.WELL);
+  }
+
+  private void heals(SimServer server, ServerId before, ClusterStatus.Health health) {
     cluster.runUntil(server.id() + " votes again", 30_000, () -> !server.serverId().equals(before) && server.running()
       && server.state().configuration().member(server.serverId()).filter(self -> self.role().votes()).isPresent());
     writeMore();
     assertEquals(String.join(" ", written), cluster.await(server.node().readLocal(Buffer.buffer())).toString());
-    assertEquals(ClusterStatus.Health.WELL, cluster.await(ClusterStatus.of(server.node())).health());
+    assertEquals(health, cluster.await(ClusterStatus.of(server.node())).health());
   }
 
   private void damage(SimServer server, String how) {
@@ -206,8 +210,10 @@ class RepairTest extends Story {
     cluster.runUntil("both have begun", 30_000, () -> both.stream().noneMatch(server -> aside(server).isEmpty()));
     assertTrue(both.stream().anyMatch(server -> server.durableIndex() > written.size()));
     cluster.run(5_000);
-    heals(both.get(0), before.get(0));
-    heals(both.get(1), before.get(1));
+    // two repairs for one cause need attention
+    heals(both.get(0), before.get(0), ClusterStatus.Health.AT_RISK);
+    heals(both.get(1), before.get(1), ClusterStatus.Health.AT_RISK);
+    assertEquals(2, cluster.await(ClusterStatus.of(both.get(0).node())).margin().orElseThrow());
   }
 
   @Test
