@@ -52,6 +52,8 @@ public final class RequestLimits {
   private final IntSupplier lingering;
   private final AtomicInteger inboxRequests = new AtomicInteger();
   private final AtomicLong inboxBytes = new AtomicLong();
+  /** A copy of {@link #open} for other threads. */
+  private final AtomicInteger publishedOpen = new AtomicInteger();
   private int open;
   private int readIndexes;
   private long bytes;
@@ -73,10 +75,11 @@ public final class RequestLimits {
 
   /** Why the inbox has no room for a request of so many bytes; empty if it has. */
   public Optional<RejectedException> refusalAtInbox(int length) {
-    int requests = inboxRequests.get();
+    // with the open requests, or the node's thread would spend its time rejecting what the inbox has let in
+    int requests = inboxRequests.get() + publishedOpen.get();
     long waiting = inboxBytes.get();
     if (requests >= options.getMaxPendingRequests()) {
-      return Optional.of(overloaded(requests + " requests wait for the node's thread; option maxPendingRequests allows "
+      return Optional.of(overloaded(requests + " requests are open; option maxPendingRequests allows "
         + options.getMaxPendingRequests() + ". Retry a little later"));
     }
     if (waiting >= options.getMaxPendingBytes()) {
@@ -101,11 +104,6 @@ public final class RequestLimits {
     inboxRequests.addAndGet(requests);
     inboxBytes.addAndGet(copied);
     shared.inbox().add(requests, copied);
-  }
-
-  /** The number of requests in the inbox. */
-  public int inInbox() {
-    return inboxRequests.get();
   }
 
   /** Rejects a query that would exceed the limits. */
@@ -177,14 +175,14 @@ public final class RequestLimits {
 
   /** Counts a request as open until {@link #leave} is called. */
   public void enter(Buffer body) {
-    open++;
+    publishedOpen.lazySet(++open);
     bytes += body.length();
     shared.requests().add(1, body.length());
   }
 
   /** A request has ended. */
   public void leave(Buffer body) {
-    open--;
+    publishedOpen.lazySet(--open);
     bytes -= body.length();
     shared.requests().add(-1, -body.length());
   }

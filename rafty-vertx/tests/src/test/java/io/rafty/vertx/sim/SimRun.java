@@ -15,6 +15,7 @@ import io.rafty.vertx.sim.invariant.NoAlarm;
 import io.rafty.vertx.sim.invariant.Observer;
 import io.rafty.vertx.sim.invariant.TermsBegin;
 import io.rafty.vertx.sim.linearizability.Linearizability;
+import io.rafty.vertx.sim.transport.Host;
 import io.vertx.core.buffer.Buffer;
 import java.util.EnumMap;
 import java.util.List;
@@ -117,7 +118,9 @@ public final class SimRun {
     boolean plain = plant == Plant.NONE;
     boolean repairs = plain && Math.floorMod(seed, SELF_REPAIR) != 0;
     Map<Feature, Boolean> drawn = new EnumMap<>(Feature.class);
-    drawn.put(Feature.GROUP, random.nextInt(GROUPS) == 0 && plain);
+    // a proxy delays the first connections like a slow disk: see bootstrapWithoutOneServer
+    drawn.put(Feature.GROUP, random.nextInt(GROUPS) == 0 && plain
+      && cluster.http().filter(Host.Tuning::heldBack).isEmpty());
     drawn.put(Feature.VERSIONS, random.nextBoolean() && plain);
     drawn.put(Feature.REPAIR, repairs);
     drawn.put(Feature.DATABASE, Math.floorMod(seed, 5) == 3);

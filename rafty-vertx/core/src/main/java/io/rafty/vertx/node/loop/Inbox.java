@@ -213,25 +213,26 @@ final class Inbox {
     @Override
     public void run() {
       Request oldest = null;
+      long bytes = 0;
+      int requests = 0;
       for (Request each = newest.getAndSet(null); each != null; ) {
         Request older = each.next;
         each.next = oldest;
         oldest = each;
+        bytes += each.copied;
+        requests++;
         each = older;
       }
+      // first, so that no request counts both here and as open
+      limits.countInbox(-requests, -bytes);
       long now = env.now();
-      long bytes = 0;
-      int requests = 0;
       while (oldest != null) {
         Request request = oldest;
         oldest = request.next;
         request.next = null;
-        bytes += request.copied;
-        requests++;
         begin(now, request);
       }
-      limits.countInbox(-requests, -bytes);
-      pacing.begun(requests, limits.inInbox());
+      pacing.begun(now, requests);
     }
   }
 

@@ -5,18 +5,21 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Runs the tasks of an inbox in their order, and pauses during a backlog. An event loop may run tasks for a second
- * before it reads from the network, which is longer than an election timeout. Used on the node's thread.
+ * Runs the tasks of an inbox in their order, and pauses during a flood. An event loop may run tasks for a second before
+ * it reads from the network, which is longer than an election timeout. Its timers wait just as long, so a late timer
+ * shows when to pause. Used on the node's thread.
  */
 final class InboxPacing {
 
-  /** The maximum number of requests in one task. An inbox that holds more has a backlog. */
+  /** The maximum number of requests in one task. A timer is set after as many. */
   static final int BATCH_REQUESTS = 1024;
-  private static final int REQUESTS_BETWEEN_PAUSES = 4 * BATCH_REQUESTS;
+  private static final int MAX_TIMER_DELAY_MILLIS = 10;
 
   private final Env env;
   private final Deque<Runnable> deferred = new ArrayDeque<>();
-  private int requestsSincePause;
+  private int requestsSinceTimer;
+  private boolean awaitsTimer;
+  private long timerSetAt;
   private boolean paused;
   private boolean ended;
 
@@ -33,12 +36,17 @@ final class InboxPacing {
     }
   }
 
-  /** A task has begun so many requests, and so many others still wait. */
-  void begun(int requests, int waiting) {
-    requestsSincePause = waiting > BATCH_REQUESTS ? requestsSincePause + requests : 0;
-    if (requestsSincePause >= REQUESTS_BETWEEN_PAUSES && !ended) {
-      requestsSincePause = 0;
-      paused = true;
+  /** A task that has started at that time has begun so many requests. */
+  void begun(long now, int requests) {
+    if (awaitsTimer) {
+      paused = now - timerSetAt >= MAX_TIMER_DELAY_MILLIS;
+      return;
+    }
+    requestsSinceTimer += requests;
+    if (requestsSinceTimer >= BATCH_REQUESTS && !ended) {
+      requestsSinceTimer = 0;
+      awaitsTimer = true;
+      timerSetAt = now;
       env.schedule(1, this::resume);
     }
   }
@@ -50,6 +58,7 @@ final class InboxPacing {
   }
 
   private void resume() {
+    awaitsTimer = false;
     paused = false;
     while (!paused && !deferred.isEmpty()) {
       deferred.remove().run();

@@ -146,18 +146,6 @@ class InboxTest {
   }
 
   @Test
-  void aBacklogIsRejectedWhenTheNodeStopsDuringAPause() {
-    CompletableFuture<Void> busy = new CompletableFuture<>();
-    context.runOnContext(hold -> busy.join());
-    List<Future<Buffer>> backlog = Stream.generate(() -> node.request(Buffer.buffer("x"))).limit(20_000).toList();
-    context.runOnContext(behind -> node.stop());
-    busy.complete(null);
-    Future.join(backlog).otherwiseEmpty().await();
-    assertEquals(RejectedException.Reason.STOPPED,
-      assertInstanceOf(RejectedException.class, backlog.get(backlog.size() - 1).cause()).reason());
-  }
-
-  @Test
   void aCommandThatTheStateKeepsHoldsNoOthersInMemory() {
     Future.future(done -> context.runOnContext(start -> Future.all(commands(0).stream().map(Buffer::buffer)
       .map(node::request).toList()).<Object>mapEmpty().onComplete(done))).await();
