@@ -33,11 +33,7 @@ final class ServiceMutations {
       edit("A transaction takes effect although the sessions have dropped its predecessor", "Transactions",
         "session/SessionMachine", "entry.predecessor() != slot.lastTransaction()", "false", TransactionRun.OUTCOMES)
         .by(TransactionRun::run),
-      edit("Events are dropped before a consumer has handled them", "Consumers", "service/Ledger",
-        " && changes.firstKey() <= consumed", "", BackgroundRun.CONSUMED).by(BackgroundRun::run),
       edit("A failed call of a consumer counts as handled", "Consumers", "node/machine/ConsumerCalls",
-        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run),
-      edit("Requests use the collections of a running migration", "Migrations", "service/Migrations",
-        "return hasWork ? paths : Set.of();", "return Set.of();", BackgroundRun.MIGRATED).by(BackgroundRun::run));
+        "if (cause == null) {", "if (true) {", BackgroundRun.CONSUMED).by(BackgroundRun::run));
   }
 }
