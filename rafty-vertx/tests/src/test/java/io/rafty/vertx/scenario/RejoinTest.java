@@ -25,21 +25,23 @@ class RejoinTest {
   void aGroupMemberWhoseAdmissionWasLostWithTheLeaderIsAdmittedAgain() {
     SimCluster cluster = SimCluster.of(12)
       .limits(options -> options.setAddress(options.getNodeId() + GROUP).setIdleSlowdown(10));
-    List<String> ids = List.of("a", "b", "c");
+    List<String> ids = List.of("a", "b", "c", "d", "e");
     List<String> addresses = ids.stream().map(id -> id + GROUP).toList();
     ids.forEach(id -> cluster.add(id, addresses).start());
     cluster.run(2_000);
     SimServer leader = cluster.leader().orElseThrow();
-    SimServer joining = cluster.add("d", addresses);
-    cluster.partition(List.of(leader.id(), "d"), ids.stream().filter(id -> !id.equals(leader.id())).toList());
+    List<String> minority = List.of(leader.id(), leader.id().equals("a") ? "b" : "a", "new");
+    SimServer joining = cluster.add("new", addresses);
+    cluster.partition(minority, ids.stream().filter(id -> !minority.contains(id)).toList());
     joining.start();
-    cluster.runUntil("it belongs to the cluster", 15_000, () -> !joining.durableHardState().fresh());
+    cluster.runUntil("it has entries", 15_000, () -> joining.durableIndex() > 0);
     leader.crash();
+    // its questions back off meanwhile
     cluster.run(60_000);
 
     cluster.heal();
     cluster.runUntil("it is admitted", 60_000, () -> cluster.leader()
-      .filter(next -> next.state().configuration().member("d").isPresent()).isPresent());
+      .filter(next -> next.state().configuration().member("new").isPresent()).isPresent());
   }
 
   @Test
