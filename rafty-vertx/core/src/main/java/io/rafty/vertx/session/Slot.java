@@ -121,9 +121,9 @@ final class Slot {
     return objection.filter(OutdatedException.class::isInstance);
   }
 
-  /** True if a command has been applied to the state, in this process or an earlier one. */
+  /** True if the snapshot or the applied log has a command. A database has an index even without any. */
   boolean hasChanged() {
-    return lastChange > 0 || lastTransaction > 0 || startedWith > 0;
+    return lastChange > 0 || lastTransaction > 0;
   }
 
   boolean acceptsVersion() {

@@ -100,10 +100,17 @@ class VersionsTest {
     assertEquals("1 by 1 in 1", cluster.await(cluster.request("a", "x")).toString());
   }
 
-  @Test
-  void aSilentMemberDoesNotBlockTheVersionOfAClusterWithoutCommands() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSilentMemberDoesNotBlockTheVersionOfAClusterWithoutCommands(boolean restoredIntoDatabases) {
     cluster.machines(() -> new Counting(0));
     tallies.start();
+    if (restoredIntoDatabases) {
+      List.of("a", "b").forEach(tallies::snapshot);
+      cluster.onDatabases();
+      List.of("a", "b").forEach(tallies::restart);
+      List.of("a", "b").forEach(id -> cluster.await(cluster.server(id).stop()));
+    }
     cluster.server("c").kill();
     cluster.machines(() -> new Counting(1));
     Stream.of("a", "b").map(cluster::server).forEach(SimServer::kill);
