@@ -216,6 +216,8 @@ class HostingTest {
 
     @Override
     public void close() {
+      // closing Vert.x would interrupt a write of a node that no verticle stops
+      Optional.ofNullable(node).filter(started -> way == Way.EMBEDDED).ifPresent(own -> own.stop().await());
       clustered.ifPresent(other -> other.close().await());
       vertx.close().await();
     }
@@ -332,6 +334,7 @@ class HostingTest {
       assertEquals("first", nodes.get(2).read(Buffer.buffer()).await().toString());
       assertTrue(Files.exists(folder.resolve("c/aside-1/hard-state")));
       assertTrue(Files.isDirectory(folder.resolve("c-snapshots/aside-1")));
+      nodes.forEach(node -> node.stop().await());
     } finally {
       vertx.close().await();
     }
