@@ -60,7 +60,7 @@ final class Compare {
     contenders = choices.texts("contenders", String.join(",", all), all);
     groups = choices.numbers("groups", "100", 1);
     idle = choices.number("idle", 60, 0);
-    baseline = Subjects.baseline(choices);
+    baseline = SubjectParser.baseline(choices);
     example = Example.ours(!choices.texts("example", "launcher", List.of("launcher", "java")).contains("java"));
     onOtherJdk = onJdk(example, choices.text("java-home", ""));
     folder = folder(choices);

@@ -27,7 +27,7 @@ final class ElectionRun {
   static void run(Choices choices) throws Exception {
     List<Integer> nodes = choices.numbers("nodes", "3", 2);
     List<Integer> timeouts = choices.numbers("timeout", "0,150", 0);
-    List<Subject> contenders = Subjects.chosen(choices);
+    List<Subject> contenders = SubjectParser.chosen(choices);
     List<String> ways = choices.texts("loss", "killed,frozen", List.of("killed", "frozen"));
     // a process that is killed has no in-process network to the others, and loses its memory
     choices.texts("transport", "http", List.of("http"));

@@ -38,7 +38,7 @@ final class LoadRun {
     List<String> logs = choices.texts("log", FILE, List.of(FILE, "memory"));
     List<Integer> payloads = choices.numbers("payload", "100", 1);
     List<Integer> outstanding = choices.numbers("outstanding", "1,256,1024", 1);
-    List<Subject> contenders = Subjects.chosen(choices);
+    List<Subject> contenders = SubjectParser.chosen(choices);
     int rounds = choices.number("rounds", 1, 1);
     int warmUp = choices.number("warm-up", 10, 0);
     int seconds = choices.number("seconds", 3, 1);

@@ -1,7 +1,7 @@
 package io.rafty.vertx;
 
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.guard.PendingResponses;
-import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -66,7 +66,7 @@ public final class InProcessPeers implements PeersProvider {
   }
 
   private record InProcessPeer(Map<String, RaftRequests> nodes, String address, PendingResponses pending)
-    implements Peer, Trusted {
+    implements Peer, BuiltInComponent {
 
     private <T> Future<T> call(Function<RaftRequests, Future<T>> request) {
       RaftRequests node = nodes.get(address);

@@ -1,18 +1,18 @@
 package io.rafty.vertx;
 
-import io.rafty.vertx.groups.Roster;
-import io.rafty.vertx.groups.Seat;
+import io.rafty.vertx.groups.DeployedGroup;
+import io.rafty.vertx.groups.GroupCoordinator;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
-import io.rafty.vertx.input.internal.WrittenPath;
+import io.rafty.vertx.input.internal.FolderNameCheck;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Journal;
-import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.log.files.StorageOrigin;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.GroupMemory;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.server.DamagedJournal;
@@ -72,7 +72,7 @@ public final class RaftGroups extends VerticleBase {
 
   /** What the groups share while this verticle is deployed. */
   private record Shared(RaftOptions bound, GroupRouter router, HttpPeers peers, WorkerExecutor disks, Journal journal,
-                        Roster roster, RepairSpace repairSpace) {
+                        GroupCoordinator roster, RepairSpace repairSpace) {
   }
 
   private final RaftOptions options;
@@ -235,8 +235,8 @@ public final class RaftGroups extends VerticleBase {
       uptime = since(env);
       repeat(peers.pulse(this::wakeGroupsOf));
       WorkerExecutor disks = threads("disk", DISK_THREADS - 1);
-      Roster roster = new Roster(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks, journal,
-        deletionHandlers);
+      GroupCoordinator roster = new GroupCoordinator(vertx, bound, peers.group(GroupName.SERVER, List.of()), disks,
+        journal, deletionHandlers);
       journal.damage().onSuccess(found -> context.runOnContext(hop ->
         DamagedJournal.handle(vertx, bound, found, roster.conditions(), roster.sharedGroupHasLeader())));
       router.answerAsServer(roster::answer);
@@ -286,7 +286,7 @@ public final class RaftGroups extends VerticleBase {
     });
   }
 
-  private final class DeletionHandlers implements Roster.Application {
+  private final class DeletionHandlers implements GroupCoordinator.DeletionHandler {
 
     private final List<Function<DeletedGroup, Future<?>>> before = new CopyOnWriteArrayList<>();
     private final List<Handler<DeletedGroup>> after = new CopyOnWriteArrayList<>();
@@ -310,7 +310,7 @@ public final class RaftGroups extends VerticleBase {
     private final RaftOptions groupOptions;
     private Runnable unmount = () -> { };
     private Supplier<Future<?>> undeploy = Future::succeededFuture;
-    private Promise<Seat> seated = Promise.promise();
+    private Promise<DeployedGroup> seated = Promise.promise();
 
     private GroupHost(String name, RaftOptions groupOptions) {
       this.name = name;
@@ -334,20 +334,20 @@ public final class RaftGroups extends VerticleBase {
       Routers routers = Routers.apart(onVertx);
       seated = Promise.promise();
       Future<?> own = onCaller(onVertx, server.roster.admit(name, seated.future())).compose(turn -> server.disks
-        .executeBlocking(() -> WrittenPath.inItsOwnCase("the group's folder", bound.getDataFolder()), false));
+        .executeBlocking(() -> FolderNameCheck.inItsOwnCase("the group's folder", bound.getDataFolder()), false));
       int segmentBytes = bound.getSegmentBytes();
       return own.map(folder -> new NodeResources(bound, ports.security(), routers, guardedByTheServer -> { },
-        new Origin<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path, segmentBytes),
+        new StorageOrigin<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path, segmentBytes),
           segmentBytes),
-        new Origin<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
+        new StorageOrigin<>(bound.getDataFolder() + "/" + RepairableFolder.SNAPSHOTS,
           path -> FileSnapshots.create(server.disks, path), 0),
         () -> server.peers.group(name, groupOptions.getPeers()),
         hosting(server), server.repairSpace, node -> serve(server, routers, node)));
     }
 
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
-    private Hosting hosting(Shared server) {
-      Hosting among = Hosting.among(busyLeaders, () -> mayBeCalled(server))
+    private HostContext hosting(Shared server) {
+      HostContext among = HostContext.among(busyLeaders, () -> mayBeCalled(server))
         .withRegistry(() -> server.roster.registeredClusters(name));
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
         ? among.sharing(memory.join(HeapShare.heap())) : among;
@@ -379,7 +379,7 @@ public final class RaftGroups extends VerticleBase {
       server.router.mount(name, node, routers.peers(), routers.clients());
       ports.register(node);
       IgnoredOptions.ofGroup(groupOptions, options).forEach(node::advise);
-      Seat seat = new Seat(name, groupOptions, node, undeploy);
+      DeployedGroup seat = new DeployedGroup(name, groupOptions, node, undeploy);
       seated.complete(seat);
       unmount = () -> {
         server.router.unmount(name, node);

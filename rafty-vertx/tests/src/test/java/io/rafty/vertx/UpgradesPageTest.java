@@ -24,14 +24,14 @@ class UpgradesPageTest {
 
   /** The files that define the newest number of a format, by the first cell of its row. */
   private static final Map<String, List<String>> ROWS = Map.ofEntries(
-    Map.entry("messages between servers", List.of("http/wire/WireVersion", "http/link/Batches")),
+    Map.entry("messages between servers", List.of("http/wire/WireVersion", "http/link/BatchFallback")),
     Map.entry("`hard-state` and its copy", List.of("log/segments/StateRecord")),
     Map.entry("`*.log`", List.of("log/segments/SegmentHeader")),
     Map.entry("`rafty-applied`, the last applied entry", List.of("log/segments/AppliedMarkFile")),
     Map.entry("the journal of groups", List.of("log/journal/JournalRecord")),
     Map.entry("`*.snapshot`, backups", List.of("log/snapshots/SnapshotFile")),
     Map.entry("sessions in a snapshot", List.of("session/TableSnapshot")),
-    Map.entry("the snapshot of a `Service`", List.of("service/Ledger")),
+    Map.entry("the snapshot of a `Service`", List.of("service/ServiceLedger")),
     Map.entry("an entry of `Service.create`", List.of("session/TransactionEntry")),
     Map.entry("a folder in a snapshot", List.of("folders/FolderFormat")),
     Map.entry("commands, results and snapshots of the key-value machine and of shared data",

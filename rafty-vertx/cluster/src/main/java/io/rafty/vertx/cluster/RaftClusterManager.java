@@ -4,8 +4,8 @@ import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.internal.ClusterNode;
 import io.rafty.vertx.cluster.internal.ConfiguredOptions;
 import io.rafty.vertx.cluster.internal.HttpHost;
-import io.rafty.vertx.cluster.internal.group.Application;
-import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
+import io.rafty.vertx.cluster.internal.group.CommonFailures;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.vertx.ClusterData;
@@ -177,7 +177,7 @@ public final class RaftClusterManager implements ClusterManager {
     // Not on a worker: Vert.x warns when an instance is created on a context.
     new Thread(() -> Future.succeededFuture().map(begun -> {
       if (leaving.get()) {
-        throw Failures.left();
+        throw CommonFailures.left();
       }
       RaftClusterOptions options = given.isPresent() ? given.get()
         : configured().read(loader, warning -> Host.log(Env.of(vertx), Env.Level.WARNING, warning));
@@ -196,8 +196,8 @@ public final class RaftClusterManager implements ClusterManager {
     return HttpHost.open(sidecar.vertx(), nodeId, options, sidecar::resolve).map(host -> {
       Listeners listeners = new Listeners(sidecar, events, () -> registrationListener);
       ClusterNode node = new ClusterNode(nodeId, host, options, listeners);
-      Application.countOpenNodes(1);
-      left.future().onComplete(closed -> Application.countOpenNodes(-1));
+      ApplicationIdentity.countOpenNodes(1);
+      left.future().onComplete(closed -> ApplicationIdentity.countOpenNodes(-1));
       host.answerFor(node);
       given.map(own -> configured().sources()).filter(ignored -> !ignored.isEmpty()).ifPresent(ignored -> host.log(
         Env.Level.WARNING, ignored + " has no effect, because the program passes options to the cluster manager"));
@@ -345,7 +345,7 @@ public final class RaftClusterManager implements ClusterManager {
       open.sidecar.call(() -> work.apply(open.node),
         (result, failure) -> open.sidecar.answer(() -> promise.complete(result, failure)));
     } else {
-      promise.fail(leaving.get() ? Failures.left() : notJoined());
+      promise.fail(leaving.get() ? CommonFailures.left() : notJoined());
     }
   }
 

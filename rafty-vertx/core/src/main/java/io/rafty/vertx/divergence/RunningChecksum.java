@@ -28,7 +28,7 @@ public final class RunningChecksum {
    *
    * @param origin the entry after which the sum was 0
    */
-  public record Saved(long origin, long sum, Branch branch) {
+  public record Saved(long origin, long sum, DivergenceLabel label) {
   }
 
   private final long[] marks = new long[LEVELS * MARKS];
@@ -47,10 +47,10 @@ public final class RunningChecksum {
    */
   private final Deque<Long> unreadable = new ArrayDeque<>();
   private int unreadableSinceFingerprint;
-  private Branch branch = Branch.NONE;
+  private DivergenceLabel label = DivergenceLabel.NONE;
   private long versions;
 
-  /** Sets the {@link Fingerprint#versions()} of the state machines that give the results. */
+  /** Sets the {@link StateFingerprint#versions()} of the state machines that give the results. */
   public void ofVersions(long hash) {
     versions = hash;
   }
@@ -140,14 +140,14 @@ public final class RunningChecksum {
 
   /** The outcome of the command at {@code entry} is not known on this server: the sum begins again after it. */
   public void unknown(long entry) {
-    restore(entry, new Saved(entry, 0, branch));
+    restore(entry, new Saved(entry, 0, label));
   }
 
   /** The state was restored from a snapshot of {@code entry}. */
   public void restore(long entry, Saved saved) {
     origin = saved.origin();
     sum = saved.sum();
-    branch = saved.branch();
+    label = saved.label();
     seenAfter = entry;
     index = entry;
     refusals.clear();
@@ -158,7 +158,7 @@ public final class RunningChecksum {
 
   /** What a snapshot of the current state must preserve. */
   public Saved save() {
-    return new Saved(origin, sum, branch);
+    return new Saved(origin, sum, label);
   }
 
   /** Whether there is anything to compare. */
@@ -168,7 +168,7 @@ public final class RunningChecksum {
 
   /** This server's state is known to differ from that of others since {@code entry}. */
   public void branchAt(long entry, String serverId) {
-    branch = new Branch(entry, mix(sum + serverId.hashCode()) | 1);
+    label = new DivergenceLabel(entry, mix(sum + serverId.hashCode()) | 1);
   }
 
   /**
@@ -176,15 +176,15 @@ public final class RunningChecksum {
    *
    * @param digests recent digests of the state
    */
-  public Fingerprint fingerprint(long lastApplied, Map<Fingerprint.DigestKey, Long> digests) {
+  public StateFingerprint fingerprint(long lastApplied, Map<StateFingerprint.DigestKey, Long> digests) {
     advanceTo(lastApplied);
     unreadableSinceFingerprint = 0;
-    return new Fingerprint(sums(), new Fingerprint.Refusals(listedAfter, List.copyOf(refusals),
-      List.copyOf(unreadable)), branch, digests, versions);
+    return new StateFingerprint(checksums(), new StateFingerprint.RefusedCommands(listedAfter, List.copyOf(refusals),
+      List.copyOf(unreadable)), label, digests, versions);
   }
 
   /** Fills an array from its end. Each level adds only the marks that are older than those of the finer ones. */
-  private Sums sums() {
+  private ChecksumHistory checksums() {
     long[] pairs = new long[2 * (LEVELS * MARKS + 2)];
     int at = pairs.length - 2;
     pairs[at] = index;
@@ -202,6 +202,6 @@ public final class RunningChecksum {
       at -= 2;
       pairs[at] = origin;
     }
-    return new Sums(Arrays.copyOfRange(pairs, at, pairs.length));
+    return new ChecksumHistory(Arrays.copyOfRange(pairs, at, pairs.length));
   }
 }

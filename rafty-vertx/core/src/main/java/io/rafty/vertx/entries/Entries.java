@@ -55,7 +55,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
    *
    * @throws IllegalArgumentException if the bytes are anything else
    */
-  public static Entries read(Bytes bytes, int from, int count) {
+  public static Entries read(ArrayBackedBuffer bytes, int from, int count) {
     if (count > (bytes.end() - from) / EntryRun.HEAD) {
       throw new IllegalArgumentException(count + " entries do not fit into " + (bytes.end() - from) + " bytes");
     }
@@ -68,12 +68,12 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     return ofRuns(runs);
   }
 
-  private static EntryRun readRun(Bytes bytes, int[] starts, int first) {
+  private static EntryRun readRun(ArrayBackedBuffer bytes, int[] starts, int first) {
     byte[] array = bytes.array();
     int at = starts[first];
     starts[first + 1] = endOfEntry(bytes, at);
-    long index = Bytes.longAt(array, at);
-    long term = Bytes.longAt(array, at + EntryRun.TERM_AT);
+    long index = ArrayBackedBuffer.longAt(array, at);
+    long term = ArrayBackedBuffer.longAt(array, at + EntryRun.TERM_AT);
     int type = Byte.toUnsignedInt(array[at + EntryRun.TYPE_AT]);
     if (index < 1 || index > Long.MAX_VALUE - starts.length || term < 1 || type >= TYPES.length) {
       throw new IllegalArgumentException("an entry has index " + index + ", term " + term + " and type " + type
@@ -83,7 +83,8 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     for (; first + count < starts.length - 1 && TYPES[type] == EntryType.COMMAND; count++) {
       at = starts[first + count];
       starts[first + count + 1] = endOfEntry(bytes, at);
-      if (Bytes.longAt(array, at) != index + count || Bytes.longAt(array, at + EntryRun.TERM_AT) != term
+      if (ArrayBackedBuffer.longAt(array, at) != index + count
+        || ArrayBackedBuffer.longAt(array, at + EntryRun.TERM_AT) != term
         || array[at + EntryRun.TYPE_AT] != type) {
         break;
       }
@@ -91,9 +92,9 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     return new EntryRun(bytes, starts, first, count, index, term, TYPES[type]);
   }
 
-  private static int endOfEntry(Bytes bytes, int at) {
+  private static int endOfEntry(ArrayBackedBuffer bytes, int at) {
     int left = bytes.end() - at - EntryRun.HEAD;
-    int length = left < 0 ? 0 : Bytes.intAt(bytes.array(), at + EntryRun.LENGTH_AT);
+    int length = left < 0 ? 0 : ArrayBackedBuffer.intAt(bytes.array(), at + EntryRun.LENGTH_AT);
     if (length < 0 || length > left) {
       throw new IllegalArgumentException("an entry needs " + (EntryRun.HEAD + Integer.toUnsignedLong(length))
         + " bytes and " + (EntryRun.HEAD + left) + " are left");

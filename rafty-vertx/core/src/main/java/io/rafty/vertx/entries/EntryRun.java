@@ -19,7 +19,7 @@ public final class EntryRun {
   /** Where the length of the data is, from the beginning of an entry. */
   public static final int LENGTH_AT = 17;
 
-  private final Bytes memory;
+  private final ArrayBackedBuffer memory;
   /** The positions of entries in the array, and after the last one its end. Shared with neighbouring runs. */
   private final int[] starts;
   private final int first;
@@ -29,7 +29,7 @@ public final class EntryRun {
   private final EntryType type;
 
   /** {@code first} is the place of the first entry in {@code starts}. */
-  EntryRun(Bytes memory, int[] starts, int first, int count, long firstIndex, long term, EntryType type) {
+  EntryRun(ArrayBackedBuffer memory, int[] starts, int first, int count, long firstIndex, long term, EntryType type) {
     this.memory = memory;
     this.starts = starts;
     this.first = first;
@@ -61,7 +61,7 @@ public final class EntryRun {
   }
 
   /** The bytes in which the entries lie, among others. They must not be changed. */
-  public Bytes memory() {
+  public ArrayBackedBuffer memory() {
     return memory;
   }
 

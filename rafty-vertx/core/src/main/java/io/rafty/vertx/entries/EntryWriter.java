@@ -57,7 +57,7 @@ public final class EntryWriter {
       }
       starts[count + 1] = Math.toIntExact(end);
     }
-    Bytes bytes = Bytes.allocate(starts[count]);
+    ArrayBackedBuffer bytes = ArrayBackedBuffer.allocate(starts[count]);
     for (int i = 0; i < count; i++) {
       write(bytes.array(), starts[i], starts[i + 1], index + i, term, type, data.get(from + i));
     }
@@ -66,10 +66,10 @@ public final class EntryWriter {
   }
 
   private static void write(byte[] array, int start, int end, long index, long term, EntryType type, Payload data) {
-    Bytes.putLong(array, start, index);
-    Bytes.putLong(array, start + EntryRun.TERM_AT, term);
+    ArrayBackedBuffer.putLong(array, start, index);
+    ArrayBackedBuffer.putLong(array, start + EntryRun.TERM_AT, term);
     array[start + EntryRun.TYPE_AT] = (byte) type.ordinal();
-    Bytes.putInt(array, start + EntryRun.LENGTH_AT, end - start - EntryRun.HEAD);
+    ArrayBackedBuffer.putInt(array, start + EntryRun.LENGTH_AT, end - start - EntryRun.HEAD);
     data.copyTo(array, start + EntryRun.HEAD);
   }
 }

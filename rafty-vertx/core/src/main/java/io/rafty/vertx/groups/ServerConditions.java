@@ -14,11 +14,11 @@ public final class ServerConditions {
 
   private final Env env;
   private final String serverId;
-  private final Map<String, Seat> deployed;
+  private final Map<String, DeployedGroup> deployed;
   private final Map<Key, String> details = new HashMap<>();
 
   /** {@code deployed} is a view of the deployed groups. */
-  ServerConditions(Env env, String serverId, Map<String, Seat> deployed) {
+  ServerConditions(Env env, String serverId, Map<String, DeployedGroup> deployed) {
     this.env = env;
     this.serverId = serverId;
     this.deployed = deployed;
@@ -40,7 +40,7 @@ public final class ServerConditions {
   }
 
   /** A group was deployed. */
-  void tell(Seat group) {
+  void tell(DeployedGroup group) {
     details.forEach((key, detail) -> group.node().tell(key.kind, key.subject, detail));
   }
 }

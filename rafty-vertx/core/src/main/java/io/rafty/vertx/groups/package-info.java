@@ -1,2 +1,2 @@
-/** What a server decides for all its groups, behind {@link io.rafty.vertx.groups.Roster}. Not API. */
+/** What a server decides for all its groups, behind {@link io.rafty.vertx.groups.GroupCoordinator}. Not API. */
 package io.rafty.vertx.groups;

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Calls code that may throw anything: Kotlin and Lombok throw checked exceptions from any method. {@link OpenCalls}
- * watches for calls that never end.
+ * Calls code that may throw anything: Kotlin and Lombok throw checked exceptions from any method.
+ * {@link PendingCallTracker} watches for calls that never end.
  */
 public final class Guard {
 

@@ -6,7 +6,7 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.guard.PendingResponses;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.wire.WireFailure;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -45,7 +45,7 @@ final class BytesPeer implements Peer {
   /** Passes an encoded request to a node, and encodes its response or its failure. */
   static Future<Buffer> handle(RaftRequests node, Buffer request) {
     return Guard.call(() -> perform(node, RaftCall.of(request), request)).otherwise(failure ->
-      WireKind.FAILURE.encode(WireFailure.of(failure instanceof MalformedMessageException
+      WireMessageType.FAILURE.encode(WireFailure.of(failure instanceof MalformedMessageException
         ? new RejectedException(RejectedException.Reason.MALFORMED, String.valueOf(failure.getMessage())) : failure)));
   }
 

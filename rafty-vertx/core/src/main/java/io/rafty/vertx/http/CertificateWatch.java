@@ -55,19 +55,19 @@ final class CertificateWatch {
    * @param expiry  when the first of the certificates ends
    * @param warning empty if none is near its end
    */
-  record Outlook(Instant expiry, boolean expired, String warning) {
+  record ExpiryStatus(Instant expiry, boolean expired, String warning) {
   }
 
   private final Context context;
   private final LongSupplier clock;
-  private final Consumer<Outlook> listener;
+  private final Consumer<ExpiryStatus> listener;
   private List<Dates> chain = List.of();
-  private Optional<Outlook> told = Optional.empty();
+  private Optional<ExpiryStatus> told = Optional.empty();
   private volatile long timer = -1;
   private volatile boolean closed;
 
   /** Creates a watch whose listener hears of each change. */
-  CertificateWatch(Context context, LongSupplier wallClock, Consumer<Outlook> listener) {
+  CertificateWatch(Context context, LongSupplier wallClock, Consumer<ExpiryStatus> listener) {
     this.context = context;
     this.clock = wallClock;
     this.listener = listener;
@@ -87,10 +87,10 @@ final class CertificateWatch {
       return;
     }
     long now = clock.getAsLong();
-    Outlook outlook = outlook(chain, now);
-    if (!told.equals(Optional.of(outlook))) {
-      told = Optional.of(outlook);
-      listener.accept(outlook);
+    ExpiryStatus status = outlook(chain, now);
+    if (!told.equals(Optional.of(status))) {
+      told = Optional.of(status);
+      listener.accept(status);
     }
     long wait = chain.stream().flatMapToLong(each -> LongStream.of(each.warnsFrom() - now, each.until() + 1 - now))
       .filter(left -> left > 0).reduce(LONGEST_WAIT, Math::min);
@@ -98,7 +98,7 @@ final class CertificateWatch {
   }
 
   /** Repeats the latest outlook for a latecomer. */
-  void repeat(Consumer<Outlook> to) {
+  void repeat(Consumer<ExpiryStatus> to) {
     context.runOnContext(hop -> told.ifPresent(to));
   }
 
@@ -107,8 +107,8 @@ final class CertificateWatch {
     context.owner().cancelTimer(timer);
   }
 
-  static Outlook outlook(List<Dates> chain, long now) {
-    return new Outlook(Instant.ofEpochMilli(end(chain)), now > end(chain),
+  static ExpiryStatus outlook(List<Dates> chain, long now) {
+    return new ExpiryStatus(Instant.ofEpochMilli(end(chain)), now > end(chain),
       chain.stream().filter(each -> now >= each.warnsFrom()).min(Comparator.comparingLong(Dates::until))
         .map(first -> first.warning(now)).orElse(""));
   }

@@ -1,7 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.RaftOptions;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.names.ResolvConf;
 import io.rafty.vertx.options.Addresses;
 import io.rafty.vertx.options.Hosts;
@@ -20,7 +20,7 @@ import java.util.Objects;
  * Finds servers through DNS: every address that a name has at the moment is a server, all on the same port. This suits
  * names such as those of headless services, whose servers come and go. DNS never affects the quorum.
  */
-public final class DnsPeersProvider implements PeersProvider, Trusted {
+public final class DnsPeersProvider implements PeersProvider, BuiltInComponent {
 
   private final NameResolver names;
   private final HttpPeers peers;

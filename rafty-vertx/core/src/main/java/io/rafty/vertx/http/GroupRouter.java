@@ -10,10 +10,10 @@ import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
 import io.rafty.vertx.http.wire.Addressed;
-import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.CommandResponse;
-import io.rafty.vertx.round.Round;
+import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -61,7 +61,7 @@ public final class GroupRouter {
   private final String nodeId;
   private final Vertx vertx;
   private final WireLimits limits;
-  private final ServerGate gate;
+  private final PeerAccessRule gate;
   private final SecretGate clients;
   private final Map<String, Group> groups = new ConcurrentHashMap<>();
   /** Groups that were unmounted, or called while they were not mounted. Hashes, since a caller chooses the length. */
@@ -253,13 +253,13 @@ public final class GroupRouter {
 
     @Override
     public void take(ServerExchange exchange, long id, Buffer message) {
-      WireKind<?> kind = WireKind.of(message);
-      if (kind == WireKind.GREETING) {
+      WireMessageType<?> kind = WireMessageType.of(message);
+      if (kind == WireMessageType.GREETING) {
         called = true;
-        long pulse = WireKind.GREETING.decode(message);
-        exchange.answer(id, message.length(), WireKind.GREETING, pulse, null);
-      } else if (kind == WireKind.ADDRESSED) {
-        Addressed addressed = WireKind.ADDRESSED.decode(message);
+        long pulse = WireMessageType.GREETING.decode(message);
+        exchange.answer(id, message.length(), WireMessageType.GREETING, pulse, null);
+      } else if (kind == WireMessageType.ADDRESSED) {
+        Addressed addressed = WireMessageType.ADDRESSED.decode(message);
         pass(exchange, id, message.length(), RaftCall.of(addressed.message()), addressed);
       } else {
         throw new MalformedMessageException("a message for server '" + nodeId + "' names no group, but this server has"
@@ -272,14 +272,14 @@ public final class GroupRouter {
       Group group = groups.get(addressed.group());
       if (group == null && server.isPresent() && call == RaftCall.COMMAND
         && addressed.group().equals(GroupName.SERVER)) {
-        exchange.answerLater(id, size, WireKind.COMMAND_RESPONSE, Guard.call(() -> server.orElseThrow()
-          .apply(WireKind.COMMAND_REQUEST.decode(addressed.message()).body())).map(CommandResponse::result)
+        exchange.answerLater(id, size, WireMessageType.COMMAND_RESPONSE, Guard.call(() -> server.orElseThrow()
+          .apply(WireMessageType.COMMAND_REQUEST.decode(addressed.message()).body())).map(CommandResponse::result)
           .otherwise(CommandResponse::failure));
       } else if (group == null) {
         miss(addressed.group());
         exchange.answer(id, size, call.answer(), null, missing(addressed.group()));
       } else {
-        Round.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
+        EventLoopRound.pass(group.context, () -> exchange.answerLater(id, size, call.answer(),
           Guard.call(() -> group.dispatcher.perform(call, addressed.message(), exchange))));
       }
     }

@@ -4,9 +4,9 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.UnknownOutcomeException;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.exchange.RaftCall;
-import io.rafty.vertx.http.link.Dialer;
+import io.rafty.vertx.http.link.ExchangeFactory;
 import io.rafty.vertx.http.link.Link;
 import io.rafty.vertx.http.link.PeerLimits;
 import io.rafty.vertx.http.link.PendingCall;
@@ -48,7 +48,7 @@ import java.util.function.Supplier;
  * <p>A peer runs on the context on which it was created. Its methods may be called from any thread; calls from that
  * context are the fastest. Futures complete on that context.
  */
-public final class HttpPeer implements Peer, Trusted {
+public final class HttpPeer implements Peer, BuiltInComponent {
 
   private final Link link;
   private final String group;
@@ -81,7 +81,8 @@ public final class HttpPeer implements Peer, Trusted {
   }
 
   static Link link(Context context, HttpClient client, String address, PeerLimits limits, Security security) {
-    return new Link(new Dialer(context, client, address, limits, request -> security.secrets().authorize(request),
+    return new Link(new ExchangeFactory(context, client, address, limits,
+      request -> security.secrets().authorize(request),
       (request, connected) -> NameResolver.hasLeft(client, request, connected)),
       security.options().guardsConnections());
   }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.http;
 
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -21,49 +21,51 @@ import java.util.List;
  */
 public final class MessageKind<T> {
 
-  private static final List<MessageKind<?>> ALL = WireKind.ALL.stream().<MessageKind<?>>map(MessageKind::new).toList();
+  private static final List<MessageKind<?>> ALL = WireMessageType.ALL.stream().<MessageKind<?>>map(MessageKind::new)
+    .toList();
 
   /** A leader's request to store entries. */
-  public static final MessageKind<AppendEntries> APPEND_ENTRIES = of(WireKind.APPEND_ENTRIES);
+  public static final MessageKind<AppendEntries> APPEND_ENTRIES = of(WireMessageType.APPEND_ENTRIES);
 
   /** The answer to it. */
   public static final MessageKind<AppendEntriesResponse> APPEND_ENTRIES_RESPONSE =
-    of(WireKind.APPEND_ENTRIES_RESPONSE);
+    of(WireMessageType.APPEND_ENTRIES_RESPONSE);
 
   /** A candidate's request for a vote. */
-  public static final MessageKind<RequestVote> REQUEST_VOTE = of(WireKind.REQUEST_VOTE);
+  public static final MessageKind<RequestVote> REQUEST_VOTE = of(WireMessageType.REQUEST_VOTE);
 
   /** The answer to it. */
-  public static final MessageKind<RequestVoteResponse> REQUEST_VOTE_RESPONSE = of(WireKind.REQUEST_VOTE_RESPONSE);
+  public static final MessageKind<RequestVoteResponse> REQUEST_VOTE_RESPONSE =
+    of(WireMessageType.REQUEST_VOTE_RESPONSE);
 
   /** A request that one server forwards to another. */
-  public static final MessageKind<CommandRequest> COMMAND_REQUEST = of(WireKind.COMMAND_REQUEST);
+  public static final MessageKind<CommandRequest> COMMAND_REQUEST = of(WireMessageType.COMMAND_REQUEST);
 
   /** The answer to it. */
-  public static final MessageKind<CommandResponse> COMMAND_RESPONSE = of(WireKind.COMMAND_RESPONSE);
+  public static final MessageKind<CommandResponse> COMMAND_RESPONSE = of(WireMessageType.COMMAND_RESPONSE);
 
   /** A server that announces itself. */
-  public static final MessageKind<JoinRequest> JOIN_REQUEST = of(WireKind.JOIN_REQUEST);
+  public static final MessageKind<JoinRequest> JOIN_REQUEST = of(WireMessageType.JOIN_REQUEST);
 
   /** The answer to it. */
-  public static final MessageKind<JoinResponse> JOIN_RESPONSE = of(WireKind.JOIN_RESPONSE);
+  public static final MessageKind<JoinResponse> JOIN_RESPONSE = of(WireMessageType.JOIN_RESPONSE);
 
   /** A piece of a leader's snapshot. */
-  public static final MessageKind<InstallSnapshot> INSTALL_SNAPSHOT = of(WireKind.INSTALL_SNAPSHOT);
+  public static final MessageKind<InstallSnapshot> INSTALL_SNAPSHOT = of(WireMessageType.INSTALL_SNAPSHOT);
 
   /** The answer to it. */
   public static final MessageKind<InstallSnapshotResponse> INSTALL_SNAPSHOT_RESPONSE =
-    of(WireKind.INSTALL_SNAPSHOT_RESPONSE);
+    of(WireMessageType.INSTALL_SNAPSHOT_RESPONSE);
 
-  final WireKind<T> wire;
+  final WireMessageType<T> wire;
 
-  private MessageKind(WireKind<T> wire) {
+  private MessageKind(WireMessageType<T> wire) {
     this.wire = wire;
   }
 
   @SuppressWarnings("unchecked") // each is at the place of the kind that it wraps
-  static <T> MessageKind<T> of(WireKind<T> wire) {
-    return (MessageKind<T>) ALL.get(WireKind.ALL.indexOf(wire));
+  static <T> MessageKind<T> of(WireMessageType<T> wire) {
+    return (MessageKind<T>) ALL.get(WireMessageType.ALL.indexOf(wire));
   }
 
   /** The name for messages. */

@@ -1,7 +1,7 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.http.exchange.Dispatcher;
-import io.rafty.vertx.http.names.KnownHost;
+import io.rafty.vertx.http.names.CachedHost;
 import io.rafty.vertx.http.names.NameLookup;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -37,7 +37,7 @@ public final class NameResolver {
   private final Context context;
   private final AddressResolverOptions options;
   /** Belongs to the context. */
-  private final Map<String, KnownHost> hosts = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<String, CachedHost> hosts = new LinkedHashMap<>(16, 0.75f, true);
 
   NameResolver(Vertx vertx, AddressResolverOptions options) {
     this.vertx = vertx;
@@ -60,7 +60,7 @@ public final class NameResolver {
     return NameLookup.of(vertx, options, name, ipv6);
   }
 
-  /** As {@link #lookUp}, for a name that is asked for again and again: see {@link KnownHost#all}. */
+  /** As {@link #lookUp}, for a name that is asked for again and again: see {@link CachedHost#all}. */
   Future<List<InetAddress>> follow(String name, boolean ipv6) {
     return ask(name, host -> host.all(ipv6));
   }
@@ -115,7 +115,7 @@ public final class NameResolver {
   }
 
   /** The answer arrives on the context of the caller. */
-  private <T> Future<T> ask(String name, Function<KnownHost, Future<T>> question) {
+  private <T> Future<T> ask(String name, Function<CachedHost, Future<T>> question) {
     Context caller = vertx.getOrCreateContext();
     Promise<T> answer = Promise.promise();
     with(name, host -> Dispatcher.on(caller, question.apply(host), answer::complete));
@@ -129,9 +129,9 @@ public final class NameResolver {
     }
   }
 
-  private void with(String name, Consumer<KnownHost> work) {
+  private void with(String name, Consumer<CachedHost> work) {
     Dispatcher.on(context, Future.succeededFuture(), (nothing, never) -> {
-      KnownHost host = hosts.computeIfAbsent(name, first -> new KnownHost(vertx, name, options));
+      CachedHost host = hosts.computeIfAbsent(name, first -> new CachedHost(vertx, name, options));
       if (hosts.size() > MOST_NAMES) {
         hosts.remove(hosts.keySet().iterator().next());
       }

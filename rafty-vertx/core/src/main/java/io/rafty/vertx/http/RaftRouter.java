@@ -7,8 +7,8 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.guard.CoalescedCall;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.SharedCall;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.exchange.ServerExchange;
@@ -88,9 +88,9 @@ public final class RaftRouter {
   private final WireLimits limits;
   private final Dispatcher dispatcher;
   private final Security security;
-  private final ServerGate gate;
+  private final PeerAccessRule gate;
   private final Vertx vertx;
-  private final SharedCall<Buffer> survey;
+  private final CoalescedCall<Buffer> survey;
 
   private RaftRouter(Vertx vertx, RaftNode node, RaftOptions options, Security security) {
     this.vertx = vertx;
@@ -100,7 +100,7 @@ public final class RaftRouter {
     this.dispatcher = new Dispatcher(node.endpoint());
     this.security = security;
     this.gate = security.serverGate();
-    this.survey = new SharedCall<>(() -> Diagnosis.of(node).map(diagnosis -> diagnosis.toJson().toBuffer()));
+    this.survey = new CoalescedCall<>(() -> Diagnosis.of(node).map(diagnosis -> diagnosis.toJson().toBuffer()));
   }
 
   /**
@@ -143,7 +143,7 @@ public final class RaftRouter {
   }
 
   /** Mounts the routes for the streams and batches of other servers. */
-  static void mountExchanges(Router router, ServerGate gate, ServerExchange.Service service, WireLimits limits) {
+  static void mountExchanges(Router router, PeerAccessRule gate, ServerExchange.Service service, WireLimits limits) {
     gate.mountingServers(router);
     BiConsumer<String, ServerExchange.Kind> mount = (path, kind) -> router.post(path).handler(context -> {
       try {

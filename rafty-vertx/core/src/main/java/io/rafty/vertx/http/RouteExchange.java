@@ -4,7 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -133,12 +133,12 @@ public final class RouteExchange {
 
     @Override
     public int appendTo(Buffer out, int version, long id) {
-      return Frames.append(out, version, id, WireKind.GREETING, maxAnswer);
+      return Frames.append(out, version, id, WireMessageType.GREETING, maxAnswer);
     }
 
     @Override
     public void answered(Buffer message) {
-      lifetime.complete(WireKind.GREETING.decode(message));
+      lifetime.complete(WireMessageType.GREETING.decode(message));
     }
 
     @Override
@@ -161,12 +161,12 @@ public final class RouteExchange {
 
     @Override
     public int appendTo(Buffer out, int version, long id) {
-      return Frames.append(out, version, id, WireKind.ROUTE_REQUEST, request);
+      return Frames.append(out, version, id, WireMessageType.ROUTE_REQUEST, request);
     }
 
     @Override
     public void answered(Buffer message) {
-      RouteAnswer answer = WireKind.ROUTE_ANSWER.decode(message);
+      RouteAnswer answer = WireMessageType.ROUTE_ANSWER.decode(message);
       if (answer.status() == RouteAnswer.NOT_TAKEN.status()) {
         caller.notTaken();
       } else {

@@ -9,8 +9,8 @@ import io.rafty.vertx.http.exchange.ConnectionLoad;
 import io.rafty.vertx.http.exchange.Dispatcher;
 import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.exchange.ServerExchange;
-import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.ClientCommand;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Future;
@@ -110,23 +110,23 @@ final class RouteService implements ServerExchange.Service {
   public void take(ServerExchange exchange, long id, Buffer message) {
     int size = message.length();
     if (maxAnswer == 0) {
-      maxAnswer = Math.max(1, WireKind.GREETING.decode(message));
-      exchange.answer(id, size, WireKind.GREETING, lifetime, null);
+      maxAnswer = Math.max(1, WireMessageType.GREETING.decode(message));
+      exchange.answer(id, size, WireMessageType.GREETING, lifetime, null);
       return;
     }
-    RouteRequest request = WireKind.ROUTE_REQUEST.decode(message);
+    RouteRequest request = WireMessageType.ROUTE_REQUEST.decode(message);
     if (expired || !sameSecrets.getAsBoolean() || queries.filter(open -> open.get() >= MOST_QUERIES).isPresent()) {
-      exchange.answer(id, size, WireKind.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
+      exchange.answer(id, size, WireMessageType.ROUTE_ANSWER, RouteAnswer.NOT_TAKEN, null);
     } else if (bodies.add(size)) {
       queries.ifPresent(AtomicInteger::incrementAndGet);
       Dispatcher.on(exchange.context(), Guard.call(() -> route.apply(request)), (result, failure) -> {
         bodies.remove(size);
         queries.ifPresent(AtomicInteger::decrementAndGet);
-        exchange.answer(id, size, WireKind.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),
+        exchange.answer(id, size, WireMessageType.ROUTE_ANSWER, failure == null ? answer(200, result) : failed(failure),
           null);
       });
     } else {
-      exchange.answer(id, size, WireKind.ROUTE_ANSWER, failed(new RejectedException(Reason.OVERLOADED,
+      exchange.answer(id, size, WireMessageType.ROUTE_ANSWER, failed(new RejectedException(Reason.OVERLOADED,
         "incoming requests have reached their memory limit")), null);
     }
   }

@@ -47,8 +47,8 @@ public final class Security {
 
   private final Vertx vertx;
   private final SecurityOptions options;
-  private final ServerGate serverGate;
-  private final KeyWatch watch;
+  private final PeerAccessRule serverGate;
+  private final KeyReloader watch;
   private final List<Supplier<Future<?>>> users = new CopyOnWriteArrayList<>();
   private volatile Material material = Material.NONE;
   private volatile Optional<String> objection = Optional.empty();
@@ -58,8 +58,8 @@ public final class Security {
   private Security(Vertx vertx, SecurityOptions options) {
     this.vertx = vertx;
     this.options = new SecurityOptions(options);
-    this.serverGate = new ServerGate(this);
-    this.watch = new KeyWatch(vertx, this);
+    this.serverGate = new PeerAccessRule(this);
+    this.watch = new KeyReloader(vertx, this);
   }
 
   /**
@@ -105,7 +105,7 @@ public final class Security {
     watch.close();
   }
 
-  KeyWatch watch() {
+  KeyReloader watch() {
     return watch;
   }
 
@@ -149,7 +149,7 @@ public final class Security {
     if (same || read.keys.isEmpty() || read.trust.isEmpty()) {
       return Future.succeededFuture(objection);
     }
-    return vertx.executeBlocking(() -> OwnCertificate.objection(vertx, read.keys.get(), read.trust.get(),
+    return vertx.executeBlocking(() -> OwnCertificateCheck.objection(vertx, read.keys.get(), read.trust.get(),
       options.isRequireCertificates()).map(why -> "servers that trust '" + options.getTrustPath() + "' refuse the"
         + " certificate in '" + file + "' (" + why + "): check its dates, its authority, and that it allows serverAuth"
         + " and clientAuth"));
@@ -241,7 +241,7 @@ public final class Security {
     return options;
   }
 
-  ServerGate serverGate() {
+  PeerAccessRule serverGate() {
     return serverGate;
   }
 

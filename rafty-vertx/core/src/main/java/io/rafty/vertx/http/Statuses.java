@@ -163,7 +163,7 @@ public final class Statuses {
     leader(failure, state).filter(Statuses::isHeaderValue).ifPresent(id -> response.putHeader(LEADER_HEADER, id));
     response.setStatusCode(answer.status).putHeader(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
     boolean overloaded = failure instanceof RejectedException rejected && rejected.reason() == Reason.OVERLOADED;
-    end(context, body(failure, state), overloaded ? Refusals.ALL.delay(context.request()) : 0);
+    end(context, body(failure, state), overloaded ? BodyRejectionThrottle.ALL.delay(context.request()) : 0);
   }
 
   /** Sends the status at once, and the body after so many milliseconds. */

@@ -4,7 +4,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireFailure;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.RaftRequests;
@@ -78,7 +78,7 @@ public final class WireCodec {
    */
   @Deprecated
   public static Buffer encodeFailure(Throwable failure) {
-    return WireKind.FAILURE.encode(WireFailure.of(failure));
+    return WireMessageType.FAILURE.encode(WireFailure.of(failure));
   }
 
   /**
@@ -107,6 +107,6 @@ public final class WireCodec {
    * @throws MalformedMessageException if the version or the type is unknown
    */
   public static MessageKind<?> kindOf(Buffer bytes) {
-    return MessageKind.of(WireKind.of(bytes));
+    return MessageKind.of(WireMessageType.of(bytes));
   }
 }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.input;
 
-import io.rafty.vertx.options.ShellText;
+import io.rafty.vertx.options.ShellSyntaxCheck;
 import java.io.File;
 import java.math.BigInteger;
 import java.util.List;
@@ -113,8 +113,8 @@ public final class Settings {
   }
 
   private static boolean isForAShell(String text) {
-    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && ShellText.hasVariable(text)
-      : text.matches("(?s)[\"'#\\p{Pi}].*") || ShellText.isIn(text);
+    return QUOTED.matcher(text).matches() ? text.startsWith("\"") && ShellSyntaxCheck.hasVariable(text)
+      : text.matches("(?s)[\"'#\\p{Pi}].*") || ShellSyntaxCheck.isIn(text);
   }
 
   private static String unquoted(String written) {

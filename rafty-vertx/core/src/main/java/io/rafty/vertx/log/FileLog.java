@@ -3,8 +3,8 @@ package io.rafty.vertx.log;
 import io.rafty.vertx.CorruptLogException;
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.Trusted;
-import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.guard.BuiltInComponent;
+import io.rafty.vertx.log.files.StorageOrigin;
 import io.rafty.vertx.log.segments.AppliedMarkFile;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.ReadLimit;
@@ -42,7 +42,7 @@ import java.util.function.Function;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files, except removals. Futures complete where the disk completes them.
  */
-public final class FileLog implements Log, Trusted {
+public final class FileLog implements Log, BuiltInComponent {
 
   /** The minimum size of a segment, in bytes. */
   public static final int MIN_SEGMENT_BYTES = 512;
@@ -66,7 +66,7 @@ public final class FileLog implements Log, Trusted {
   /** As {@link #storage}, only used within submitted work, and after the last of it. */
   private Future<Void> removing = Future.succeededFuture();
   private Optional<Storage> storage = Optional.empty();
-  private Optional<Origin<Log>> origin = Optional.empty();
+  private Optional<StorageOrigin<Log>> origin = Optional.empty();
 
   FileLog(Disk disk, int segmentBytes, int firstSegmentBytes) {
     if (segmentBytes < MIN_SEGMENT_BYTES) {
@@ -104,7 +104,7 @@ public final class FileLog implements Log, Trusted {
   }
 
   private FileLog from(String folder, Function<String, Log> create) {
-    origin = Optional.of(new Origin<>(folder, create, segmentBytes));
+    origin = Optional.of(new StorageOrigin<>(folder, create, segmentBytes));
     return this;
   }
 
@@ -113,7 +113,7 @@ public final class FileLog implements Log, Trusted {
    *
    * @hidden
    */
-  public Optional<Origin<Log>> origin() {
+  public Optional<StorageOrigin<Log>> origin() {
     return origin;
   }
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
-import io.rafty.vertx.guard.Trusted;
-import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.guard.BuiltInComponent;
+import io.rafty.vertx.log.files.StorageOrigin;
 import io.rafty.vertx.log.snapshots.SnapshotFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -24,16 +24,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p><b>Threading.</b> Methods may be called from any thread and never block. One thread of the {@link Disk} at a time
  * does all work on the files. Futures complete where the disk completes them.
  */
-public final class FileSnapshots implements SnapshotStore, Trusted {
+public final class FileSnapshots implements SnapshotStore, BuiltInComponent {
 
   private final Disk disk;
   private final SnapshotFolder folder;
-  private final Optional<Origin<SnapshotStore>> origin;
+  private final Optional<StorageOrigin<SnapshotStore>> origin;
   private final AtomicBoolean opened = new AtomicBoolean();
   private final AtomicBoolean closing = new AtomicBoolean();
   private final Promise<Void> closed = Promise.promise();
 
-  private FileSnapshots(Disk disk, Optional<Origin<SnapshotStore>> origin) {
+  private FileSnapshots(Disk disk, Optional<StorageOrigin<SnapshotStore>> origin) {
     this.origin = origin;
     this.disk = Objects.requireNonNull(disk, "disk");
     this.folder = new SnapshotFolder(disk, closing::get);
@@ -47,7 +47,7 @@ public final class FileSnapshots implements SnapshotStore, Trusted {
    */
   public static FileSnapshots create(Vertx vertx, String folder) {
     return new FileSnapshots(new SharedDisk(vertx, folder),
-      Optional.of(new Origin<>(folder, path -> create(vertx, path), 0)));
+      Optional.of(new StorageOrigin<>(folder, path -> create(vertx, path), 0)));
   }
 
   /**
@@ -58,7 +58,7 @@ public final class FileSnapshots implements SnapshotStore, Trusted {
    */
   public static FileSnapshots create(WorkerExecutor workers, String folder) {
     return new FileSnapshots(new SharedDisk(workers, folder),
-      Optional.of(new Origin<>(folder, path -> create(workers, path), 0)));
+      Optional.of(new StorageOrigin<>(folder, path -> create(workers, path), 0)));
   }
 
   /** Creates a snapshot store on any disk. Closing the store closes the disk. */
@@ -71,7 +71,7 @@ public final class FileSnapshots implements SnapshotStore, Trusted {
    *
    * @hidden
    */
-  public Optional<Origin<SnapshotStore>> origin() {
+  public Optional<StorageOrigin<SnapshotStore>> origin() {
     return origin;
   }
 

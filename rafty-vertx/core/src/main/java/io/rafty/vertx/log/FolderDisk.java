@@ -2,12 +2,12 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.LogUnavailableException;
 import io.rafty.vertx.conditions.DiskFullException;
-import io.rafty.vertx.input.internal.WrittenPath;
+import io.rafty.vertx.input.internal.FolderNameCheck;
 import io.rafty.vertx.log.files.DescriptorReserve;
 import io.rafty.vertx.log.files.FolderLock;
-import io.rafty.vertx.log.files.LocalDigits;
+import io.rafty.vertx.log.files.LocalizedFileNames;
 import io.rafty.vertx.log.files.PrivateFiles;
-import io.rafty.vertx.log.segments.FirstFormats;
+import io.rafty.vertx.log.segments.LegacyFormatDetector;
 import io.rafty.vertx.spi.DiskUsage;
 import io.vertx.core.Future;
 import java.io.EOFException;
@@ -89,15 +89,15 @@ public class FolderDisk implements Disk {
 
   @Override
   public void lock() throws IOException {
-    WrittenPath.mistake(OPTION, written).ifPresent(why -> {
+    FolderNameCheck.mistake(OPTION, written).ifPresent(why -> {
       throw new LogUnavailableException(why);
     });
     if (written.toString().isEmpty() && !Files.exists(folder.resolve(FolderLock.NAME))) {
       throw new LogUnavailableException(OPTION + " is an empty string: name a folder, or '.' for the working folder");
     }
     lock = Optional.of(FolderLock.take(folder));
-    FirstFormats.refuseAbandoned(folder);
-    LocalDigits.rename(folder);
+    LegacyFormatDetector.refuseAbandoned(folder);
+    LocalizedFileNames.rename(folder);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.log.segments.ReadLimit;
 import io.rafty.vertx.log.segments.Storage;
 import io.rafty.vertx.spi.EntryType;
@@ -22,7 +22,7 @@ import java.util.Optional;
  *
  * <p>All Futures are complete when they are returned. Not thread-safe.
  */
-public final class InMemoryLog implements Log, Trusted {
+public final class InMemoryLog implements Log, BuiltInComponent {
 
   private final CompactEntries entries = new CompactEntries();
   private long baseTerm;

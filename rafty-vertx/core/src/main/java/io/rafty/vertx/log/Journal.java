@@ -12,7 +12,7 @@ import io.rafty.vertx.log.journal.JournalRecord;
 import io.rafty.vertx.log.segments.Damage;
 import io.rafty.vertx.log.segments.StateRecord;
 import io.rafty.vertx.log.segments.Storage;
-import io.rafty.vertx.round.Round;
+import io.rafty.vertx.round.EventLoopRound;
 import io.rafty.vertx.spi.HardState;
 import io.rafty.vertx.spi.Log;
 import io.vertx.core.Future;
@@ -252,7 +252,7 @@ public final class Journal {
     Request request = new Request(record, checkpoint, Promise.promise());
     accepted.addAndGet(record.weight());
     waiting.add(request);
-    Round.atEnd(writeWaiting);
+    EventLoopRound.atEnd(writeWaiting);
     return request.durable.future();
   }
 
@@ -263,7 +263,7 @@ public final class Journal {
     List<Request> batch = new ArrayList<>();
     files.change(storage -> write(storage, takeWaiting(batch))).onComplete((due, failure) -> {
       if (failure == null) {
-        Round.run(() -> batch.forEach(request -> request.durable.complete()));
+        EventLoopRound.run(() -> batch.forEach(request -> request.durable.complete()));
         due.forEach(Runnable::run);
       } else {
         takeWaiting(batch).forEach(request -> request.durable.fail(failure));

@@ -1,7 +1,7 @@
 package io.rafty.vertx.log;
 
 import io.rafty.vertx.entries.Entries;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalRecord;
 import io.rafty.vertx.log.segments.Damage;
@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * <p><b>Threading.</b> Methods may be called from any thread. An operation begins when the one before it has ended, and
  * only the current one uses the fields.
  */
-final class JournaledLog implements Log, Trusted {
+final class JournaledLog implements Log, BuiltInComponent {
 
   /** A ticket costs five syncs. A log gets or renews one after this many appends that could have shared theirs. */
   static final int BUSY_APPENDS = 8;

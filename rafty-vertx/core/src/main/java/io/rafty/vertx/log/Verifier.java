@@ -2,8 +2,8 @@ package io.rafty.vertx.log;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.CorruptLogException;
-import io.rafty.vertx.input.internal.SnapshotFit;
-import io.rafty.vertx.input.internal.SnapshotFit.Misfit;
+import io.rafty.vertx.input.internal.SnapshotLogMatch;
+import io.rafty.vertx.input.internal.SnapshotLogMatch.Mismatch;
 import io.rafty.vertx.log.Finding.Severity;
 import io.rafty.vertx.log.journal.Backlog;
 import io.rafty.vertx.log.journal.JournalFolder;
@@ -267,10 +267,10 @@ public final class Verifier {
   /** Checks that the log continues the newest snapshot, or overlaps with it. */
   private void together() {
     long covered = newest.map(SnapshotMeta::lastIncludedIndex).orElse(0L);
-    SnapshotFit.gap(newest, base.index()).filter(gap -> !newestDamaged).ifPresent(gap ->
+    SnapshotLogMatch.gap(newest, base.index()).filter(gap -> !newestDamaged).ifPresent(gap ->
       misfit(gap, snapshots.isPresent() ? "" : " in this place: if it is elsewhere, name its folder",
         "entries " + (covered + 1) + " to " + base.index()));
-    Optional<Misfit> foreign = SnapshotFit.otherCluster(newest, hard);
+    Optional<Mismatch> foreign = SnapshotLogMatch.otherCluster(newest, hard);
     if (foreign.isPresent()) {
       misfit(foreign.get(), "", "everything, as long as they are together");
       return;
@@ -280,7 +280,7 @@ public final class Verifier {
         configuration = meta.configuration();
         configurationIndex = meta.configurationIndex();
       }
-      if (SnapshotFit.replacesLog(meta, base.index(), lastIndex, this::termAt)) {
+      if (SnapshotLogMatch.replacesLog(meta, base.index(), lastIndex, this::termAt)) {
         if (endKnown && lastIndex > 0
           && findings.stream().noneMatch(finding -> finding.severity() == Severity.DAMAGE)) {
           findings.add(new Finding(Severity.REPAIRABLE, HardStateFile.NAME, 0, "the log ends with entry " + lastIndex
@@ -293,7 +293,7 @@ public final class Verifier {
     });
   }
 
-  private void misfit(Misfit misfit, String hint, String lost) {
+  private void misfit(Mismatch misfit, String hint, String lost) {
     findings.add(new Finding(Severity.DAMAGE, HardStateFile.NAME, 0, misfit.what() + hint, lost,
       misfit.remedy() + ". Or, " + Damage.REJOIN));
   }

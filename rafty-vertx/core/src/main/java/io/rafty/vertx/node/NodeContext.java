@@ -3,7 +3,7 @@ package io.rafty.vertx.node;
 import io.rafty.vertx.NodeFailedException;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.OpenCalls;
+import io.rafty.vertx.guard.PendingCallTracker;
 import io.rafty.vertx.session.Machines;
 import io.rafty.vertx.session.SessionMachine;
 import io.rafty.vertx.spi.Log;
@@ -29,7 +29,7 @@ public final class NodeContext {
   private final SessionMachine machine;
   private final LogLines lines;
   private final Consumer<Throwable> broken;
-  private final OpenCalls openCalls = new OpenCalls();
+  private final PendingCallTracker openCalls = new PendingCallTracker();
   private Log log;
   private SnapshotStore store;
   /** Counts the lives of the node. What an earlier one has begun is dropped. */

@@ -2,7 +2,7 @@ package io.rafty.vertx.node;
 
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.options.HeapShare;
-import io.rafty.vertx.round.Round;
+import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
@@ -87,12 +87,12 @@ final class VertxEnv implements Env {
 
   @Override
   public void pass(Runnable task) {
-    Round.pass(context, task);
+    EventLoopRound.pass(context, task);
   }
 
   @Override
   public void held(long millis) {
-    Round.held(millis);
+    EventLoopRound.held(millis);
   }
 
   /** On a virtual thread, handlers may wait for the node: they must not run in the middle of its turn. */

@@ -23,9 +23,9 @@ import io.rafty.vertx.protocol.raft.AppliedState;
 import io.rafty.vertx.protocol.raft.Election;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
 import io.rafty.vertx.protocol.raft.Following;
-import io.rafty.vertx.protocol.raft.Handover;
 import io.rafty.vertx.protocol.raft.Invariant;
 import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.LeadershipHandover;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.rafty.vertx.protocol.raft.Replica;
@@ -53,7 +53,7 @@ public final class RaftCore {
   private final Following following;
   private final SnapshotProtocol snapshots;
   private final ElectionTimer electionTimer;
-  private final Handover handover;
+  private final LeadershipHandover handover;
   private final MemberManager members;
   private Optional<Election> election = Optional.empty();
   private Optional<Leadership> leadership = Optional.empty();
@@ -73,7 +73,7 @@ public final class RaftCore {
     this.snapshots = new SnapshotProtocol(this, replica, screening, snapshot);
     long process = random.nextLong() >>> 1;
     this.electionTimer = new ElectionTimer(replica);
-    this.handover = new Handover(replica);
+    this.handover = new LeadershipHandover(replica);
     this.members = new MemberManager(replica, electionTimer, process,
       !recovered.hardState().server().equals(ServerId.NONE));
   }

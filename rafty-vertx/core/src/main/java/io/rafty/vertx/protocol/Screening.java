@@ -9,8 +9,8 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.InstallSnapshot;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.RequestVote;
+import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
 import io.rafty.vertx.protocol.raft.Replica;
-import io.rafty.vertx.protocol.raft.Threshold;
 import io.rafty.vertx.spi.EntryType;
 import io.rafty.vertx.spi.SnapshotMeta;
 import java.util.function.LongConsumer;
@@ -51,7 +51,8 @@ final class Screening {
 
   /** A recently refused implausible message, with its sender; empty if there is none. */
   String trouble() {
-    if (!trouble.isEmpty() && replica.now() - troubledAt > Threshold.IMPLAUSIBLE.millis(replica.options())) {
+    if (!trouble.isEmpty()
+      && replica.now() - troubledAt > ElectionTimeoutMultiple.IMPLAUSIBLE.millis(replica.options())) {
       trouble = NOTHING;
     }
     return trouble;

@@ -32,7 +32,7 @@ public final class DamagedJournal {
     }
     sharedGroupHasLeader.compose(led ->
         RepairableFolder.of(vertx, server.getDataFolder() + "/" + Journal.FOLDER, InMemoryLog::create).aside())
-      .compose(aside -> aside.move().eventually(aside::close).map(aside.describe()))
+      .compose(quarantine -> quarantine.move().eventually(quarantine::close).map(quarantine.describe()))
       .onComplete(place -> {
         conditions.clear(ConditionKind.JOURNAL_DAMAGED, "");
         LogLines.advise(Env.of(vertx), server.getNodeId(), "the damaged journal is set aside, in " + place

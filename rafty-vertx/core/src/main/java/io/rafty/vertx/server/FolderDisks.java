@@ -3,7 +3,7 @@ package io.rafty.vertx.server;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.FolderDisk;
-import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.log.files.StorageOrigin;
 import io.rafty.vertx.spi.SnapshotStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -15,7 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.concurrent.Callable;
 
 /** The folders of a log and of its snapshots in the file system. They may be on different disks. */
-record FolderDisks(Vertx vertx, String log, Origin<SnapshotStore> snapshots) implements RepairableFolder.Disks {
+record FolderDisks(Vertx vertx, String log, StorageOrigin<SnapshotStore> snapshots) implements RepairableFolder.Disks {
 
   private static final String PROBE = "repair-probe";
 

@@ -5,9 +5,9 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
-import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.log.files.StorageOrigin;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.Log;
@@ -23,10 +23,10 @@ import java.util.Optional;
 public final class NodeAssembly {
 
   /** A log or a snapshot store, with the origin of its files if it has any. */
-  public record Part<T>(T instance, Optional<Origin<T>> origin) {
+  public record Part<T>(T instance, Optional<StorageOrigin<T>> origin) {
 
     /** A new instance. */
-    public static <T> Part<T> from(Origin<T> origin) {
+    public static <T> Part<T> from(StorageOrigin<T> origin) {
       return new Part<>(origin.again(), Optional.of(origin));
     }
 
@@ -46,13 +46,14 @@ public final class NodeAssembly {
 
   /** Creates a node on the current context. */
   public static LocalNode create(Vertx vertx, RaftOptions options, Part<Log> log, Part<SnapshotStore> snapshots,
-                                 StateMachines machines, PeersProvider peers, Hosting hosting, RepairSpace space) {
+                                 StateMachines machines, PeersProvider peers, HostContext hostContext,
+                                 RepairSpace space) {
     Optional<DataFolder> folder = log.origin.flatMap(files -> snapshots.origin
       .or(() -> Optional.of(snapshots.instance).filter(SnapshotStore.none()::equals)
-        .map(none -> new Origin<>(files.folder() + "/" + RepairableFolder.SNAPSHOTS, path -> none, 0)))
+        .map(none -> new StorageOrigin<>(files.folder() + "/" + RepairableFolder.SNAPSHOTS, path -> none, 0)))
       .map(stores -> RepairableFolder.of(vertx, files, stores, space)));
     LocalNode node = LocalNode.create(Env.of(vertx), options, log.instance, snapshots.instance, machines, peers,
-      folder.map(hosting::in).orElse(hosting));
+      folder.map(hostContext::in).orElse(hostContext));
     IgnoredOptions.ofLog(options, log).forEach(node::advise);
     IgnoredOptions.ofSnapshots(options, snapshots.instance).forEach(node::advise);
     return node;
@@ -61,7 +62,7 @@ public final class NodeAssembly {
   /** Creates a node that the application serves itself. */
   public static RaftNode createEmbedded(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
                                         StateMachines machines, PeersProvider peers) {
-    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, Hosting.alone(),
+    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, HostContext.alone(),
       RepairSpace.UNSHARED);
     IgnoredOptions.ofEmbeddedNode(options).forEach(node::advise);
     node.adviseUnlessRouted(IgnoredOptions.withoutRoutes(options));

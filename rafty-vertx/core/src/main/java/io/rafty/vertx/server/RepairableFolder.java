@@ -4,7 +4,7 @@ import io.rafty.vertx.Configuration;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.Verifier;
-import io.rafty.vertx.log.files.Origin;
+import io.rafty.vertx.log.files.StorageOrigin;
 import io.rafty.vertx.node.repair.DataFolder;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.Log;
@@ -78,14 +78,16 @@ public final class RepairableFolder implements DataFolder {
   }
 
   /** The folders of a log and of its snapshots in the file system. */
-  public static RepairableFolder of(Vertx vertx, Origin<Log> log, Origin<SnapshotStore> snapshots, RepairSpace space) {
+  public static RepairableFolder of(Vertx vertx, StorageOrigin<Log> log, StorageOrigin<SnapshotStore> snapshots,
+                                    RepairSpace space) {
     return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::again, space);
   }
 
   /** A data folder with the snapshots in its subfolder. */
   public static RepairableFolder of(Vertx vertx, String folder, Supplier<Log> logs) {
-    return of(vertx, new Origin<>(folder, same -> logs.get(), 0),
-      new Origin<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0), RepairSpace.UNSHARED);
+    return of(vertx, new StorageOrigin<>(folder, same -> logs.get(), 0),
+      new StorageOrigin<>(folder + "/" + SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0),
+      RepairSpace.UNSHARED);
   }
 
   private static String marker(Stage stage) {
@@ -123,10 +125,10 @@ public final class RepairableFolder implements DataFolder {
   }
 
   @Override
-  public Future<Remains> remains() {
+  public Future<SalvagedState> remains() {
     Disk disk = disks.at("");
     return disks.run(disk, () -> Verifier.verify(disk, Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), ""))
-      .map(report -> new Remains(report.hardState(), report.configuration().clusterId().isEmpty()
+      .map(report -> new SalvagedState(report.hardState(), report.configuration().clusterId().isEmpty()
         ? report.snapshot().map(SnapshotMeta::configuration).orElse(Configuration.NONE) : report.configuration()))
       .eventually(disk::close);
   }
@@ -161,11 +163,11 @@ public final class RepairableFolder implements DataFolder {
   }
 
   @Override
-  public Future<Aside> aside() {
+  public Future<QuarantineFolder> aside() {
     Disk disk = disks.at("");
     Disk snapshots = disks.at(SNAPSHOTS);
     Supplier<Future<Void>> close = () -> Future.join(disk.close(), snapshots.close()).mapEmpty();
-    return disks.<Aside>run(disk, () -> {
+    return disks.<QuarantineFolder>run(disk, () -> {
       disk.lock();
       snapshots.lock();
       return new Subfolder(disk, snapshots, nextAside(disk, snapshots), disks.canMoveSnapshotsUp(), close);
@@ -234,7 +236,7 @@ public final class RepairableFolder implements DataFolder {
     return disks.store(SNAPSHOTS);
   }
 
-  private final class Subfolder implements Aside {
+  private final class Subfolder implements QuarantineFolder {
 
     private final Disk log;
     private final Disk snapshots;

@@ -8,10 +8,10 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.Printable;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.service.json.Digest;
 import io.rafty.vertx.service.json.InputCheck;
 import io.rafty.vertx.service.json.InvalidInputException;
 import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.JsonPrefixDigest;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import io.rafty.vertx.service.json.UnknownKindException;
@@ -31,7 +31,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
   /** As a command, it only brings the time. As a query, it asks for the number of the last event. */
   static final Buffer NOTHING = Buffer.buffer(BackgroundWork.NO_COMMAND);
 
-  static final Shape LEDGER = Shapes.withoutVersions(Ledger.class);
+  static final Shape LEDGER = Shapes.withoutVersions(ServiceLedger.class);
 
   /** So much of the state's JSON is in its digest, which commands wait for: about a millisecond. */
   private static final int DIGEST_BYTES = 128 << 10;
@@ -40,7 +40,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
   final Service<S, E> service;
   /** For commands in the version that all members have reached. */
   final Codec<Command<?>> logged;
-  Ledger ledger = new Ledger();
+  ServiceLedger ledger = new ServiceLedger();
 
   AbstractServiceMachine(Service<S, E> service) {
     this.service = service;
@@ -155,19 +155,19 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
   @Override
   public Future<OptionalLong> stateDigest() {
     return Guard.call(() -> Future.succeededFuture(OptionalLong.of(ledger.digest(ledger.version() == service.version())
-      + Digest.of(stateShape(), state(), rules(ledger), DIGEST_BYTES))));
+      + JsonPrefixDigest.of(stateShape(), state(), rules(ledger), DIGEST_BYTES))));
   }
 
-  static Shape.Rules rules(Ledger of) {
+  static Shape.Rules rules(ServiceLedger of) {
     return new Shape.Rules(of.version(), Shape.Use.STATE);
   }
 
   /** Reads the first value of a snapshot. */
-  Ledger readLedger(JsonParser in) throws IOException {
-    Ledger read = (Ledger) Objects.requireNonNull(Json.next(in, LEDGER, Shape.Rules.LENIENT));
-    if (read.format() < Ledger.REPLAYING_FORMAT || read.format() > Ledger.NEWEST_FORMAT) {
+  ServiceLedger readLedger(JsonParser in) throws IOException {
+    ServiceLedger read = (ServiceLedger) Objects.requireNonNull(Json.next(in, LEDGER, Shape.Rules.LENIENT));
+    if (read.format() < ServiceLedger.REPLAYING_FORMAT || read.format() > ServiceLedger.NEWEST_FORMAT) {
       throw new IllegalStateException("the snapshot of '" + service.name() + "' has format " + read.format()
-        + ", but this release reads " + Ledger.REPLAYING_FORMAT + " to " + Ledger.NEWEST_FORMAT
+        + ", but this release reads " + ServiceLedger.REPLAYING_FORMAT + " to " + ServiceLedger.NEWEST_FORMAT
         + ": upgrade rafty-vertx on this server");
     }
     requireVersion(read.version());

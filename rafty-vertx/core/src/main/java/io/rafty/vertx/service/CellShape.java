@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import io.rafty.vertx.service.json.Copy;
+import io.rafty.vertx.service.json.RoundTripCopy;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import java.io.IOException;
@@ -47,7 +47,7 @@ record CellShape(Shape value) implements Shape {
   }
 
   @Override
-  public Object copyValue(Object cell, Copy copy) {
+  public Object copyValue(Object cell, RoundTripCopy copy) {
     return Cell.of(copy.of(value, ((Cell<?>) cell).get()));
   }
 }

@@ -35,7 +35,7 @@ final class ChangesResponse {
     this.history = "-" + Integer.toHexString(cluster.hashCode());
   }
 
-  static void serve(RoutingContext context, ServiceNode<?> node, Output events) {
+  static void serve(RoutingContext context, ServiceNode<?> node, OutputType events) {
     String given = Optional.ofNullable(context.request().getHeader("Last-Event-ID"))
       .orElseGet(() -> context.queryParams().get("after"));
     Matcher id = ID.matcher(given == null ? "0" : given);

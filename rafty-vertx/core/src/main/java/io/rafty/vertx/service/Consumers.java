@@ -73,43 +73,44 @@ final class Consumers<E> {
   }
 
   /** True if an event would be kept for a consumer. */
-  boolean exist(Ledger ledger) {
+  boolean exist(ServiceLedger ledger) {
     return !service.consumers().isEmpty() || !ledger.positions().consumers().isEmpty();
   }
 
   /** The effects that must precede an event, so that no consumer of this code misses it. */
-  List<Effect> registrations(Ledger ledger) {
+  List<LedgerEffect> registrations(ServiceLedger ledger) {
     return service.consumers().keySet().stream().filter(name -> !ledger.positions().consumers().containsKey(name))
-      .<Effect>map(Effect.AddConsumer::new).toList();
+      .<LedgerEffect>map(LedgerEffect.AddConsumer::new).toList();
   }
 
   /**
    * Whether there is no room for the events of a command, after events of that weight that are not applied yet. A
    * consumer that needs a command to finish its event could otherwise never shrink the backlog.
    */
-  boolean rejects(Command<?> command, Ledger ledger, long evaluatedBytes) {
+  boolean rejects(Command<?> command, ServiceLedger ledger, long evaluatedBytes) {
     long bytes = ledger.backlogBytes() + evaluatedBytes;
     return bytes >= maxBacklogBytes && (bytes / 2 >= maxBacklogBytes || !neededCommands.contains(command.getClass())
       || latestCalls.values().stream().allMatch(Future::isComplete));
   }
 
   /** The effects that store the progress of this server. */
-  List<Effect> progress(Ledger ledger) {
+  List<LedgerEffect> progress(ServiceLedger ledger) {
     return ledger.positions().consumers().entrySet().stream()
       .filter(stored -> handled.getOrDefault(stored.getKey(), 0L) > stored.getValue())
-      .<Effect>map(stored -> new Effect.Consumed(stored.getKey(), handled.getOrDefault(stored.getKey(), 0L))).toList();
+      .<LedgerEffect>map(stored ->
+        new LedgerEffect.Consumed(stored.getKey(), handled.getOrDefault(stored.getKey(), 0L))).toList();
   }
 
   /** Throws while the code of the leader has the consumer, since it would miss events. */
-  Effect remove(String name) {
+  LedgerEffect remove(String name) {
     if (service.consumers().containsKey(name)) {
       throw new CommandFailedException(409, "", "the leader still has the consumer '" + name + "': first deploy a"
         + " version without it");
     }
-    return new Effect.RemoveConsumer(name);
+    return new LedgerEffect.RemoveConsumer(name);
   }
 
-  List<BackgroundWork.ConsumerState> states(Ledger ledger) {
+  List<BackgroundWork.ConsumerState> states(ServiceLedger ledger) {
     List<BackgroundWork.ConsumerState> states = new ArrayList<>();
     ledger.positions().consumers().forEach((name, stored) -> {
       boolean defined = service.consumers().containsKey(name);

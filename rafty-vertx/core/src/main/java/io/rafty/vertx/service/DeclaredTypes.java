@@ -2,7 +2,7 @@ package io.rafty.vertx.service;
 
 import io.rafty.vertx.service.json.Shapes;
 import io.rafty.vertx.service.json.TypeSettings;
-import io.rafty.vertx.service.state.Store;
+import io.rafty.vertx.service.state.StateStore;
 import java.lang.reflect.AnnotatedElement;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +27,8 @@ record DeclaredTypes(boolean isReplaying, List<ValueCodec> codecs) implements Ty
   }
 
   /** Throws an {@link IllegalArgumentException} if changes of that state could not be replicated. */
-  Store newStore(Class<?> state) {
-    return new Store(state, StoredCell.TYPE, extension -> new Shapes(this, extension));
+  StateStore newStore(Class<?> state) {
+    return new StateStore(state, StoredCell.TYPE, extension -> new Shapes(this, extension));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.rafty.vertx.service;
 
-import io.rafty.vertx.service.state.Store;
-import io.rafty.vertx.service.state.Traversal;
+import io.rafty.vertx.service.state.CollectionTraversal;
+import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.service.state.UnstorableException;
 import io.rafty.vertx.transaction.BackgroundWork;
 import java.util.Collection;
@@ -33,8 +33,8 @@ final class Migrations<S, E> {
         (Service.Migrator<S, Object, E>) Objects.requireNonNull(function, "migrate"));
     }
 
-    Traversal traverse(Store store, Service<S, E> service) {
-      return new Traversal(store, source.apply(service.cast(store.state())));
+    CollectionTraversal traverse(StateStore store, Service<S, E> service) {
+      return new CollectionTraversal(store, source.apply(service.cast(store.state())));
     }
   }
 
@@ -49,13 +49,13 @@ final class Migrations<S, E> {
     this.service = service;
   }
 
-  private Stream<Definition<S, E>> unfinished(Ledger ledger) {
+  private Stream<Definition<S, E>> unfinished(ServiceLedger ledger) {
     return service.migrations().values().stream()
       .filter(each -> each.version <= ledger.version() && !ledger.positions().migrated().contains(each.version));
   }
 
   /** The version whose migration runs, or is next; 0 if there is none. */
-  int current(Ledger ledger) {
+  int current(ServiceLedger ledger) {
     if (ledger.positions().running().isPresent()) {
       return ledger.positions().running().get().version();
     }
@@ -63,32 +63,32 @@ final class Migrations<S, E> {
   }
 
   /** A failure is over once any leader has made progress. */
-  private Optional<Failure> failure(Ledger ledger) {
+  private Optional<Failure> failure(ServiceLedger ledger) {
     return failure.filter(last -> last.version == current(ledger) && last.at.equals(ledger.positions().running()));
   }
 
-  boolean isStepDue(Ledger ledger, long clusterMillis) {
+  boolean isStepDue(ServiceLedger ledger, long clusterMillis) {
     return current(ledger) > 0 && failure(ledger).filter(last -> clusterMillis < last.retryAt).isEmpty();
   }
 
   /** The first step precedes all commands, which could otherwise fill an empty source. */
-  boolean isFirstStepDue(Ledger ledger, long clusterMillis) {
+  boolean isFirstStepDue(ServiceLedger ledger, long clusterMillis) {
     return ledger.positions().running().isEmpty() && isStepDue(ledger, clusterMillis);
   }
 
-  Optional<BackgroundWork.MigrationState> state(Ledger ledger) {
+  Optional<BackgroundWork.MigrationState> state(ServiceLedger ledger) {
     int version = current(ledger);
     return version == 0 ? Optional.empty()
       : Optional.of(new BackgroundWork.MigrationState(version, failure(ledger).map(Failure::why)));
   }
 
   /** The paths of the collections that requests must not use. A new cluster has nothing to migrate, and locks none. */
-  Set<String> locked(Store store, Ledger ledger) {
+  Set<String> locked(StateStore store, ServiceLedger ledger) {
     Set<String> paths = new TreeSet<>();
     ledger.positions().running().ifPresent(running -> paths.addAll(running.locked()));
     boolean hasWork = !paths.isEmpty();
     for (Definition<S, E> migration : unfinished(ledger).toList()) {
-      Traversal elements = migration.traverse(store, service);
+      CollectionTraversal elements = migration.traverse(store, service);
       hasWork |= elements.hasNext();
       paths.add(elements.path());
       paths.addAll(store.locks().newIn(migration.version));
@@ -97,7 +97,7 @@ final class Migrations<S, E> {
   }
 
   /** The paths of the collections that a migration will fill once its version is reached. */
-  Set<String> unfilled(Store store, Ledger ledger) {
+  Set<String> unfilled(StateStore store, ServiceLedger ledger) {
     Set<String> paths = new TreeSet<>();
     service.migrations().keySet().stream().filter(version -> version > ledger.version())
       .forEach(version -> paths.addAll(store.locks().newIn(version)));
@@ -106,11 +106,11 @@ final class Migrations<S, E> {
 
   /** Passes the next elements to the function, within a handler, and returns the effect that stores the position. */
   @SuppressWarnings("NullAway") // the application's collection may contain null
-  Effect step(Store store, Ledger ledger, Step<E> step, BooleanSupplier hasTime) {
+  LedgerEffect step(StateStore store, ServiceLedger ledger, Step<E> step, BooleanSupplier hasTime) {
     int version = current(ledger);
     Optional<TaskPositions.Migration> running = ledger.positions().running();
     Definition<S, E> migration = service.migrations().get(version);
-    Traversal elements = migration == null ? null : migration.traverse(store, service);
+    CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
     if (elements == null || running.filter(begun -> !begun.source().equals(elements.path())).isPresent()) {
       throw new UnstorableException("it has begun to visit '" + running.orElseThrow().source() + "', but this code has"
         + " no such migration: deploy a version that finishes it");
@@ -124,11 +124,12 @@ final class Migrations<S, E> {
         locked.add(elements.path());
         locked.addAll(store.locks().newIn(version));
         locked.addAll(store.locks().writtenSince(mark));
-        return new Effect.Migrating(new TaskPositions.Migration(version, elements.path(), elements.position(), locked));
+        return new LedgerEffect.Migrating(new TaskPositions.Migration(version, elements.path(), elements.position(),
+          locked));
       }
       elements.visitNext(element -> migration.function.migrate(state, element, step));
     }
-    return new Effect.Migrated(version);
+    return new LedgerEffect.Migrated(version);
   }
 
   void succeeded(int writtenBytes, int maxBytes) {
@@ -145,7 +146,7 @@ final class Migrations<S, E> {
   }
 
   /** The text of an exception may contain the application's data, so only the library's own text is kept. */
-  void failed(Ledger ledger, Throwable cause) {
+  void failed(ServiceLedger ledger, Throwable cause) {
     String why = cause instanceof UnstorableException ? String.valueOf(cause.getMessage()) : cause.getClass().getName();
     failure =
       Optional.of(new Failure(ledger.positions().running(), current(ledger), why, ledger.time() + RETRY_DELAY_MILLIS));

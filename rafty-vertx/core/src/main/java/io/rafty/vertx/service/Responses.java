@@ -27,7 +27,7 @@ final class Responses {
   }
 
   /** Responds with a result. Unless {@code withStatuses}, as for {@code Service.of}, a missing result is just null. */
-  static void respond(RoutingContext context, Future<Buffer> stored, Output output, boolean withStatuses) {
+  static void respond(RoutingContext context, Future<Buffer> stored, OutputType output, boolean withStatuses) {
     stored.map(output::forHttp).onComplete(json -> {
       if (withStatuses && output.isVoid()) {
         Bodies.answerNoContent(context);

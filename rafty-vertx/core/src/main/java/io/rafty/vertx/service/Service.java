@@ -5,11 +5,11 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ReplicatedMachine;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.service.json.Choice;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
-import io.rafty.vertx.service.state.Store;
+import io.rafty.vertx.service.json.SubtypeShape;
+import io.rafty.vertx.service.state.StateStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collection;
@@ -103,7 +103,7 @@ public final class Service<S, E> {
     void migrate(S state, T element, Step<E> step);
   }
 
-  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, Output events,
+  private record Types<S>(String name, Class<S> state, Shape stateShape, int stateVersion, OutputType events,
     DeclaredTypes declared) {
   }
 
@@ -136,7 +136,7 @@ public final class Service<S, E> {
     Shapes shapes = declared.newShapes();
     Shape stateShape = shapes.of(state);
     Types<S> types = new Types<>(Objects.requireNonNull(name, "name"), state, stateShape, shapes.newest(),
-      Output.of(events, shapes), declared);
+      OutputType.of(events, shapes), declared);
     return new Service<>(types, Handlers.none(), Handlers.none(), new Tasks<>(Map.of(), new TreeMap<>()),
       shapes.newest(), DEFAULT_KEPT_BYTES, List.copyOf(shapes.warnings()));
   }
@@ -363,11 +363,11 @@ public final class Service<S, E> {
     return types.state.cast(state);
   }
 
-  Output outputOf(Command<?> command) {
+  OutputType outputOf(Command<?> command) {
     return commands.of(command).output();
   }
 
-  Output outputOf(Query<?> query) {
+  OutputType outputOf(Query<?> query) {
     return queries.of(query).output();
   }
 
@@ -391,7 +391,7 @@ public final class Service<S, E> {
     return Objects.requireNonNull(Json.decode(stateShape(), Buffer.buffer("{}"), Shape.Rules.LENIENT));
   }
 
-  Store newStore() {
+  StateStore newStore() {
     return types.declared.newStore(types.state);
   }
 
@@ -404,15 +404,15 @@ public final class Service<S, E> {
     return types.stateShape();
   }
 
-  Output eventOutput() {
+  OutputType eventOutput() {
     return types.events;
   }
 
-  Choice queryShape() {
+  SubtypeShape queryShape() {
     return queries.shape();
   }
 
-  Choice commandShape() {
+  SubtypeShape commandShape() {
     return commands.shape();
   }
 

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.ScheduledFailure;
-import io.rafty.vertx.service.json.Copy;
+import io.rafty.vertx.guard.ScheduledWorkFailure;
 import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.RoundTripCopy;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.transaction.ReplayingService;
 import io.rafty.vertx.transaction.WrongKindException;
@@ -32,7 +32,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
   private static final String WORKERS = "rafty-service";
 
   /** The two values of a snapshot. */
-  private record Image(Ledger ledger, Object state) {
+  private record Image(ServiceLedger ledger, Object state) {
   }
 
   private Object state;
@@ -63,7 +63,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
 
   /** What a server has put into them depends on when it was upgraded, and on the snapshot from which it has begun. */
   private void emptyNewFields() {
-    Copy copy = Copy.in(ledger.version());
+    RoundTripCopy copy = RoundTripCopy.in(ledger.version());
     Object emptied = Objects.requireNonNull(copy.of(service.stateShape(), state));
     if (copy.hasEmptied()) {
       copy.requireFaithful();
@@ -117,7 +117,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
         }
         // nobody waits for a refusal, and every server has given it
         if (!(thrown instanceof CommandFailedException)) {
-          throw new ScheduledFailure("the command that was scheduled as '" + shown(key) + "', " + shown(json)
+          throw new ScheduledWorkFailure("the command that was scheduled as '" + shown(key) + "', " + shown(json)
             + ", has failed: " + thrown, thrown);
         }
       });
@@ -146,7 +146,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
 
   @Override
   public boolean mayBeUnsavable() {
-    Copy sample = Copy.sample(ledger.version());
+    RoundTripCopy sample = RoundTripCopy.sample(ledger.version());
     return Guard.run(() -> {
       sample.of(service.stateShape(), state);
       sample.requireFaithful();
@@ -159,8 +159,8 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
   }
 
   private Image copy() {
-    Copy copy = Copy.in(ledger.version());
-    Image image = new Image((Ledger) Objects.requireNonNull(copy.of(LEDGER, ledger)),
+    RoundTripCopy copy = RoundTripCopy.in(ledger.version());
+    Image image = new Image((ServiceLedger) Objects.requireNonNull(copy.of(LEDGER, ledger)),
       Objects.requireNonNull(copy.of(service.stateShape(), state)));
     copy.requireFaithful();
     return image;
@@ -183,8 +183,8 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
   }
 
   private Image image(JsonParser in) throws IOException {
-    Ledger read = readLedger(in);
-    if (read.format() != Ledger.REPLAYING_FORMAT) {
+    ServiceLedger read = readLedger(in);
+    if (read.format() != ServiceLedger.REPLAYING_FORMAT) {
       throw new WrongKindException(service.name(), false);
     }
     return new Image(read.restored(), Objects.requireNonNull(Json.next(in, service.stateShape(), rules(read))));

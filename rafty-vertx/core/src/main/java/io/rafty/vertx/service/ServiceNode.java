@@ -106,7 +106,7 @@ public final class ServiceNode<E> {
     respond(context, service.outputOf(query), () -> machine.read(encode(query)));
   }
 
-  private void respond(RoutingContext context, Output output, Supplier<Future<Buffer>> request) {
+  private void respond(RoutingContext context, OutputType output, Supplier<Future<Buffer>> request) {
     Responses.respond(context, Guard.call(request), output, service.isTransactional());
   }
 

@@ -23,13 +23,13 @@ public final class Step<E> {
   private static final Duration FOR_EVER = Duration.ofMillis(1L << 48);
 
   private final Service<?, E> service;
-  private final Ledger ledger;
+  private final ServiceLedger ledger;
   private final long leastDelay;
-  private final List<Effect> effects = new ArrayList<>();
+  private final List<LedgerEffect> effects = new ArrayList<>();
   private boolean ended;
 
   /** What a scheduled command schedules is never due at once, so that the due commands have an end. */
-  Step(Service<?, E> service, Ledger ledger, boolean scheduled) {
+  Step(Service<?, E> service, ServiceLedger ledger, boolean scheduled) {
     this.service = service;
     this.ledger = ledger;
     this.leastDelay = scheduled ? 1 : 0;
@@ -54,7 +54,7 @@ public final class Step<E> {
   /** Adds an event, as it is now, to those that {@link ServiceNode#changes} streams. */
   public void emit(E event) {
     stored(service.eventOutput().shape(), Objects.requireNonNull(event, "event"), Shape.Use.OUTPUT)
-      .ifPresent(json -> add(new Effect.Emit(json)));
+      .ifPresent(json -> add(new LedgerEffect.Emit(json)));
   }
 
   /**
@@ -68,14 +68,14 @@ public final class Step<E> {
     Optional<String> json = stored(service.commandShape(), command, Shape.Use.REQUEST);
     long millis = delay.isNegative() ? 0 : (delay.compareTo(FOR_EVER) < 0 ? delay : FOR_EVER).toMillis();
     long due = clusterMillis() + Math.max(leastDelay, millis);
-    json.ifPresent(text -> add(new Effect.Schedule(key, due, text)));
+    json.ifPresent(text -> add(new LedgerEffect.Schedule(key, due, text)));
     return json.isPresent();
   }
 
   /** Forgets the command that is scheduled under that key, if there is one. */
   public void cancel(String key) {
     Objects.requireNonNull(key, "key");
-    add(new Effect.Cancel(key));
+    add(new LedgerEffect.Cancel(key));
   }
 
   /** Empty for a value that an older member could not have made. */
@@ -87,7 +87,7 @@ public final class Step<E> {
     }
   }
 
-  private void add(Effect effect) {
+  private void add(LedgerEffect effect) {
     requireRunning();
     effects.add(effect);
   }
@@ -103,7 +103,7 @@ public final class Step<E> {
     ended = true;
   }
 
-  List<Effect> effects() {
+  List<LedgerEffect> effects() {
     return effects;
   }
 }

@@ -5,7 +5,7 @@ import io.rafty.vertx.Codec;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.service.json.Shape;
-import io.rafty.vertx.service.state.Store;
+import io.rafty.vertx.service.state.StateStore;
 import io.rafty.vertx.transaction.BackgroundWork;
 import io.rafty.vertx.transaction.Evaluation;
 import io.rafty.vertx.transaction.TransactionalMachine;
@@ -24,8 +24,8 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
 
   private final Consumers<E> consumers;
   private final Migrations<S, E> migrations;
-  private Store store;
-  private Evaluator<S, E> evaluator;
+  private StateStore store;
+  private HandlerEvaluator<S, E> evaluator;
   private boolean attached;
   private boolean conversionAllowed;
   private boolean converted;
@@ -39,13 +39,13 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
     this.consumers = new Consumers<>(service);
     this.migrations = new Migrations<>(service);
     this.store = service.newStore();
-    this.evaluator = new Evaluator<>(service, store, ledger, consumers, migrations);
+    this.evaluator = new HandlerEvaluator<>(service, store, ledger, consumers, migrations);
   }
 
-  private void replaceState(Store nextStore, Ledger nextLedger) {
+  private void replaceState(StateStore nextStore, ServiceLedger nextLedger) {
     store = nextStore;
     ledger = nextLedger;
-    evaluator = new Evaluator<>(service, store, ledger, consumers, migrations);
+    evaluator = new HandlerEvaluator<>(service, store, ledger, consumers, migrations);
   }
 
   @Override
@@ -177,9 +177,9 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
   public void applyWrites(long clusterMillis, byte[] writes) {
     ledger.advance(clusterMillis);
     store.beginCommit();
-    List<Effect> effects = Writes.apply(writes, store, ledger);
+    List<LedgerEffect> effects = EncodedWrites.apply(writes, store, ledger);
     store.commit(writes.length);
-    for (Effect effect : effects) {
+    for (LedgerEffect effect : effects) {
       effect.applyTo(ledger, service.keptBytes());
     }
   }
@@ -205,19 +205,19 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
     requireAttached();
     restoring = true;
     store.closeSnapshot();
-    replaceState(service.newStore(), new Ledger());
-    Store next = service.newStore();
+    replaceState(service.newStore(), new ServiceLedger());
+    StateStore next = service.newStore();
     boolean mayConvert = conversionAllowed;
     return SnapshotStream.read(chunks, in -> {
-      Ledger read = readLedger(in);
-      if (read.format() == Ledger.REPLAYING_FORMAT && !mayConvert) {
+      ServiceLedger read = readLedger(in);
+      if (read.format() == ServiceLedger.REPLAYING_FORMAT && !mayConvert) {
         throw new WrongKindException(service.name(), true);
       }
       TransactionSnapshot.read(in, read, next);
       return read;
     }).map(read -> {
-      replaceState(next, (Ledger) read);
-      converted = ledger.format() == Ledger.REPLAYING_FORMAT;
+      replaceState(next, (ServiceLedger) read);
+      converted = ledger.format() == ServiceLedger.REPLAYING_FORMAT;
       restoring = false;
       return true;
     }).mapEmpty();

@@ -8,7 +8,7 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.state.SnapshotWriter;
-import io.rafty.vertx.service.state.Store;
+import io.rafty.vertx.service.state.StateStore;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -17,24 +17,24 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The snapshot of {@link Service#create}: six JSON values. They are the numbers of the {@link Ledger}, the id of the
- * next collection, the timers, the events, the {@link TaskPositions}, and the state. The arrays of timers and events
- * begin with 0.
+ * The snapshot of {@link Service#create}: six JSON values. They are the numbers of the {@link ServiceLedger}, the id of
+ * the next collection, the timers, the events, the {@link TaskPositions}, and the state. The arrays of timers and
+ * events begin with 0.
  */
 final class TransactionSnapshot implements ChunkSource {
 
-  private final Ledger ledger;
-  private final Ledger.Frozen frozen;
+  private final ServiceLedger ledger;
+  private final ServiceLedger.Frozen frozen;
   private final SnapshotWriter writer;
 
-  private TransactionSnapshot(Ledger ledger, Store store) {
+  private TransactionSnapshot(ServiceLedger ledger, StateStore store) {
     this.ledger = ledger;
     this.frozen = ledger.freeze();
     this.writer = store.beginSnapshot();
   }
 
   /** Begins a snapshot in constant time. Its chunks are written when they are read, on the node's thread. */
-  static ChunkSource begin(Ledger ledger, Store store) {
+  static ChunkSource begin(ServiceLedger ledger, StateStore store) {
     TransactionSnapshot snapshot = new TransactionSnapshot(ledger, store);
     snapshot.writer.begin(out -> {
       AbstractServiceMachine.LEDGER.write(out, snapshot.frozen.numbers(), Shape.Rules.LENIENT);
@@ -55,7 +55,7 @@ final class TransactionSnapshot implements ChunkSource {
   }
 
   private boolean writeTimer(JsonGenerator out) throws IOException {
-    Map.Entry<String, Ledger.Timer> timer = frozen.timers().next();
+    Map.Entry<String, ServiceLedger.Timer> timer = frozen.timers().next();
     if (timer != null) {
       out.writeString(timer.getKey());
       out.writeNumber(timer.getValue().due());
@@ -85,9 +85,9 @@ final class TransactionSnapshot implements ChunkSource {
   }
 
   /** Reads the values after the ledger, of any format. */
-  static void read(JsonParser in, Ledger ledger, Store store) throws IOException {
+  static void read(JsonParser in, ServiceLedger ledger, StateStore store) throws IOException {
     long nextCollection = 0;
-    if (ledger.format() == Ledger.REPLAYING_FORMAT) {
+    if (ledger.format() == ServiceLedger.REPLAYING_FORMAT) {
       ledger.restored();
     } else {
       nextCollection = in.nextLongValue(0);
@@ -100,7 +100,7 @@ final class TransactionSnapshot implements ChunkSource {
         ledger.load(in.getLongValue(), in.nextTextValue());
       }
     }
-    if (ledger.format() > Ledger.FORMAT_WITHOUT_POSITIONS) {
+    if (ledger.format() > ServiceLedger.FORMAT_WITHOUT_POSITIONS) {
       ledger.positions((TaskPositions) Objects.requireNonNull(Json.next(in, TaskPositions.SHAPE, Shape.Rules.LENIENT)),
         Long.MAX_VALUE);
     }

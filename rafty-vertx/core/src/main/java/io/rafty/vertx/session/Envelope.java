@@ -1,6 +1,6 @@
 package io.rafty.vertx.session;
 
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.Payload;
 import io.rafty.vertx.options.FixedLimits;
 import io.vertx.core.buffer.Buffer;
@@ -209,15 +209,15 @@ public final class Envelope implements Payload {
     array[at] = (byte) (kind + (address.length == 0 ? 0 : ADDRESSED));
     array[at + TIME] = (byte) (time >>> 40);
     array[at + TIME + 1] = (byte) (time >>> 32);
-    Bytes.putInt(array, at + TIME + 2, (int) time);
+    ArrayBackedBuffer.putInt(array, at + TIME + 2, (int) time);
     int end = at + PLAIN_COMMAND;
     if (kind != PLAIN) {
-      Bytes.putLong(array, at + SESSION, session.high());
-      Bytes.putLong(array, at + SESSION + Long.BYTES, session.low());
-      Bytes.putLong(array, at + NUMBER, (number << 16) | Short.toUnsignedInt(aboveLowest));
+      ArrayBackedBuffer.putLong(array, at + SESSION, session.high());
+      ArrayBackedBuffer.putLong(array, at + SESSION + Long.BYTES, session.low());
+      ArrayBackedBuffer.putLong(array, at + NUMBER, (number << 16) | Short.toUnsignedInt(aboveLowest));
       // two bytes too many, which the timeout overwrites
-      Bytes.putLong(array, at + SINCE, since << 16);
-      Bytes.putInt(array, at + TIMEOUT, timeout);
+      ArrayBackedBuffer.putLong(array, at + SINCE, since << 16);
+      ArrayBackedBuffer.putInt(array, at + TIMEOUT, timeout);
       end = at + COMMAND;
     }
     System.arraycopy(address, 0, array, end, address.length);
@@ -226,7 +226,7 @@ public final class Envelope implements Payload {
 
   /** The bytes, as they are sent to a leader. */
   public Buffer toBuffer() {
-    Bytes bytes = Bytes.allocate(length());
+    ArrayBackedBuffer bytes = ArrayBackedBuffer.allocate(length());
     copyTo(bytes.array(), 0);
     return bytes.buffer();
   }

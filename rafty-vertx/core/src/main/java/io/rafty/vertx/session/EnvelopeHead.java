@@ -1,6 +1,6 @@
 package io.rafty.vertx.session;
 
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
 
@@ -26,7 +26,7 @@ final class EnvelopeHead {
 
   /** Reads the next envelope. */
   EnvelopeHead of(Buffer data) {
-    return read(Bytes.of(data), 0, data.length());
+    return read(ArrayBackedBuffer.of(data), 0, data.length());
   }
 
   /** Reads the envelope of an entry, which lies in the buffer of the whole run. */
@@ -34,7 +34,7 @@ final class EnvelopeHead {
     return read(run.memory(), run.start(index) + EntryRun.HEAD - run.memory().start(), run.length(index));
   }
 
-  private EnvelopeHead read(Bytes bytes, int start, int length) {
+  private EnvelopeHead read(ArrayBackedBuffer bytes, int start, int length) {
     byte[] array = bytes.array();
     int at = bytes.start() + start;
     int first = length == 0 ? -1 : array[at];
@@ -47,16 +47,17 @@ final class EnvelopeHead {
     end = start + length;
     valid = command <= end && (!addressed || name > 0);
     if (valid && kind == Envelope.PLAIN) {
-      time = ((Bytes.intAt(array, at) & 0xFFFFFFL) << 24) | (Bytes.intAt(array, at + 3) & 0xFFFFFFL);
+      time = ((ArrayBackedBuffer.intAt(array, at) & 0xFFFFFFL) << 24) | (ArrayBackedBuffer.intAt(array,
+        at + 3) & 0xFFFFFFL);
     } else if (valid) {
-      time = Bytes.longAt(array, at + Envelope.TIME) >>> 16;
-      sessionHigh = Bytes.longAt(array, at + Envelope.SESSION);
-      sessionLow = Bytes.longAt(array, at + Envelope.SESSION + Long.BYTES);
-      long numbers = Bytes.longAt(array, at + Envelope.NUMBER);
+      time = ArrayBackedBuffer.longAt(array, at + Envelope.TIME) >>> 16;
+      sessionHigh = ArrayBackedBuffer.longAt(array, at + Envelope.SESSION);
+      sessionLow = ArrayBackedBuffer.longAt(array, at + Envelope.SESSION + Long.BYTES);
+      long numbers = ArrayBackedBuffer.longAt(array, at + Envelope.NUMBER);
       number = numbers >>> 16;
       lowest = number - (numbers & 0xFFFF);
-      since = Bytes.longAt(array, at + Envelope.SINCE) >>> 16;
-      timeout = Integer.toUnsignedLong(Bytes.intAt(array, at + Envelope.TIMEOUT));
+      since = ArrayBackedBuffer.longAt(array, at + Envelope.SINCE) >>> 16;
+      timeout = Integer.toUnsignedLong(ArrayBackedBuffer.intAt(array, at + Envelope.TIMEOUT));
       valid = kind == Envelope.NUMBERED ? lowest > 0 && number < Envelope.LARGEST
         : kind == Envelope.KEYED && number == 1 && lowest == 1;
     }

@@ -24,9 +24,9 @@ public final class MachineBatch {
   /** Results of up to so many bytes are always kept: the number of commands limits them. */
   private static final int SMALL = 1024;
 
-  private final Slot slot;
+  private final MachineSlot slot;
   private final BatchStateMachine machine;
-  private final Outcomes outcomes;
+  private final OutcomeTracker outcomes;
   private final BatchSize size;
   private final List<Item> items = new ArrayList<>();
   /** One for each entry. Entries that repeat a command or are skipped have one, too, but no item. */
@@ -34,7 +34,7 @@ public final class MachineBatch {
   private long resultBytes;
   private long keptBytes;
 
-  MachineBatch(Slot slot, BatchStateMachine machine, Outcomes outcomes, BatchSize size) {
+  MachineBatch(MachineSlot slot, BatchStateMachine machine, OutcomeTracker outcomes, BatchSize size) {
     this.slot = slot;
     this.machine = machine;
     this.outcomes = outcomes;

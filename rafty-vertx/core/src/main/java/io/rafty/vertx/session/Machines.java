@@ -23,10 +23,10 @@ import java.util.stream.Collectors;
 /** The state machines of a node. Each gets the commands for its name, and its part of each snapshot. */
 public final class Machines {
 
-  private final SortedMap<String, Slot> byName = new TreeMap<>();
+  private final SortedMap<String, MachineSlot> byName = new TreeMap<>();
   private final SortedMap<String, TransactionalMachine> transactional = new TreeMap<>();
   /** Kept apart, because most commands are for this one. */
-  private final Slot unnamed;
+  private final MachineSlot unnamed;
   private final boolean stateless;
   private final boolean batches;
   private final boolean syncs;
@@ -48,7 +48,8 @@ public final class Machines {
 
   private Machines(StateMachines machines, Function<StateMachine, StateMachine> used, Consumer<Runnable> onContext,
                    boolean stateless) {
-    machines.byName().forEach((name, machine) -> byName.put(name, new Slot(name, used.apply(machine), onContext)));
+    machines.byName()
+      .forEach((name, machine) -> byName.put(name, new MachineSlot(name, used.apply(machine), onContext)));
     this.unnamed = byName.get(StateMachines.UNNAMED);
     this.stateless = stateless;
     byName.forEach((name, slot) -> {
@@ -60,8 +61,8 @@ public final class Machines {
     this.syncs = byName.values().stream().anyMatch(slot -> slot.machine() instanceof DiskStateMachine);
   }
 
-  Slot get(String name) {
-    Slot found = stateless || name.isEmpty() ? unnamed : byName.get(name);
+  MachineSlot get(String name) {
+    MachineSlot found = stateless || name.isEmpty() ? unnamed : byName.get(name);
     if (found == null) {
       throw new IllegalStateException("this server has no state machine '" + name + "', but others have used it: start"
         + " this server with a version that has it");
@@ -76,13 +77,13 @@ public final class Machines {
 
   /** Calls a method that reads the state of that name. */
   public <T> Future<T> read(String name, String method, Function<StateMachine, Future<T>> call) {
-    Slot slot = get(name);
+    MachineSlot slot = get(name);
     return slot.call(method, () -> call.apply(slot.machine()));
   }
 
   /** Closes each database when its open calls have ended. */
   public List<Future<Void>> close() {
-    return byName.values().stream().map(Slot::close).toList();
+    return byName.values().stream().map(MachineSlot::close).toList();
   }
 
   public List<String> names() {
@@ -137,7 +138,7 @@ public final class Machines {
 
   /** True once a command has been applied to any state machine. */
   public boolean haveChanged() {
-    return byName.values().stream().anyMatch(Slot::hasChanged);
+    return byName.values().stream().anyMatch(MachineSlot::hasChanged);
   }
 
   boolean isStateless() {
@@ -179,11 +180,11 @@ public final class Machines {
 
   /** The same after commands were applied or a snapshot was restored, as far as that is known. */
   long stored() {
-    return byName.values().stream().mapToLong(Slot::stored).max().orElseThrow();
+    return byName.values().stream().mapToLong(MachineSlot::stored).max().orElseThrow();
   }
 
   void forget() {
-    byName.values().forEach(Slot::forget);
+    byName.values().forEach(MachineSlot::forget);
     furthest = 0;
     restoredAt = 0;
     outdated = Optional.empty();
@@ -206,7 +207,7 @@ public final class Machines {
     byName.forEach((name, slot) -> all.put(name, slot.open()));
     return Future.all(List.copyOf(all.values())).map(done -> {
       all.forEach((name, index) -> byName.get(name).startedWith(index.result()));
-      furthest = byName.values().stream().mapToLong(Slot::startedWith).max().orElseThrow();
+      furthest = byName.values().stream().mapToLong(MachineSlot::startedWith).max().orElseThrow();
       return furthest;
     });
   }
@@ -224,11 +225,11 @@ public final class Machines {
     return furthest > index;
   }
 
-  void note(Notes notes) {
+  void note(SnapshotAttributes notes) {
     byName.values().forEach(slot -> slot.note(notes));
   }
 
-  void restored(Notes notes) {
+  void restored(SnapshotAttributes notes) {
     byName.values().forEach(slot -> slot.restored(notes));
     restoredAt = notes.index();
     findOutdated();
@@ -239,7 +240,7 @@ public final class Machines {
    *
    * @param whole false to let each state on disk become durable where it is; {@code notes} then gets its index
    */
-  Future<Optional<ChunkSource>> snapshot(boolean whole, Notes notes) {
+  Future<Optional<ChunkSource>> snapshot(boolean whole, SnapshotAttributes notes) {
     SortedMap<String, Future<Optional<ChunkSource>>> begun = new TreeMap<>();
     Map<String, Future<Long>> synced = new TreeMap<>();
     byName.forEach((name, slot) -> {
@@ -258,20 +259,20 @@ public final class Machines {
         JoinedChunks.closeAll(taken.values().iterator());
         return end.succeeded() ? Future.succeededFuture(Optional.empty()) : Future.failedFuture(end.cause());
       }
-      synced.forEach((name, index) -> notes.put(Notes.SYNCED + name, index.result()));
+      synced.forEach((name, index) -> notes.put(SnapshotAttributes.SYNCED + name, index.result()));
       ChunkSource last = taken.remove(StateMachines.UNNAMED);
       return Future.succeededFuture(Optional.of(StateSnapshot.of(taken, last)));
     });
   }
 
   /** Restores all states; {@code atStart} is false for a leader's snapshot that arrives while the node runs. */
-  Future<Void> restore(Notes notes, ChunkSource chunks, boolean atStart) {
+  Future<Void> restore(SnapshotAttributes notes, ChunkSource chunks, boolean atStart) {
     if (stateless) {
       return unnamed.machine().restore(notes.index(), chunks);
     }
     return StateSnapshot.read(chunks, StateMachines.UNNAMED,
       (name, state) -> get(name).restore(notes, state, atStart)).map(done -> {
-        byName.values().forEach(Slot::requireReplaced);
+        byName.values().forEach(MachineSlot::requireReplaced);
         return null;
       });
   }

@@ -6,7 +6,7 @@ import io.rafty.vertx.CommandFailedException;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.divergence.RunningChecksum;
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.entries.EntryWriter;
@@ -40,7 +40,7 @@ public final class SessionMachine implements StateMachine {
 
   private final Machines machines;
   private final CommandCheck commandCheck;
-  private final Outcomes outcomes = new Outcomes();
+  private final OutcomeTracker outcomes = new OutcomeTracker();
   /** The application; empty for a witness. */
   private final Optional<String> application;
   private final EnvelopeHead head = new EnvelopeHead();
@@ -55,7 +55,7 @@ public final class SessionMachine implements StateMachine {
   private boolean restoredWhole = true;
   private List<Long> skipped = List.of();
   private LongConsumer passedOver = index -> { };
-  private Notes restoredNotes = new Notes(0);
+  private SnapshotAttributes restoredNotes = new SnapshotAttributes(0);
   private long commands;
   /** The time of a restored snapshot, which a leader may need before the next command puts its sessions in force. */
   private volatile long restoredTime;
@@ -93,8 +93,8 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** The kinds of the services. */
-  public Kinds kinds() {
-    return new Kinds(machines);
+  public MachineKindCheck kinds() {
+    return new MachineKindCheck(machines);
   }
 
   SessionTable sessions() {
@@ -121,7 +121,7 @@ public final class SessionMachine implements StateMachine {
 
   /** A commit index that includes the decision to skip an entry, if the restored snapshot has noted that decision. */
   public OptionalLong notedSkip(long index) {
-    return restoredNotes.get(Notes.SKIPS + index);
+    return restoredNotes.get(SnapshotAttributes.SKIPS + index);
   }
 
   /** Changes whenever commands are applied, or the state is replaced. */
@@ -173,7 +173,7 @@ public final class SessionMachine implements StateMachine {
    */
   public Optional<MachineBatch> collect(Entries entries, int from, Boundary ends) {
     Optional<String> name = machineOf(entries.runAt(from), entries.firstIndex() + from);
-    Optional<Slot> slot = name.filter(machines::has).map(machines::get);
+    Optional<MachineSlot> slot = name.filter(machines::has).map(machines::get);
     if (slot.isEmpty() || !(slot.get().machine() instanceof BatchStateMachine machine)) {
       return Optional.empty();
     }
@@ -227,14 +227,14 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** A void entry must leave no trace in the sessions, because its command is evaluated again. */
-  private Future<Answer> transaction(long index, Bytes run) {
+  private Future<Answer> transaction(long index, ArrayBackedBuffer run) {
     if (machines.isStateless()) {
       return Future.succeededFuture(Answer.EMPTY);
     }
     if (skipped.contains(index)) {
       return through(index, run);
     }
-    Slot slot = transactionSlot(run);
+    MachineSlot slot = transactionSlot(run);
     if (!slot.isTransactional()) {
       throw slot.wrongKind();
     }
@@ -250,12 +250,12 @@ public final class SessionMachine implements StateMachine {
     return entry.answer().isPresent() ? commit(index, run, entry) : Future.succeededFuture(Answer.VOID);
   }
 
-  private Slot transactionSlot(Bytes run) {
+  private MachineSlot transactionSlot(ArrayBackedBuffer run) {
     return machines.get(head.machine(run.buffer()).substring(TransactionEntry.PREFIX.length()));
   }
 
-  private Future<Answer> commit(long index, Bytes run, TransactionEntry entry) {
-    Slot slot = transactionSlot(run);
+  private Future<Answer> commit(long index, ArrayBackedBuffer run, TransactionEntry entry) {
+    MachineSlot slot = transactionSlot(run);
     Answer answer = entry.answer().orElseThrow();
     slot.applyWrites(index, table.time(), entry.writes());
     outcomes.record(slot, index, answer, false);
@@ -270,7 +270,7 @@ public final class SessionMachine implements StateMachine {
       return Future.succeededFuture(Answer.FORGOTTEN);
     }
     Buffer command = migrated.command().get();
-    Future<Answer> answer = through(index, StateMachines.UNNAMED, Bytes.of(command), 0, command.length());
+    Future<Answer> answer = through(index, StateMachines.UNNAMED, ArrayBackedBuffer.of(command), 0, command.length());
     return migrated.key().map(key -> table.begin(key, SessionId.digest(command.getBytes()).getLong(0)))
       .map(session -> remember(session, 1, index, answer)).orElse(answer);
   }
@@ -279,7 +279,7 @@ public final class SessionMachine implements StateMachine {
    * Applies a command unless its session has an answer for its number already, or the command is older than what the
    * session may have forgotten.
    */
-  private Future<Answer> once(long index, Bytes run, Optional<TransactionEntry> transaction) {
+  private Future<Answer> once(long index, ArrayBackedBuffer run, Optional<TransactionEntry> transaction) {
     long number = head.number();
     long digest = transaction.isPresent() ? transaction.get().digest()
       : head.kind() == Envelope.KEYED ? head.digest(run.buffer()) : 0;
@@ -344,17 +344,17 @@ public final class SessionMachine implements StateMachine {
     return isUrgent(command.machine(), command.command());
   }
 
-  private Future<Answer> through(long index, Bytes run) {
+  private Future<Answer> through(long index, ArrayBackedBuffer run) {
     return through(index, head.machine(run.buffer()), run, head.commandStart(), head.end());
   }
 
   /** Applies a command. The state machine may answer on any thread, so a late answer is stored at the next call. */
-  private Future<Answer> through(long index, String name, Bytes run, int from, int to) {
+  private Future<Answer> through(long index, String name, ArrayBackedBuffer run, int from, int to) {
     if (!skipped.isEmpty() && skipped.contains(index)) {
       return Future.succeededFuture(Answer.failed(new CommandFailedException("the state machine has failed at this"
         + " command, entry " + index + ", and an operator has skipped it")));
     }
-    Slot slot = machines.get(name);
+    MachineSlot slot = machines.get(name);
     if (index <= slot.startedWith()) {
       outcomes.unknown(slot, index);
       return Future.succeededFuture(Answer.FORGOTTEN);
@@ -378,7 +378,7 @@ public final class SessionMachine implements StateMachine {
     return answer;
   }
 
-  private Future<Buffer> call(Slot slot, long index, Buffer command) {
+  private Future<Buffer> call(MachineSlot slot, long index, Buffer command) {
     try {
       return slot.apply(index, table.time(), command);
     } catch (CommandFailedException e) {
@@ -387,7 +387,7 @@ public final class SessionMachine implements StateMachine {
   }
 
   /** Answers with a result or a rejection. Any other failure may be this server's alone, and is passed on. */
-  private static Future<Answer> answer(Slot slot, Buffer command, AsyncResult<Buffer> end) {
+  private static Future<Answer> answer(MachineSlot slot, Buffer command, AsyncResult<Buffer> end) {
     if (end.succeeded()) {
       return Answer.given(end.result());
     }
@@ -435,7 +435,7 @@ public final class SessionMachine implements StateMachine {
     table = new SessionTable(SessionTable.Limits.STANDARD);
     restoredTime = 0;
     restoredWhole = true;
-    restoredNotes = new Notes(0);
+    restoredNotes = new SnapshotAttributes(0);
     outcomes.restored(restoredNotes);
     machines.forget();
   }
@@ -466,7 +466,7 @@ public final class SessionMachine implements StateMachine {
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     settle();
-    return snapshot(new Notes(0), true);
+    return snapshot(new SnapshotAttributes(0), true);
   }
 
   /**
@@ -481,14 +481,14 @@ public final class SessionMachine implements StateMachine {
   /** The same, with a note that the state will pass over these entries, as was decided up to {@code commitIndex}. */
   public Future<Optional<ChunkSource>> snapshot(long index, boolean whole, List<Long> skips, long commitIndex) {
     settle();
-    Notes notes = new Notes(index);
-    skips.forEach(skip -> notes.put(Notes.SKIPS + skip, commitIndex));
+    SnapshotAttributes notes = new SnapshotAttributes(index);
+    skips.forEach(skip -> notes.put(SnapshotAttributes.SKIPS + skip, commitIndex));
     machines.note(notes);
     outcomes.note(notes);
     return snapshot(notes, whole);
   }
 
-  private Future<Optional<ChunkSource>> snapshot(Notes notes, boolean whole) {
+  private Future<Optional<ChunkSource>> snapshot(SnapshotAttributes notes, boolean whole) {
     ChunkSource sessions = TableSnapshot.of(table, notes, whole);
     return machines.snapshot(whole, notes)
       .map(state -> state.map(chunks -> new JoinedChunks(List.of(sessions, chunks))));

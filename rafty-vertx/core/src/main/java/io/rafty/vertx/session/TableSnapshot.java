@@ -12,9 +12,9 @@ import java.util.Optional;
  * sessions, then each session with its answers, least recently used first. There may be many, so they are written and
  * read in chunks, and commands need not wait for all of them.
  *
- * <p>The {@link Notes} come first, each in the shape of a session without answers and with the timeout -1. They have
- * the id of the first real session, if there is one. So a release that knows no notes reads them as sessions that are
- * replaced or expire at once, and can still restore the snapshot.
+ * <p>The {@link SnapshotAttributes} come first, each in the shape of a session without answers and with the timeout -1.
+ * They have the id of the first real session, if there is one. So a release that knows no notes reads them as sessions
+ * that are replaced or expire at once, and can still restore the snapshot.
  *
  * <p>Format 2 has the same layout. It marks a snapshot that lacks the states on disk, which no earlier release may
  * restore and no server may accept from another.
@@ -30,14 +30,14 @@ final class TableSnapshot {
   private static final int PIECE = 1 << 16;
 
   /** A snapshot, divided into its sessions and the state of the application. */
-  record Parts(SessionTable sessions, Notes notes, boolean whole, ChunkSource state) {
+  record Parts(SessionTable sessions, SnapshotAttributes notes, boolean whole, ChunkSource state) {
   }
 
   private TableSnapshot() {
   }
 
   /** The same with notes, which may be added until the first chunk is read. */
-  static ChunkSource of(SessionTable table, Notes notes, boolean whole) {
+  static ChunkSource of(SessionTable table, SnapshotAttributes notes, boolean whole) {
     return new Writer(table, notes, whole);
   }
 
@@ -69,12 +69,12 @@ final class TableSnapshot {
     private final Iterator<Session> sessions;
     private final int count;
     private final SessionId first;
-    private Optional<Notes> notes;
+    private Optional<SnapshotAttributes> notes;
     private Buffer piece;
     private Optional<Session> current = Optional.empty();
     private long next;
 
-    private Writer(SessionTable table, Notes notes, boolean whole) {
+    private Writer(SessionTable table, SnapshotAttributes notes, boolean whole) {
       List<Session> frozen = table.frozen();
       sessions = frozen.iterator();
       count = frozen.size();
@@ -84,7 +84,7 @@ final class TableSnapshot {
     }
 
     /** Each note has the index of its snapshot, since an earlier release may copy one into its next snapshot. */
-    private void write(Notes all) {
+    private void write(SnapshotAttributes all) {
       piece.appendInt(all.byKey().size() + count);
       all.byKey().forEach((key, value) -> piece.appendLong(first.high()).appendLong(first.low()).appendLong(NOTE)
         .appendLong(key).appendLong(value).appendLong(0).appendLong(0).appendLong(all.index()).appendInt(0));
@@ -125,7 +125,7 @@ final class TableSnapshot {
   private static final class Reader {
 
     private final SessionTable table = new SessionTable(SessionTable.Limits.STANDARD);
-    private final Notes notes;
+    private final SnapshotAttributes notes;
     private boolean whole = true;
     private Buffer held = Buffer.buffer();
     private int position;
@@ -137,7 +137,7 @@ final class TableSnapshot {
     private long end;
 
     private Reader(long index) {
-      notes = new Notes(index);
+      notes = new SnapshotAttributes(index);
     }
 
     /** Adds a chunk. True if more data is needed. */

@@ -1,11 +1,11 @@
 package io.rafty.vertx.spi;
 
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.vertx.core.Future;
 import java.util.Optional;
 
 /** The store of a server without snapshots. */
-enum NoSnapshots implements SnapshotStore, Trusted {
+enum NoSnapshots implements SnapshotStore, BuiltInComponent {
 
   INSTANCE;
 

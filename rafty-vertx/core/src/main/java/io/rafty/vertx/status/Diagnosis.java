@@ -25,23 +25,23 @@ public final class Diagnosis {
   private static final int ROUNDS_DURING_HANDOVER = 5;
 
   private final Verdict verdict;
-  private final Wording wording;
+  private final ClusterStatusText wording;
   private final ClusterStatus status;
 
   private Diagnosis(Verdict verdict) {
     Survey survey = verdict.survey();
     this.verdict = verdict;
-    this.wording = new Wording(verdict);
+    this.wording = new ClusterStatusText(verdict);
     this.status = new ClusterStatus(survey.own().id(), verdict.health(), wording.headline(), wording.next(),
       verdict.health() == ClusterStatus.Health.UNKNOWN ? OptionalInt.empty() : OptionalInt.of(verdict.margin()),
       survey.members().stream().map(member -> server(verdict, member)).toList(),
-      verdict.works() ? ZoneLoss.describe(survey.configuration(), verdict::counts) : "");
+      verdict.works() ? ZoneLossCheck.describe(survey.configuration(), verdict::counts) : "");
   }
 
   private static ServerStatus server(Verdict verdict, Member member) {
     Survey survey = verdict.survey();
     String id = member.id();
-    ServerWording words = new ServerWording(survey, id);
+    ServerStatusText words = new ServerStatusText(survey, id);
     return new ServerStatus(member, survey.leader().filter(leader -> leader.id().equals(id)).isPresent(),
       survey.condition(id), words.summary(), survey.shownDetail(id), words.step(verdict.advice(id)),
       survey.report(id).map(Report::json));
@@ -108,9 +108,10 @@ public final class Diagnosis {
     verdict.outcome().advised().ifPresent(id -> json.put("about", id));
     for (int i = 0; i < status.servers().size(); i++) {
       String id = status.servers().get(i).member().id();
-      ServerWording words = new ServerWording(verdict.survey(), id);
+      ServerStatusText words = new ServerStatusText(verdict.survey(), id);
       json.getJsonArray("servers").getJsonObject(i).put("action", verdict.advice(id).action).put("findings",
-        new JsonArray(verdict.survey().findings(id).stream().map(words::described).map(Finding::toJson).toList()));
+        new JsonArray(verdict.survey().findings(id).stream().map(words::described).map(ServerFinding::toJson)
+          .toList()));
     }
     return json;
   }

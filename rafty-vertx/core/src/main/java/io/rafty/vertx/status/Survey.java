@@ -6,8 +6,8 @@ import io.rafty.vertx.MemberRole;
 import io.rafty.vertx.NodeState;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.MissingReport;
-import io.rafty.vertx.divergence.Comparison;
-import io.rafty.vertx.divergence.Fingerprint;
+import io.rafty.vertx.divergence.ReplicaComparison;
+import io.rafty.vertx.divergence.StateFingerprint;
 import io.rafty.vertx.quorum.Quorum;
 import io.rafty.vertx.status.ServerStatus.Condition;
 import io.vertx.core.AsyncResult;
@@ -30,10 +30,10 @@ final class Survey {
   private final Map<String, Report> reports = new TreeMap<>();
   private final Map<String, String> errors = new TreeMap<>();
   private final Map<String, MissingReport.Cause> missing = new TreeMap<>();
-  private final Map<String, List<Finding>> findings = new TreeMap<>();
+  private final Map<String, List<ServerFinding>> findings = new TreeMap<>();
   private final Optional<Report> leader;
   private final Configuration configuration;
-  private final Comparison comparison;
+  private final ReplicaComparison comparison;
   private final SortedMap<String, Long> diverged;
 
   Survey(NodeState own, Map<String, ? extends AsyncResult<JsonObject>> answers) {
@@ -42,7 +42,7 @@ final class Survey {
       if (answer.failed()) {
         errors.put(id, String.valueOf(answer.cause().getMessage()));
         MissingReport.Cause cause = MissingReport.causeOf(answer.cause());
-        missing.put(id, cause != MissingReport.Cause.UNKNOWN ? cause : OlderReports.cause(id, detail(id)));
+        missing.put(id, cause != MissingReport.Cause.UNKNOWN ? cause : LegacyReportParser.cause(id, detail(id)));
       } else {
         Report.read(answer.result()).filter(report -> id.equals(report.id())).ifPresentOrElse(
           report -> reports.put(id, report), () -> errors.put(id, "the answer is not a report of server '" + id + "'"));
@@ -51,9 +51,9 @@ final class Survey {
     this.leader = reports.values().stream().filter(report -> report.leads() && !deposed(report))
       .max(Comparator.comparingLong(Report::term));
     this.configuration = leader.map(Report::configuration).orElse(own.configuration());
-    Map<String, Fingerprint> fingerprints = new TreeMap<>();
-    reports.forEach((id, report) -> Fingerprint.in(report.json()).ifPresent(found -> fingerprints.put(id, found)));
-    this.comparison = Comparison.of(fingerprints, configuration);
+    Map<String, StateFingerprint> fingerprints = new TreeMap<>();
+    reports.forEach((id, report) -> StateFingerprint.in(report.json()).ifPresent(found -> fingerprints.put(id, found)));
+    this.comparison = ReplicaComparison.of(fingerprints, configuration);
     this.diverged = comparison.diverged();
     members().forEach(member -> findings.put(member.id(), find(member.id())));
   }
@@ -65,13 +65,13 @@ final class Survey {
   }
 
   /** The conditions of a server, and those that follow from the reports. */
-  List<Finding> findings(String id) {
+  List<ServerFinding> findings(String id) {
     return findings.getOrDefault(id, List.of());
   }
 
-  private List<Finding> find(String id) {
+  private List<ServerFinding> find(String id) {
     // every server reports who has diverged
-    List<Finding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
+    List<ServerFinding> all = new ArrayList<>(report(id).stream().flatMap(Report::conditions)
       .filter(each -> !each.is(ConditionKind.DIVERGED) || each.subject().equals(id)).toList());
     Map<ConditionKind, Boolean> derived = new EnumMap<>(ConditionKind.class);
     derived.put(ConditionKind.STOPPED, down(id));
@@ -84,18 +84,18 @@ final class Survey {
     derived.put(ConditionKind.DIVERGED, diverged.containsKey(id));
     derived.forEach((kind, holds) -> {
       if (holds && all.stream().noneMatch(each -> each.is(kind))) {
-        all.add(Finding.of(kind, "", ""));
+        all.add(ServerFinding.of(kind, "", ""));
       }
     });
     repairCauses(id).filter(cause -> reports.keySet().stream()
         .anyMatch(other -> !other.equals(id) && repairCauses(other).anyMatch(cause::equals)))
-      .forEach(cause -> all.add(Finding.of(ConditionKind.REPAIRED_REPEATEDLY, cause, "")));
+      .forEach(cause -> all.add(ServerFinding.of(ConditionKind.REPAIRED_REPEATEDLY, cause, "")));
     return all;
   }
 
   private Stream<String> repairCauses(String id) {
     return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(ConditionKind.REPAIRED))
-      .map(Finding::subject).filter(cause -> !cause.equals(ConditionKind.BY_OPERATOR));
+      .map(ServerFinding::subject).filter(cause -> !cause.equals(ConditionKind.BY_OPERATOR));
   }
 
   Optional<Report> report(String id) {
@@ -146,7 +146,7 @@ final class Survey {
 
   /** True if the server votes, but might not return after a restart. */
   boolean fragile(String id) {
-    return findings(id).stream().anyMatch(Finding::reducesFaultTolerance);
+    return findings(id).stream().anyMatch(ServerFinding::reducesFaultTolerance);
   }
 
   boolean damaged(String id) {
@@ -206,7 +206,7 @@ final class Survey {
 
   /** The detail of a condition that a server reports. */
   Optional<String> reported(String id, ConditionKind kind) {
-    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(kind)).map(Finding::detail)
+    return report(id).stream().flatMap(Report::conditions).filter(each -> each.is(kind)).map(ServerFinding::detail)
       .findFirst();
   }
 
@@ -222,7 +222,7 @@ final class Survey {
   /** The note names failing peers only while the server has no leader. */
   String shownDetail(String id) {
     Stream<String> failingPeers = running(id).filter(report -> !report.leader().isEmpty()).stream()
-      .flatMap(Report::conditions).filter(each -> each.is(ConditionKind.PEER_FAILING)).map(Finding::detail);
+      .flatMap(Report::conditions).filter(each -> each.is(ConditionKind.PEER_FAILING)).map(ServerFinding::detail);
     return Stream.concat(Stream.of(detail(id)), failingPeers).filter(part -> !part.isEmpty())
       .collect(Collectors.joining("; "));
   }
@@ -258,7 +258,7 @@ final class Survey {
   }
 
   boolean outOfSpace(String id) {
-    return reported(id, ConditionKind.DISK_FULL).isPresent() || OlderReports.namesFullDisk(detail(id));
+    return reported(id, ConditionKind.DISK_FULL).isPresent() || LegacyReportParser.namesFullDisk(detail(id));
   }
 
   private Condition condition(Report report) {

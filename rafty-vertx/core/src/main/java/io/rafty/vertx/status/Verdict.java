@@ -26,14 +26,14 @@ final class Verdict {
    * @param named   the servers that the situation is about
    * @param advised the server whose advice is the next step
    */
-  record Outcome(Situation situation, List<String> named, Optional<String> advised) {
+  record Outcome(ClusterSituation situation, List<String> named, Optional<String> advised) {
   }
 
   private final Survey survey;
   private final String self;
   private final Configuration configuration;
   private final List<String> voters;
-  private final Map<String, Advice> advice = new LinkedHashMap<>();
+  private final Map<String, OperatorAdvice> advice = new LinkedHashMap<>();
   private final Predicate<String> counts;
   private final int margin;
   private final Outcome outcome;
@@ -63,8 +63,8 @@ final class Verdict {
     return voters;
   }
 
-  Advice advice(String id) {
-    return advice.getOrDefault(id, Advice.NONE);
+  OperatorAdvice advice(String id) {
+    return advice.getOrDefault(id, OperatorAdvice.NONE);
   }
 
   Health health() {
@@ -87,7 +87,7 @@ final class Verdict {
 
   String action() {
     return outcome.advised.map(id -> advice(id).action)
-      .orElse(outcome.situation.isRoutine() && margin <= 0 && joining().isPresent() ? Advice.AWAIT_JOIN.action
+      .orElse(outcome.situation.isRoutine() && margin <= 0 && joining().isPresent() ? OperatorAdvice.AWAIT_JOIN.action
         : outcome.situation.action);
   }
 
@@ -99,7 +99,8 @@ final class Verdict {
 
   boolean needsAttention() {
     return !outcome.situation.isRoutine() || advice.keySet().stream().anyMatch(id ->
-      survey.findings(id).stream().anyMatch(Finding::needsAttention) || survey.condition(id) == Condition.CUT_OFF);
+      survey.findings(id).stream().anyMatch(ServerFinding::needsAttention)
+        || survey.condition(id) == Condition.CUT_OFF);
   }
 
   /** True if there is nothing to wait for. A learner that is not a spare is about to get its vote. */
@@ -112,20 +113,20 @@ final class Verdict {
   /** True if all voters run, and their reports may have been taken in the middle of a handover. */
   boolean isChangingLeader() {
     return voters.stream().allMatch(id -> survey.running(id).isPresent())
-      && (outcome.situation == Situation.ELECTING || survey.leader().filter(Report::isNewLeader).isPresent());
+      && (outcome.situation == ClusterSituation.ELECTING || survey.leader().filter(Report::isNewLeader).isPresent());
   }
 
   private Outcome judge() {
     if (!survey.own().running()) {
-      return advising(Situation.SELF_NOT_RUNNING, List.of(self));
+      return advising(ClusterSituation.SELF_NOT_RUNNING, List.of(self));
     } else if (survey.reported(self, ConditionKind.FOUNDED_SECOND_CLUSTER).isPresent()) {
-      return about(Situation.SELF_IS_SECOND_CLUSTER);
+      return about(ClusterSituation.SELF_IS_SECOND_CLUSTER);
     } else if (survey.reported(self, ConditionKind.GAVE_WAY).filter(why -> !why.isEmpty()).isPresent()) {
-      return about(Situation.SELF_GAVE_WAY);
+      return about(ClusterSituation.SELF_GAVE_WAY);
     } else if (survey.leader().isEmpty() && survey.removed(self)) {
-      return advising(Situation.SELF_REMOVED, List.of(self));
+      return advising(ClusterSituation.SELF_REMOVED, List.of(self));
     } else if (survey.leader().isEmpty() && configuration.member(self).isEmpty()) {
-      return about(Situation.SELF_NOT_JOINED);
+      return about(ClusterSituation.SELF_NOT_JOINED);
     }
     return survey.leader().map(this::led).orElseGet(this::leaderless);
   }
@@ -137,22 +138,22 @@ final class Verdict {
     if (margin < 0) {
       return hoped >= 0 ? unconfirmed() : halted();
     } else if (leader.diskStalled() || leader.failedAt() > 0 || isWitness(leader.id())) {
-      return advising(Situation.LEADER_CANNOT_APPLY, List.of(leader.id()));
+      return advising(ClusterSituation.LEADER_CANNOT_APPLY, List.of(leader.id()));
     } else if (survey.rival().isPresent()) {
-      return about(Situation.TWO_CLUSTERS);
+      return about(ClusterSituation.TWO_CLUSTERS);
     } else if (!diverged.isEmpty()) {
-      return advising(Situation.REPLICAS_DIFFER, diverged);
+      return advising(ClusterSituation.REPLICAS_DIFFER, diverged);
     } else if (!leader.caughtUp() || leader.isNewLeader()) {
-      return about(Situation.LEADER_SLOW, leader.id());
+      return about(ClusterSituation.LEADER_SLOW, leader.id());
     }
-    return advising(margin > 0 ? Situation.TOLERATES_LOSS
-      : hoped > 0 ? Situation.NEXT_LOSS_MAY_STOP : Situation.NEXT_LOSS_STOPS, where(id -> true));
+    return advising(margin > 0 ? ClusterSituation.TOLERATES_LOSS
+      : hoped > 0 ? ClusterSituation.NEXT_LOSS_MAY_STOP : ClusterSituation.NEXT_LOSS_STOPS, where(id -> true));
   }
 
   private Outcome leaderless() {
     return voters.stream().flatMap(id -> survey.running(id).stream())
       .filter(report -> !report.leader().isEmpty() && survey.silent(report.leader())).findFirst()
-      .map(report -> about(Situation.LEADER_UNREACHABLE, report.id(), report.leader())).orElseGet(this::halted);
+      .map(report -> about(ClusterSituation.LEADER_UNREACHABLE, report.id(), report.leader())).orElseGet(this::halted);
   }
 
   /** The servers that answer do not work. */
@@ -162,21 +163,22 @@ final class Verdict {
     } else if (!Quorum.of(configuration, counts)) {
       return withoutMajority();
     } else if (margin >= 0) {
-      return about(Situation.ELECTING);
+      return about(ClusterSituation.ELECTING);
     }
     return voters.stream().filter(survey::machineFailed).flatMap(id -> survey.running(id).stream())
-      .min(Comparator.comparing(Report::needsNewDisk)).map(report -> about(Situation.MACHINES_FAILED, report.id()))
-      .orElseGet(() -> advising(Situation.ONLY_WITNESSES, where(counts.negate())));
+      .min(Comparator.comparing(Report::needsNewDisk))
+      .map(report -> about(ClusterSituation.MACHINES_FAILED, report.id()))
+      .orElseGet(() -> advising(ClusterSituation.ONLY_WITNESSES, where(counts.negate())));
   }
 
   private Outcome unconfirmed() {
     List<String> silent = voters.stream().filter(survey::silent).toList();
     if (silent.stream().anyMatch(survey::foreign)) {
-      return advising(Situation.PERHAPS_REPLACED, where(survey::foreign));
+      return advising(ClusterSituation.PERHAPS_REPLACED, where(survey::foreign));
     }
     return silent.stream().allMatch(survey::empty)
-      ? new Outcome(Situation.OTHERS_WITHOUT_DATA, silent, mostUrgent(where(survey::empty)))
-      : new Outcome(Situation.PERHAPS_CUT_OFF, silent, Optional.empty());
+      ? new Outcome(ClusterSituation.OTHERS_WITHOUT_DATA, silent, mostUrgent(where(survey::empty)))
+      : new Outcome(ClusterSituation.PERHAPS_CUT_OFF, silent, Optional.empty());
   }
 
   private Outcome withoutMajority() {
@@ -184,13 +186,13 @@ final class Verdict {
     Optional<Report> uncopied = survey.leader().filter(leader -> leader.failedAt() > 0 && !leader.sendsSnapshot()
       && Quorum.of(configuration, counts.or(id -> survey.lags(id) && survey.heard(id))));
     if (missing.stream().anyMatch(survey::foreign)) {
-      return advising(Situation.REPLACED, where(survey::foreign));
+      return advising(ClusterSituation.REPLACED, where(survey::foreign));
     } else if (uncopied.isPresent()) {
-      return about(Situation.FAILED_LEADER_NEEDED, uncopied.get().id());
+      return about(ClusterSituation.FAILED_LEADER_NEEDED, uncopied.get().id());
     } else if (missing.stream().anyMatch(id -> survey.running(id).isPresent())) {
-      return advising(Situation.TOO_FEW_CAN_STORE, missing);
+      return advising(ClusterSituation.TOO_FEW_CAN_STORE, missing);
     }
-    return new Outcome(Situation.NO_QUORUM, missing,
+    return new Outcome(ClusterSituation.NO_QUORUM, missing,
       where(id -> survey.condition(id) == Condition.DISK_FULL || survey.empty(id)).stream().findFirst());
   }
 
@@ -214,17 +216,17 @@ final class Verdict {
     return advice.keySet().stream().filter(holds).toList();
   }
 
-  private static Outcome about(Situation situation, String... named) {
+  private static Outcome about(ClusterSituation situation, String... named) {
     return new Outcome(situation, List.of(named), Optional.empty());
   }
 
-  private Outcome advising(Situation situation, List<String> named) {
+  private Outcome advising(ClusterSituation situation, List<String> named) {
     return new Outcome(situation, named, mostUrgent(named));
   }
 
   /** The server with the most urgent advice. A lost vote comes first. */
   private Optional<String> mostUrgent(List<String> ids) {
-    return ids.stream().filter(id -> advice(id) != Advice.NONE)
+    return ids.stream().filter(id -> advice(id) != OperatorAdvice.NONE)
       .max(Comparator.comparing((String id) -> voters.contains(id) && !counts.test(id))
         .thenComparing(survey::condition).thenComparing(survey::fragile));
   }

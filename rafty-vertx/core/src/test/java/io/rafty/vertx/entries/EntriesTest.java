@@ -41,7 +41,7 @@ class EntriesTest {
 
   private static Entries read(Buffer encoded, int count) {
     Buffer among = Buffer.buffer("before").appendBuffer(encoded).appendString("after");
-    Bytes bytes = Bytes.of(among.slice(6, 6 + encoded.length()));
+    ArrayBackedBuffer bytes = ArrayBackedBuffer.of(among.slice(6, 6 + encoded.length()));
     return Entries.read(bytes, bytes.start(), count);
   }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.http.CertificateWatch.Dates;
-import io.rafty.vertx.http.CertificateWatch.Outlook;
+import io.rafty.vertx.http.CertificateWatch.ExpiryStatus;
 import io.rafty.vertx.verticle.TestKeys;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SSLOptions;
@@ -32,7 +32,7 @@ class CertificateWatchTest {
   private static final long HOUR = Duration.ofHours(1).toMillis();
   private static final long DAY = 24 * HOUR;
 
-  private static Outlook at(long now, Dates... chain) {
+  private static ExpiryStatus at(long now, Dates... chain) {
     return CertificateWatch.outlook(List.of(chain), now);
   }
 
@@ -43,7 +43,7 @@ class CertificateWatchTest {
   @Test
   void aCertificateForAYearWarnsForThirtyDays() {
     assertEquals("", at(335 * DAY - 1, own(0, 365 * DAY)).warning());
-    assertEquals(new Outlook(Instant.ofEpochMilli(365 * DAY), false, "this server's certificate 'CN=a' expires at"
+    assertEquals(new ExpiryStatus(Instant.ofEpochMilli(365 * DAY), false, "this server's certificate 'CN=a' expires at"
       + " 1971-01-01T00:00:00Z: renew it, then reload the keys or restart the server"),
       at(335 * DAY, own(0, 365 * DAY)));
     assertFalse(at(365 * DAY, own(0, 365 * DAY)).expired());
@@ -58,9 +58,9 @@ class CertificateWatchTest {
 
   @Test
   void anAuthorityNearItsEndIsNamedAlthoughAFreshCertificateEndsEarlier() {
-    Outlook outlook = at(3630 * DAY, own(3630 * DAY, 3631 * DAY), new Dates("CN=ca", false, 0, 3650 * DAY));
-    assertTrue(outlook.warning().startsWith("the certificate of this server's authority 'CN=ca' expires at"));
-    assertEquals(Instant.ofEpochMilli(3631 * DAY), outlook.expiry());
+    ExpiryStatus status = at(3630 * DAY, own(3630 * DAY, 3631 * DAY), new Dates("CN=ca", false, 0, 3650 * DAY));
+    assertTrue(status.warning().startsWith("the certificate of this server's authority 'CN=ca' expires at"));
+    assertEquals(Instant.ofEpochMilli(3631 * DAY), status.expiry());
   }
 
   @Test
@@ -80,12 +80,12 @@ class CertificateWatchTest {
   void theExpiryIsNoticedWithoutAReload(Vertx vertx, @TempDir Path folder) throws Exception {
     SSLOptions tls = await(Security.load(vertx, TestKeys.in(folder).options("ending"))).server(true).orElseThrow();
     AtomicLong clock = new AtomicLong(CertificateWatch.read(vertx, tls).get(0).until());
-    List<Outlook> told = new CopyOnWriteArrayList<>();
+    List<ExpiryStatus> told = new CopyOnWriteArrayList<>();
     CertificateWatch watch = new CertificateWatch(vertx.getOrCreateContext(), clock::get, told::add);
     await(watch.use(tls));
     clock.incrementAndGet();
     until("the expiry is told", () -> told.size() == 2);
-    assertEquals(List.of(false, true), told.stream().map(Outlook::expired).toList());
+    assertEquals(List.of(false, true), told.stream().map(ExpiryStatus::expired).toList());
     watch.close();
   }
 }

@@ -11,8 +11,8 @@ import io.rafty.vertx.ServerId;
 import io.rafty.vertx.Waiting;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandResponse;
@@ -102,7 +102,7 @@ class ExchangeTest {
 
   private static Buffer append(long term, String leaderId) {
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, WireKind.APPEND_ENTRIES,
+    Frames.append(frame, WireCodec.OLDEST, 1, WireMessageType.APPEND_ENTRIES,
       new AppendEntries("c1", new ServerId("b", 1), term, new ServerId(leaderId, 1), 0, 0, List.of(), 0, false, 1));
     return frame;
   }
@@ -245,7 +245,7 @@ class ExchangeTest {
 
   private static Buffer vote(long id) {
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, id, WireKind.REQUEST_VOTE, HttpWorld.vote(id));
+    Frames.append(frame, WireCodec.OLDEST, id, WireMessageType.REQUEST_VOTE, HttpWorld.vote(id));
     return frame;
   }
 
@@ -298,7 +298,7 @@ class ExchangeTest {
       raw.write(vote(id));
       Frame answer = raw.answer();
       assertEquals(id, answer.id());
-      assertEquals(Reason.FOREIGN_CLUSTER, WireKind.FAILURE.decode(answer.message()).reason());
+      assertEquals(Reason.FOREIGN_CLUSTER, WireMessageType.FAILURE.decode(answer.message()).reason());
     }
   }
 
@@ -307,7 +307,8 @@ class ExchangeTest {
     server = world.serve(node);
     Raw good = new Raw();
     Buffer response = Buffer.buffer();
-    Frames.append(response, WireCodec.OLDEST, 1, WireKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(1, true));
+    Frames.append(response, WireCodec.OLDEST, 1, WireMessageType.REQUEST_VOTE_RESPONSE,
+      new RequestVoteResponse(1, true));
     List<Buffer> bad = List.of(
       Buffer.buffer("GET / HTTP/1.1\r\n\r\n"),
       Buffer.buffer().appendInt(-1), Buffer.buffer().appendInt(3),
@@ -320,7 +321,7 @@ class ExchangeTest {
       raw.write(bytes);
       Frame farewell = raw.answer();
       assertEquals(Frames.FAREWELL, farewell.id());
-      assertFalse(WireKind.FAILURE.decode(farewell.message()).text().isEmpty());
+      assertFalse(WireMessageType.FAILURE.decode(farewell.message()).text().isEmpty());
       await(raw.ended.future());
     }
     assertEquals(0, node.calls.get());
@@ -333,7 +334,7 @@ class ExchangeTest {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, WireKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
+    Frames.append(frame, WireCodec.OLDEST, 1, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x".repeat(1001)));
     raw.write(frame);
     assertEquals(Reason.NONE, WireCodec.decode(MessageKind.COMMAND_RESPONSE, raw.answer().message()).reason());
     assertEquals(1, node.calls.get());
@@ -346,10 +347,10 @@ class ExchangeTest {
     server = world.serve(node);
     Raw raw = new Raw();
     Buffer frame = Buffer.buffer();
-    Frames.append(frame, WireCodec.OLDEST, 1, WireKind.COMMAND_REQUEST, HttpWorld.command("x"));
+    Frames.append(frame, WireCodec.OLDEST, 1, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x"));
     raw.write(vote(7).appendBuffer(frame).appendBuffer(vote(8)));
     assertEquals(7, raw.answer().id());
-    assertEquals(Reason.NONE, WireKind.FAILURE.decode(raw.answer().message()).reason());
+    assertEquals(Reason.NONE, WireMessageType.FAILURE.decode(raw.answer().message()).reason());
     assertEquals(8, raw.answer().id());
   }
 

@@ -15,7 +15,7 @@ import io.rafty.vertx.UnknownOutcomeException;
 import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.CommandResponse;
 import io.rafty.vertx.message.RequestVoteResponse;
@@ -262,7 +262,7 @@ class GroupRouterTest {
     for (int i = 0; i < 2; i++) {
       assertTrue(answers.next());
       if (answers.id() == 1) {
-        assertTrue(WireKind.FAILURE.decode(answers.message()).text().contains("RequestVote"));
+        assertTrue(WireMessageType.FAILURE.decode(answers.message()).text().contains("RequestVote"));
       } else {
         assertEquals(5, WireCodec.decode(MessageKind.REQUEST_VOTE_RESPONSE, answers.message()).term());
       }
@@ -273,7 +273,7 @@ class GroupRouterTest {
   private static void frame(Buffer out, long id, String group, Buffer message) {
     int start = out.length();
     out.appendInt(0).appendLong(id);
-    out.appendBuffer(WireKind.ADDRESSED.encode(new Addressed(group, Buffer.buffer())));
+    out.appendBuffer(WireMessageType.ADDRESSED.encode(new Addressed(group, Buffer.buffer())));
     out.appendBuffer(message);
     out.setInt(start, out.length() - start - Frames.LENGTH_BYTES);
   }

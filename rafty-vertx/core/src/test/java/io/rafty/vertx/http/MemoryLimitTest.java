@@ -160,7 +160,7 @@ class MemoryLimitTest {
       body -> Statuses.fail(request, new RejectedException(RejectedException.Reason.OVERLOADED, "full"))));
     int port = await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1")).actualPort();
     var client = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(1));
-    Refusals.ALL.received(26_000_000, 0);
+    BodyRejectionThrottle.ALL.received(26_000_000, 0);
     for (int i = 0; i < 2; i++) {
       Buffer answer = await(client.request(HttpMethod.POST, port, "127.0.0.1", "/body")
         .compose(request -> request.send(Buffer.buffer(new byte[LIMIT])).compose(HttpClientResponse::body)));

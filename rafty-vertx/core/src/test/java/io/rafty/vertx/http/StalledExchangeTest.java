@@ -11,7 +11,7 @@ import io.rafty.vertx.http.exchange.ClientExchange;
 import io.rafty.vertx.http.exchange.RaftCall;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -115,7 +115,7 @@ class StalledExchangeTest implements ClientExchange.Request {
   @Override
   public int appendTo(Buffer out, int version, long id) {
     encoded.incrementAndGet();
-    return Frames.append(out, version, id, WireKind.COMMAND_REQUEST, HttpWorld.command("x".repeat(BYTES)));
+    return Frames.append(out, version, id, WireMessageType.COMMAND_REQUEST, HttpWorld.command("x".repeat(BYTES)));
   }
 
   @Override

@@ -14,7 +14,7 @@ import io.rafty.vertx.http.Messages.Sample;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireFailure;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
@@ -80,13 +80,14 @@ class WireFormatTest {
     all.put("InstallSnapshotResponse", new Sample<>(MessageKind.INSTALL_SNAPSHOT_RESPONSE,
       new InstallSnapshotResponse(7, true, 8192)));
     for (Reason reason : Reason.values()) {
-      all.put("failure " + reason, new Sample<>(WireKind.FAILURE, new WireFailure(reason, "leader", "text")));
+      all.put("failure " + reason, new Sample<>(WireMessageType.FAILURE, new WireFailure(reason, "leader", "text")));
     }
-    all.put("greeting", new Sample<>(WireKind.GREETING, 10_000L));
+    all.put("greeting", new Sample<>(WireMessageType.GREETING, 10_000L));
     Buffer body = Buffer.buffer("body");
-    all.put("RouteRequest", new Sample<>(WireKind.ROUTE_REQUEST, new RouteRequest("", 9, 7, 3, body)));
-    all.put("RouteRequest, with a key", new Sample<>(WireKind.ROUTE_REQUEST, new RouteRequest("k", 0, 0, 3, body)));
-    all.put("RouteAnswer", new Sample<>(WireKind.ROUTE_ANSWER, new RouteAnswer(200, 4, body)));
+    all.put("RouteRequest", new Sample<>(WireMessageType.ROUTE_REQUEST, new RouteRequest("", 9, 7, 3, body)));
+    all.put("RouteRequest, with a key",
+      new Sample<>(WireMessageType.ROUTE_REQUEST, new RouteRequest("k", 0, 0, 3, body)));
+    all.put("RouteAnswer", new Sample<>(WireMessageType.ROUTE_ANSWER, new RouteAnswer(200, 4, body)));
     return all;
   }
 
@@ -99,13 +100,13 @@ class WireFormatTest {
     try (Golden golden = Golden.open("wire-1.txt")) {
       samples().forEach((name, sample) -> assertRead(sample, golden.check(name, sample.encoded())));
       Buffer frame = Buffer.buffer();
-      Frames.append(frame, 1, 77, "orders", WireKind.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(8, true));
+      Frames.append(frame, 1, 77, "orders", WireMessageType.REQUEST_VOTE_RESPONSE, new RequestVoteResponse(8, true));
       Buffer kept = golden.check("frame for a group", frame);
       FrameReader frames = new FrameReader(1000);
       frames.add(kept);
       assertTrue(frames.next());
       assertEquals(77, frames.id());
-      assertEquals("orders", WireKind.ADDRESSED.decode(frames.message()).group());
+      assertEquals("orders", WireMessageType.ADDRESSED.decode(frames.message()).group());
     }
   }
 
@@ -129,7 +130,7 @@ class WireFormatTest {
       samples().forEach((name, sample) -> assertRead(sample, messageIn(golden.check(name, framed("", sample)))));
       Sample<?> vote = samples().get("RequestVoteResponse");
       Buffer addressed = messageIn(golden.check("for a group", framed("orders", vote)));
-      assertRead(vote, WireKind.ADDRESSED.decode(addressed).message());
+      assertRead(vote, WireMessageType.ADDRESSED.decode(addressed).message());
     }
   }
 

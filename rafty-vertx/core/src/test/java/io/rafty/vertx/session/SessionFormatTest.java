@@ -60,7 +60,7 @@ class SessionFormatTest {
 
   private static Buffer written(SessionTable table) {
     Buffer all = Buffer.buffer();
-    TableSnapshot.of(table, new Notes(0), true).forEach(all::appendBuffer);
+    TableSnapshot.of(table, new SnapshotAttributes(0), true).forEach(all::appendBuffer);
     return all;
   }
 }

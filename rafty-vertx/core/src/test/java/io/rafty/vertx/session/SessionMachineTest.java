@@ -306,8 +306,8 @@ class SessionMachineTest {
   void aSnapshotContainsTheSessionsAsTheyWere() {
     answer(numbered(SESSION, 1, 1));
     answer(numbered(SESSION, 2, 1));
-    Buffer atOnce = Pieces.all(TableSnapshot.of(machine.sessions(), new Notes(0), true));
-    ChunkSource later = TableSnapshot.of(machine.sessions(), new Notes(0), true);
+    Buffer atOnce = Pieces.all(TableSnapshot.of(machine.sessions(), new SnapshotAttributes(0), true));
+    ChunkSource later = TableSnapshot.of(machine.sessions(), new SnapshotAttributes(0), true);
     answer(numbered(SESSION, 3, 2));
     answer(numbered(OTHER, 1, 1));
     answer(keyed("k", index, "x".repeat(20)));
@@ -319,7 +319,7 @@ class SessionMachineTest {
     for (long number = 1; number <= 100_000; number++) {
       apply(machine, numbered(SESSION, number, Math.max(1, number - 20)));
     }
-    int bytes = Pieces.all(TableSnapshot.of(machine.sessions(), new Notes(0), true)).length();
+    int bytes = Pieces.all(TableSnapshot.of(machine.sessions(), new SnapshotAttributes(0), true)).length();
     assertTrue(bytes < 1_000, () -> bytes + " bytes after 100,000 commands");
   }
 
@@ -330,7 +330,7 @@ class SessionMachineTest {
     for (int key = 0; key < 100_000; key++) {
       apply(machine, keyed("k" + key, 0, "x"));
     }
-    ChunkSource pieces = TableSnapshot.of(machine.sessions(), new Notes(0), true);
+    ChunkSource pieces = TableSnapshot.of(machine.sessions(), new SnapshotAttributes(0), true);
     int count = 0;
     for (Optional<Buffer> next = pieces.next().result(); next.isPresent(); next = pieces.next().result()) {
       assertTrue(next.get().length() <= 70_000, "a piece of " + next.get().length());

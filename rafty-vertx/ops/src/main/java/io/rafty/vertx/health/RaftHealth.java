@@ -5,7 +5,7 @@ import io.rafty.vertx.NodeState;
 import io.rafty.vertx.NodeVitals;
 import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.conditions.ConditionKind;
-import io.rafty.vertx.guard.SharedCall;
+import io.rafty.vertx.guard.CoalescedCall;
 import io.rafty.vertx.status.ClusterStatus;
 import io.rafty.vertx.status.Diagnosis;
 import io.vertx.core.Handler;
@@ -55,7 +55,7 @@ public final class RaftHealth {
    */
   public static Handler<Promise<Status>> cluster(RaftNode node) {
     // Health routes are often open to all. Concurrent callers share one round of messages.
-    SharedCall<Diagnosis> round = new SharedCall<>(() -> Diagnosis.of(node));
+    CoalescedCall<Diagnosis> round = new CoalescedCall<>(() -> Diagnosis.of(node));
     return promise -> round.get().map(RaftHealth::verdict).onSuccess(promise::tryComplete).onFailure(promise::tryFail);
   }
 

@@ -3,7 +3,7 @@ package io.rafty.vertx.shared;
 import io.rafty.vertx.Alarm;
 import io.rafty.vertx.ChunkSource;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.guard.StatelessUrgency;
+import io.rafty.vertx.guard.ThreadSafeUrgencyCheck;
 import io.rafty.vertx.log.InMemorySnapshots;
 import io.rafty.vertx.shared.MapChange.Kind;
 import io.rafty.vertx.shared.format.Bytes;
@@ -16,11 +16,11 @@ import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.rafty.vertx.shared.state.LongPolls;
-import io.rafty.vertx.shared.state.Pace;
-import io.rafty.vertx.shared.state.Pages;
+import io.rafty.vertx.shared.state.MapPager;
 import io.rafty.vertx.shared.state.SharedSnapshot;
 import io.rafty.vertx.shared.state.State;
-import io.rafty.vertx.shared.state.Usage;
+import io.rafty.vertx.shared.state.StateUsage;
+import io.rafty.vertx.shared.state.WorkSlicer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -38,7 +38,7 @@ import java.util.Optional;
  * <p>On a Vert.x context, long work is done in slices of a few milliseconds, so that the node keeps answering
  * heartbeats: a snapshot, a restore, and a command that removes many entries or concerns many watchers.
  */
-public final class SharedStateMachine implements StateMachine, StatelessUrgency {
+public final class SharedStateMachine implements StateMachine, ThreadSafeUrgencyCheck {
 
   /** A snapshot that keeps less than this, or than a quarter of the state, is not worth replacing. */
   private static final long NEGLIGIBLE_BYTES = 4 << 20;
@@ -54,14 +54,14 @@ public final class SharedStateMachine implements StateMachine, StatelessUrgency 
   private static final Buffer TICK = new Command.Tick().encode();
 
   private final LongPolls polls = new LongPolls();
-  private final Pages pages = new Pages();
-  private final Pace pace;
-  private Pace snapshotPace;
+  private final MapPager pages = new MapPager();
+  private final WorkSlicer pace;
+  private WorkSlicer snapshotPace;
   private State state;
   /** The most heap that the latest snapshot and the state may have taken together since that snapshot. */
   private long peakBytes;
 
-  private SharedStateMachine(Pace pace) {
+  private SharedStateMachine(WorkSlicer pace) {
     this.pace = pace;
     this.snapshotPace = pace.another();
     this.state = new State(pace, polls);
@@ -69,10 +69,10 @@ public final class SharedStateMachine implements StateMachine, StatelessUrgency 
 
   /** Creates a state machine with an empty state. */
   public static SharedStateMachine create() {
-    return create(Pace.ofCurrentContext());
+    return create(WorkSlicer.ofCurrentContext());
   }
 
-  static SharedStateMachine create(Pace pace) {
+  static SharedStateMachine create(WorkSlicer pace) {
     return new SharedStateMachine(pace);
   }
 
@@ -89,7 +89,7 @@ public final class SharedStateMachine implements StateMachine, StatelessUrgency 
 
   @Override
   public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
-    snapshotPace.hurry(Pace.units(0, SNAPSHOT_SPEED * Math.min(command.length(), Limits.VALUE_BYTES)));
+    snapshotPace.hurry(WorkSlicer.units(0, SNAPSHOT_SPEED * Math.min(command.length(), Limits.VALUE_BYTES)));
     polls.begin(state);
     return decode(command).map(readable -> state.apply(clusterMillis, readable))
       .orElseGet(() -> state.advance(clusterMillis).map(SharedReply.of(Status.BAD_COMMAND)))
@@ -152,7 +152,7 @@ public final class SharedStateMachine implements StateMachine, StatelessUrgency 
     } else if (query instanceof Query.More more) {
       return pages.next(more);
     } else if (query instanceof Query.Measure) {
-      return new SharedReply(Status.OK, 0, Optional.of(Usage.of(state).encode()), List.of());
+      return new SharedReply(Status.OK, 0, Optional.of(StateUsage.of(state).encode()), List.of());
     } else if (query instanceof Query.Count count) {
       return SharedReply.of(Status.OK, state.counter(count.counter()));
     } else if (query instanceof Query.Holders holders) {

@@ -11,7 +11,7 @@ import io.rafty.vertx.shared.format.Command;
 import io.rafty.vertx.shared.format.Condition;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply;
-import io.rafty.vertx.shared.state.Pace;
+import io.rafty.vertx.shared.state.WorkSlicer;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Work that grows with the data is done in slices, with the same results; other work does not grow at all. */
 class SlicesTest {
 
-  private static final int MANY = 3 * Pace.SLICE;
+  private static final int MANY = 3 * WorkSlicer.SLICE;
 
   private final PassingTime clock = new PassingTime();
   private final Shared unpaused = new Shared();
@@ -35,7 +35,7 @@ class SlicesTest {
   private boolean pausing;
 
   SlicesTest() {
-    shared.machine = SharedStateMachine.create(new Pace(() -> Optional.<Env>of(clock).filter(env -> pausing)));
+    shared.machine = SharedStateMachine.create(new WorkSlicer(() -> Optional.<Env>of(clock).filter(env -> pausing)));
   }
 
   private void inBoth(Consumer<Shared> commands) {

@@ -37,7 +37,7 @@ final class ConsumerRequests {
   }
 
   /** Calls a consumer. The result completes on the simulated thread of its server. */
-  Future<Void> call(Machine machine, SimEnv env, String what, Function<StateMachine, Future<?>> consumer) {
+  Future<Void> call(MachineUnderTest machine, SimEnv env, String what, Function<StateMachine, Future<?>> consumer) {
     Promise<Void> paused = Promise.promise();
     Promise<Void> ended = Promise.promise();
     open.add(paused);
@@ -51,7 +51,7 @@ final class ConsumerRequests {
     return result.future().andThen(end -> open.remove(paused));
   }
 
-  private void poll(Machine machine, SimEnv env, Future<Void> ended, Promise<Void> result) {
+  private void poll(MachineUnderTest machine, SimEnv env, Future<Void> ended, Promise<Void> result) {
     simulation.world().after(POLL_MICROS, () -> env.run(() -> {
       // the handlers that are waiting on the real event loop come first, so that a seed always gives the same run
       simulation.watching(() -> machine.get("a consumer", own -> true));

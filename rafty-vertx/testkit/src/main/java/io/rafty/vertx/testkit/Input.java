@@ -11,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
 record Input(String machine, Buffer bytes, String label) {
 
   static Input of(String machine, Buffer bytes) {
-    return new Input(machine, bytes.copy(), Shown.bytes(bytes, 0));
+    return new Input(machine, bytes.copy(), MessageExcerpts.bytes(bytes, 0));
   }
 
   @Override

@@ -137,17 +137,18 @@ final class RandomRun {
 
   private void probe(String name, List<Input> queries) {
     if (!simulation.history().hasAccepted(name)) {
-      throw Finding.of("No command" + (name.isEmpty() ? "" : " for '" + name + "'") + " was accepted, so nothing was"
-        + " checked. Generate commands that the state machine accepts."
+      throw DetectedBug.of("No command" + (name.isEmpty() ? "" : " for '" + name + "'")
+        + " was accepted, so nothing was" + " checked. Generate commands that the state machine accepts."
         + lastFailure.map(cause -> " The last failure: " + cause).orElse(""));
     }
-    Replays replays = new Replays(simulation.host(), simulation.history().commands(name), queries, random);
-    replays.refusalThatChanges().ifPresent(change -> {
-      throw Finding.of(change);
+    ReplayExperiments experiments = new ReplayExperiments(simulation.host(), simulation.history().commands(name),
+      queries, random);
+    experiments.refusalThatChanges().ifPresent(change -> {
+      throw DetectedBug.of(change);
     });
     UpgradeReplay versions = new UpgradeReplay(simulation.host(), simulation.history().commands(name), queries, random);
-    versions.changedPast(false).or(replays::probe).ifPresent(cause -> {
-      throw Finding.of("Replicas" + (name.isEmpty() ? "" : " of '" + name + "'") + " can differ, as a replay of the"
+    versions.changedPast(false).or(experiments::probe).ifPresent(cause -> {
+      throw DetectedBug.of("Replicas" + (name.isEmpty() ? "" : " of '" + name + "'") + " can differ, as a replay of the"
         + " cluster's commands shows.\n\n" + cause);
     });
   }

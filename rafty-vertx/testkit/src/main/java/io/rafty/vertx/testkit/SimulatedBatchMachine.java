@@ -15,7 +15,7 @@ sealed class SimulatedBatchMachine extends SimulatedMachine implements BatchStat
   /** Long enough for the next batch to have several commands. */
   private static final int BATCH_MICROS = 5000;
 
-  SimulatedBatchMachine(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+  SimulatedBatchMachine(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
     super(simulation, env, machine, random);
   }
 
@@ -24,10 +24,10 @@ sealed class SimulatedBatchMachine extends SimulatedMachine implements BatchStat
     List<Command> commands = new ArrayList<>();
     batch.forEach(each -> commands.add(command(each.index(), each.clusterMillis(), each.bytes())));
     return later(BATCH_MICROS, () -> Future.succeededFuture(record(commands))).map(outcomes -> {
-      Iterator<Applying> next = outcomes.iterator();
+      Iterator<CommandInProgress> next = outcomes.iterator();
       for (CommandBatch.Command each : batch) {
-        Applying applied = next.next();
-        applied.refusal().ifPresentOrElse(each::refuse, () -> each.succeed(applied.answer().bytes().copy()));
+        CommandInProgress applied = next.next();
+        applied.refusal().ifPresentOrElse(each::refuse, () -> each.succeed(applied.response().bytes().copy()));
       }
       return null;
     });

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 /** A {@link SimulatedMachine} for a state machine with a database. */
 final class SimulatedDiskMachine extends SimulatedBatchMachine implements DiskStateMachine {
 
-  SimulatedDiskMachine(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+  SimulatedDiskMachine(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
     super(simulation, env, machine, random);
   }
 

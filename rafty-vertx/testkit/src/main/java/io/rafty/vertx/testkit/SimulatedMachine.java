@@ -30,7 +30,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
 
   private final Simulation simulation;
   private final SimEnv env;
-  private final Machine machine;
+  private final MachineUnderTest machine;
   private final RandomGenerator random;
   private final List<ChunkSource> snapshots = new ArrayList<>();
   private String origin = "had applied every command itself";
@@ -39,7 +39,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   private int openCalls;
   private boolean takesNoSnapshots;
 
-  SimulatedMachine(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+  SimulatedMachine(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
     this.simulation = simulation;
     this.env = env;
     this.machine = machine;
@@ -47,7 +47,7 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   }
 
   /** One of the same kind as the application's, since the node treats the kinds differently. */
-  static SimulatedMachine create(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+  static SimulatedMachine create(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
     if (machine.isTransactional()) {
       return new SimulatedService(simulation, env, machine, random);
     }
@@ -58,11 +58,11 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
       : new SimulatedMachine(simulation, env, machine, random);
   }
 
-  History history() {
+  CommandHistory history() {
     return simulation.history();
   }
 
-  Machine machine() {
+  MachineUnderTest machine() {
     return machine;
   }
 
@@ -95,9 +95,9 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   @Override
   public Future<Buffer> apply(long index, long clusterMillis, Buffer bytes) {
     return later(CALL_MICROS, () -> {
-      Applying applied = record(List.of(command(index, clusterMillis, bytes))).get(0);
+      CommandInProgress applied = record(List.of(command(index, clusterMillis, bytes))).get(0);
       return applied.refusal().map(Future::<Buffer>failedFuture)
-        .orElseGet(() -> Future.succeededFuture(applied.answer().bytes().copy()));
+        .orElseGet(() -> Future.succeededFuture(applied.response().bytes().copy()));
     });
   }
 
@@ -107,8 +107,8 @@ sealed class SimulatedMachine implements StateMachine permits SimulatedBatchMach
   }
 
   /** Applies commands, and compares their outcomes with those on other servers. */
-  List<Applying> record(List<Command> commands) {
-    List<Applying> all = machine.apply(commands);
+  List<CommandInProgress> record(List<Command> commands) {
+    List<CommandInProgress> all = machine.apply(commands);
     history().applied(all, machine.server(), version, origin);
     return all;
   }

@@ -21,14 +21,14 @@ final class SimulatedServer {
   /** A simulated file is copied whenever it grows. */
   private static final int SEGMENT_BYTES = 16 << 10;
 
-  private record Life(ServerEnv env, RaftNode node, Instance instance, List<SimulatedMachine> machines) {
+  private record Incarnation(ServerEnv env, RaftNode node, MachineInstances instance, List<SimulatedMachine> machines) {
   }
 
   private final Simulation simulation;
   private final String id;
   private SimDisk log;
   private SimDisk snapshots;
-  private Optional<Life> life = Optional.empty();
+  private Optional<Incarnation> life = Optional.empty();
   private int lives;
 
   SimulatedServer(Simulation simulation, String id) {
@@ -47,7 +47,7 @@ final class SimulatedServer {
   }
 
   RaftNode node() {
-    return life().node;
+    return incarnation().node;
   }
 
   NodeState state() {
@@ -56,10 +56,10 @@ final class SimulatedServer {
 
   /** Its state machines, in the order of their names. */
   List<SimulatedMachine> machines() {
-    return life().machines;
+    return incarnation().machines;
   }
 
-  private Life life() {
+  private Incarnation incarnation() {
     return life.orElseThrow(() -> new IllegalStateException(id + " has crashed: call restart(\"" + id + "\") first"));
   }
 
@@ -69,9 +69,9 @@ final class SimulatedServer {
     RandomGenerator.SplittableGenerator random = simulation.world().split("life " + ++lives + " of " + id);
     ServerEnv env = new ServerEnv(simulation, id, random.split());
     InProcessPeers peers = InProcessPeers.create();
-    simulation.servers().forEach(to -> peers.register(to.id, new Link(simulation.network(), id, env, to)));
+    simulation.servers().forEach(to -> peers.register(to.id, new SimulatedLink(simulation.network(), id, env, to)));
     RaftOptions options = new RaftOptions(simulation.host().options().getRaftOptions()).setNodeId(id).setAddress(id);
-    Instance instance = simulation.host().create(id);
+    MachineInstances instance = simulation.host().create(id);
     List<SimulatedMachine> machines = instance.machines().stream()
       .map(machine -> SimulatedMachine.create(simulation, env, machine, random.split())).toList();
     StateMachines all = StateMachines.of(machines.get(0));
@@ -81,7 +81,7 @@ final class SimulatedServer {
     RaftNode node = LocalNode.create(env, options, FileLog.create(log, SEGMENT_BYTES), FileSnapshots.create(snapshots),
       all, peers);
     node.onEvent(this::told);
-    life = Optional.of(new Life(env, node, instance, machines));
+    life = Optional.of(new Incarnation(env, node, instance, machines));
     node.onEvent(event -> {
       if (event instanceof RaftEvent.Stopped) {
         node.ended().onFailure(cause -> found("The node of " + id + " has failed", cause));
@@ -91,23 +91,23 @@ final class SimulatedServer {
   }
 
   private void found(String what, Throwable cause) {
-    simulation.found(Finding.of(what + ": " + cause.getMessage(), cause));
+    simulation.found(DetectedBug.of(what + ": " + cause.getMessage(), cause));
   }
 
   /** A node goes on after these, but the simulated disks never fail: the state machine is at fault. */
   private void told(RaftEvent event) {
     if (event instanceof RaftEvent.SnapshotsFailing failing && !failing.why().isEmpty()
       && running() && machines().stream().noneMatch(SimulatedMachine::takesNoSnapshots)) {
-      simulation.found(Finding.of("On " + id + ", " + failing.why()));
+      simulation.found(DetectedBug.of("On " + id + ", " + failing.why()));
     } else if (event instanceof RaftEvent.StateMachineFailed failed) {
-      simulation.found(Finding.of(id + " has stopped applying commands at entry " + failed.index() + ": "
+      simulation.found(DetectedBug.of(id + " has stopped applying commands at entry " + failed.index() + ": "
         + failed.cause().getMessage(), failed.cause()));
     }
   }
 
   /** Ends the process without warning. Log and snapshots lose a random part of what was not synced. */
   void crash() {
-    Life ended = life();
+    Incarnation ended = incarnation();
     simulation.tell(id, "crashes");
     life = Optional.empty();
     ended.env.die();

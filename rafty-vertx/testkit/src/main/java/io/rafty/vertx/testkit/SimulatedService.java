@@ -22,7 +22,7 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
 
   private final Simulation simulation;
 
-  SimulatedService(Simulation simulation, SimEnv env, Machine machine, RandomGenerator random) {
+  SimulatedService(Simulation simulation, SimEnv env, MachineUnderTest machine, RandomGenerator random) {
     super(simulation, env, machine, random);
     this.simulation = simulation;
   }
@@ -55,7 +55,8 @@ final class SimulatedService extends SimulatedMachine implements TransactionalMa
       && outcome.rejection().isEmpty()) {
       history().accepted(machine().name());
     }
-    outcome.bug().ifPresent(bug -> simulation.handlerFailed(Finding.of("On " + machine().server() + ", the handler of "
+    outcome.bug()
+      .ifPresent(bug -> simulation.handlerFailed(DetectedBug.of("On " + machine().server() + ", the handler of "
       + bug.command() + " has failed: " + bug.cause() + command.map(bytes -> "\nIt got the command "
         + history().command(machine().name(), 0, 0, 0, bytes).input() + ".").orElse("")
       + "\nNothing was changed, and its caller gets the status 500. To refuse a command, throw a"

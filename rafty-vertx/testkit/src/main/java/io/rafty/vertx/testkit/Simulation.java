@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a cluster in virtual time. It ends at the first {@link Finding}. */
+/** One run of a cluster in virtual time. It ends at the first {@link DetectedBug}. */
 final class Simulation implements AutoCloseable {
 
   /** How long the cluster may take for what a test waits for, in request timeouts. */
@@ -28,17 +28,17 @@ final class Simulation implements AutoCloseable {
   /** So much of a long time passes in full, for timeouts and elections. The rest is skipped. */
   private static final long FULL_MILLIS = 60_000;
 
-  private final Host host;
+  private final MachineHost host;
   private final World world;
   private final Network network;
-  private final Verdict verdict;
-  private final History history = new History();
+  private final FailureReport report;
+  private final CommandHistory history = new CommandHistory();
   private final ConsumerRequests consumerRequests = new ConsumerRequests(this);
   private final List<SimulatedServer> servers = new ArrayList<>();
   private final Set<String> isolated = new TreeSet<>();
   private final AtomicReference<@Nullable Thread> stepping = new AtomicReference<>();
   private List<Input> queries = List.of();
-  private Optional<Finding> finding = Optional.empty();
+  private Optional<DetectedBug> finding = Optional.empty();
   private Optional<StateMachineError> error = Optional.empty();
   private long skipped;
   /** The latest cluster time of a command, and how much time had passed in the simulation when it was first applied. */
@@ -48,17 +48,17 @@ final class Simulation implements AutoCloseable {
   private boolean closed;
 
   /** Takes over the host; {@code replay} tells the reader of a failure how to get the same run again. */
-  Simulation(Host host, String replay) {
+  Simulation(MachineHost host, String replay) {
     this.host = host;
     this.world = new World(host.options().getSeed());
     this.network = new Network(world, world.split("network"));
-    this.verdict = new Verdict(host, world, history, replay);
+    this.report = new FailureReport(host, world, history, replay);
     for (int i = 1; i <= host.options().getServers(); i++) {
       servers.add(new SimulatedServer(this, "s" + i));
     }
   }
 
-  Host host() {
+  MachineHost host() {
     return host;
   }
 
@@ -70,7 +70,7 @@ final class Simulation implements AutoCloseable {
     return network;
   }
 
-  History history() {
+  CommandHistory history() {
     return history;
   }
 
@@ -92,7 +92,7 @@ final class Simulation implements AutoCloseable {
     reportsHandlerFailures = true;
   }
 
-  void handlerFailed(Finding failure) {
+  void handlerFailed(DetectedBug failure) {
     if (reportsHandlerFailures) {
       found(failure);
     }
@@ -206,7 +206,7 @@ final class Simulation implements AutoCloseable {
       boolean seen = false;
       for (int i = 0; i < servers.get(0).machines().size(); i++) {
         SimulatedMachine first = servers.get(0).machines().get(i);
-        State state = first.machine().state(queries);
+        ObservedState state = first.machine().state(queries);
         seen |= !state.views().isEmpty();
         for (SimulatedServer other : servers.subList(1, servers.size())) {
           compare(first, state, other.machines().get(i));
@@ -216,12 +216,12 @@ final class Simulation implements AutoCloseable {
     });
   }
 
-  private void compare(SimulatedMachine first, State state, SimulatedMachine second) {
+  private void compare(SimulatedMachine first, ObservedState state, SimulatedMachine second) {
     String name = first.machine().name();
     String one = first.machine().server();
     String other = second.machine().server();
     state.difference(one, second.machine().state(queries), other).ifPresent(difference -> {
-      throw Finding.difference(name, "After entry " + servers.get(0).state().lastApplied() + ", the replicas"
+      throw DetectedBug.difference(name, "After entry " + servers.get(0).state().lastApplied() + ", the replicas"
         + (name.isEmpty() ? "" : " of '" + name + "'") + " differ in " + difference
         + "\n  " + one + " " + first.origin() + "; " + other + " " + second.origin() + ".");
     });
@@ -293,12 +293,12 @@ final class Simulation implements AutoCloseable {
       if (finding.isEmpty()) {
         return result;
       }
-    } catch (Finding found) {
+    } catch (DetectedBug found) {
       found(found);
     } finally {
       stepping.set(null);
     }
-    error = Optional.of(verdict.of(finding.orElseThrow(), queries));
+    error = Optional.of(report.of(finding.orElseThrow(), queries));
     throw error.get();
   }
 
@@ -307,7 +307,7 @@ final class Simulation implements AutoCloseable {
     return Thread.currentThread().equals(stepping.get());
   }
 
-  void found(Finding found) {
+  void found(DetectedBug found) {
     finding = finding.or(() -> Optional.of(found));
   }
 
@@ -318,7 +318,7 @@ final class Simulation implements AutoCloseable {
     }
     try {
       return call.get();
-    } catch (Finding found) {
+    } catch (DetectedBug found) {
       found(found);
       throw found;
     }
@@ -331,16 +331,16 @@ final class Simulation implements AutoCloseable {
     }
     closed = true;
     try (host) {
-      Optional<Finding> failure = Optional.empty();
+      Optional<DetectedBug> failure = Optional.empty();
       for (SimulatedServer server : servers) {
         try {
           server.close();
-        } catch (Finding found) {
+        } catch (DetectedBug found) {
           failure = Optional.of(found);
         }
       }
       if (failure.isPresent() && error.isEmpty()) {
-        throw verdict.of(failure.get(), queries);
+        throw report.of(failure.get(), queries);
       }
     }
   }

@@ -95,7 +95,7 @@ public final class StateMachineCheck {
 
   private static <T> Function<RandomGenerator, Input> typed(String machine, Codec<T> codec,
                                                             Function<RandomGenerator, T> generator) {
-    return generator.andThen(value -> new Input(machine, codec.encode(value).copy(), Shown.object(value)));
+    return generator.andThen(value -> new Input(machine, codec.encode(value).copy(), MessageExcerpts.object(value)));
   }
 
   /**
@@ -176,7 +176,7 @@ public final class StateMachineCheck {
     // a snapshot every few commands, so that a server that was away needs one
     own.getRaftOptions().setSnapshots(new SnapshotOptions()
       .setLogBytes(random.nextInt(3, 20) * (meanBytes + ENTRY_BYTES)));
-    try (Simulation simulation = new Simulation(new Host(own, factory),
+    try (Simulation simulation = new Simulation(new MachineHost(own, factory),
       "To replay it, call run(" + seed + "), or run the test with -D" + SEED + "=" + seed)) {
       new RandomRun(simulation, upgrade).play(sent, asked);
     }

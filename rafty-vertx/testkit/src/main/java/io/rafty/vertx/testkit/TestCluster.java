@@ -54,7 +54,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** The same for several state machines in one node. */
   public static TestCluster createWithMachines(TestOptions options, Function<TestServer, StateMachines> factory) {
-    Simulation simulation = new Simulation(new Host(new TestOptions(options), factory),
+    Simulation simulation = new Simulation(new MachineHost(new TestOptions(options), factory),
       "To replay it, run the test again with TestOptions.setSeed(" + options.getSeed() + "); the default is 1.");
     try {
       simulation.start();

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * Compares what the old and the new code make of the commands before the new version was reached. Only the new code
  * shows both states, so that a new format is no difference.
  */
-record UpgradeReplay(Host host, List<Command> commands, List<Input> queries, RandomGenerator random) {
+record UpgradeReplay(MachineHost host, List<Command> commands, List<Input> queries, RandomGenerator random) {
 
   /**
    * Names the first command after which the states differ.
@@ -21,7 +21,7 @@ record UpgradeReplay(Host host, List<Command> commands, List<Input> queries, Ran
    */
   Optional<String> changedPast(boolean anyMachine) {
     if (!host.hasUpgraded() || commands.isEmpty()
-      || !(anyMachine || with(host.nextReplay(), 0, Machine::isReplayingService))) {
+      || !(anyMachine || with(host.nextReplay(), 0, MachineUnderTest::isReplayingService))) {
       return Optional.empty();
     }
     int oldVersion = with(host.nextOldReplay(), 0, old -> old.get("machineVersion()", StateMachine::machineVersion));
@@ -35,13 +35,14 @@ record UpgradeReplay(Host host, List<Command> commands, List<Input> queries, Ran
       found = earlier.isPresent() ? earlier : found;
     }
     int count = differing;
-    return found.map(difference -> Cause.CHANGED_PAST.shownBy("The old and the new code got the same commands",
+    return found.map(difference ->
+      DivergenceCause.CHANGED_PAST.shownBy("The old and the new code got the same commands",
       "After " + commands.get(count - 1) + ", they differ in " + difference));
   }
 
   private Optional<String> differenceAfter(int count) {
     Optional<Buffer> ofOldCode = with(host.nextOldReplay(), count, old -> old.beginSnapshot().map(old::read));
-    Optional<State> restored = ofOldCode.flatMap(snapshot -> with(host.nextReplay(), 0, machine -> {
+    Optional<ObservedState> restored = ofOldCode.flatMap(snapshot -> with(host.nextReplay(), 0, machine -> {
       machine.restore(commands.get(count - 1).index(), snapshot, random);
       machine.reach(commands.get(count - 1).reached());
       return stateOf(machine);
@@ -51,15 +52,16 @@ record UpgradeReplay(Host host, List<Command> commands, List<Input> queries, Ran
   }
 
   /** The events of a service may differ between versions. */
-  private Optional<State> stateOf(Machine machine) {
-    return machine.isReplayingService() ? machine.serviceState().map(state -> new State(0, Map.of("the state", state)))
+  private Optional<ObservedState> stateOf(MachineUnderTest machine) {
+    return machine.isReplayingService()
+      ? machine.serviceState().map(state -> new ObservedState(0, Map.of("the state", state)))
       : Optional.of(machine.state(queries));
   }
 
   /** Looks at a new instance that has applied so many commands. */
-  private <T> T with(String id, int count, Function<Machine, T> look) {
-    try (Instance instance = host.create(id)) {
-      Machine machine = instance.machine(commands.get(0).input().machine());
+  private <T> T with(String id, int count, Function<MachineUnderTest, T> look) {
+    try (MachineInstances instance = host.create(id)) {
+      MachineUnderTest machine = instance.machine(commands.get(0).input().machine());
       machine.open();
       commands.subList(0, count).forEach(command -> machine.apply(List.of(command)));
       return look.apply(machine);

@@ -18,13 +18,13 @@ final class Effects {
   private static final String ENVIRONMENT =
     ".node.VertxEnv .cluster.RaftClusterManager .cluster.internal.HttpHost .tool.terminal.ToolContext";
   /** Their values must be unpredictable, even for somebody who knows a seed. */
-  private static final String SECRETS = ".http.Handshake .http.names.DnsCall .client.RaftClient";
+  private static final String SECRETS = ".http.Handshake .http.names.DnsExchange .client.RaftClient";
   /** Vert.x demands that the maps of a cluster manager take objects of any class. */
   private static final String ANY_OBJECT = ".cluster.internal.vertx.Serialization";
 
   /** They read the types that an application has declared. */
-  private static final String RECORDS = ".service.json.(Shapes|Composite|ClassLayout|KotlinClasses|Generics"
-    + "|JacksonAnnotations|TypeSettings|Choice) .service.(DeclaredTypes|CellShape|Output|Handlers|Service) "
+  private static final String RECORDS = ".service.json.(Shapes|ObjectShape|ClassLayout|KotlinClasses|Generics"
+    + "|JacksonAnnotations|TypeSettings|SubtypeShape) .service.(DeclaredTypes|CellShape|OutputType|Handlers|Service) "
     + ".service.state.(StateTypes|CollectionShape)";
 
   static final ArchRule CLOCK = noClasses().that(not(named(ENVIRONMENT)))

@@ -19,13 +19,13 @@ import java.util.stream.Stream;
 final class Layers {
 
   private static final String API = ".* .spi.* .message.* .status.* .input.. .quorum.* .entries.* .guard.* "
-    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellText) ";
+    + ".conditions.* .options.(Addresses|FixedLimits|HeapShare|Hosts|ShellSyntaxCheck) ";
   private static final String JDK = "java.. javax.. ";
   private static final String VERTX = "io.vertx.core.. ";
   private static final String BASE = API + JDK + VERTX + ".round.* ";
   private static final String WEB = "io.vertx.ext.web.. ";
   private static final String HEADERS = "io.netty..(HttpHeaderNames|HttpHeaderValues|AsciiString) ";
-  private static final String PARTS = ".node.. .log.* .log.files.Origin .http.* .server.* " + WEB;
+  private static final String PARTS = ".node.. .log.* .log.files.StorageOrigin .http.* .server.* " + WEB;
   private static final String CLUSTER = BASE + ".cluster.* .shared.* .node.Env .log.InMemory* .options.* "
     + ".http.(PeerAddress|NameResolver|GroupName) .cluster.internal.group.* ";
   private static final String HTTP = BASE + WEB + HEADERS + ".options.* io.netty.handler.codec.http.. ";
@@ -73,7 +73,7 @@ final class Layers {
       + "com.fasterxml.jackson.core.."),
     new Row(".service.json.*", JDK + VERTX + "com.fasterxml.jackson.core.."),
     new Row(".groups.*", BASE + ".node.(Env|LogLines) .node.loop.LocalNode .log.* .http.GroupName "
-      + ".protocol.raft.Threshold"),
+      + ".protocol.raft.ElectionTimeoutMultiple"),
     new Row(".kv.*", BASE + WEB + HEADERS + ".http.*"),
     new Row(".client.*", JDK + VERTX + HEADERS + ".http.* .node.Env .options.* .service.* "
       + ".transaction.QueryBytes .(Codec"
@@ -101,13 +101,13 @@ final class Layers {
   private static final List<Row> CLASSES = List.of(
     // they put the parts together
     new Row(".(RaftNode|RaftVerticle|RaftGroups) .cluster.internal.HttpHost", PARTS),
-    new Row(".RaftGroups", ".groups.(Roster|Seat|ServerConditions)"),
+    new Row(".RaftGroups", ".groups.(GroupCoordinator|DeployedGroup|ServerConditions)"),
     // they report on the keys of a node, and wait for its next heartbeat
-    new Row(".http.KeyWatch .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
+    new Row(".http.KeyReloader .status.Diagnosis", ".node.loop.LocalNode .node.(Env|LogLines)"),
     // a timeout is no proof that nothing listens
     new Row("..(ClientExchange|Inspection)", "java.net.ConnectException io.netty.channel.ConnectTimeoutException"),
     // rafty log
-    new Row("..(LogCommand|EntryText)", ".log.journal.FolderEntries .session.LoggedCommand"),
+    new Row("..(LogCommand|LogEntryFormatter)", ".log.journal.FolderEntries .session.LoggedCommand"),
     // loggers, the tracer, and the end of a context
     new Row(".node.VertxEnv", "java.io.PrintStream io.vertx.core.internal.logging.Logger* "
       + "io.vertx.core.internal.(ContextInternal|PromiseInternal|CloseFuture)"),
@@ -117,15 +117,16 @@ final class Layers {
     // how Vert.x takes a service
     new Row("..ManagerProvider", "io.vertx.core.internal.VertxBootstrap"),
     // one marks a buffer, the other reaches its array
-    new Row("..ReproducibleChunk .entries.Bytes", "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
+    new Row("..ReproducibleChunk .entries.ArrayBackedBuffer",
+      "io.netty.buffer.* io.vertx.core.internal.buffer.BufferInternal"),
     // queues a task without waking its event loop
-    new Row(".round.Round", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
+    new Row(".round.EventLoopRound", "io.netty.channel.* io.vertx.core.internal.ContextInternal"),
     // leaves the context of a request for that of its port
     new Row("..ServerExchange", "io.vertx.core.internal.ContextInternal"),
     // only this may need the optional kotlin-reflect
     new Row("..KotlinClasses", "kotlin.."),
     // asks DNS
-    new Row("..(NameLookup|DnsCall)",
+    new Row("..(NameLookup|DnsExchange)",
       "io.netty.. io.vertx.core.internal..((Vertx|Context|Promise)Internal|NameResolver)"),
     // handles connections before Vert.x reports them
     new Row(".server.EarlyTls", "io.netty.(buffer|channel|handler.ssl|util.concurrent).*"),

@@ -10,10 +10,10 @@ import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.Registration;
-import io.rafty.vertx.cluster.internal.group.Application;
+import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
 import io.rafty.vertx.cluster.internal.group.Fields;
-import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.vertx.Serialization;
 import io.rafty.vertx.release.StoredObjects;
@@ -40,11 +40,13 @@ class ClusterFormatTest {
   private static final List<Command> COMMANDS = List.of(new Command.Enroll("a", 2, "a.1", "host:7700"),
     new Command.Update("a", 2, 1, CHANGES), new Command.Remove("b", 5),
     new Command.Plan(DataPlan.NONE, new DataPlan("origin", true)));
-  private static final Presence PRESENCE = new Presence(new Application("shop", "shop.svc", "", false), "a", "10.0.0.2",
-    true, false, false, Presence.Standing.NEW, List.of(
-      new Presence.Seat(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700", 8, 9, 0, false,
-        List.of("a.1")),
-      new Presence.Seat(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, 0, false, List.of())),
+  private static final RollCallResponse PRESENCE =
+    new RollCallResponse(new ApplicationIdentity("shop", "shop.svc", "", false), "a", "10.0.0.2",
+    true, false, false, RollCallResponse.LastCertainCluster.NEW, List.of(
+      new RollCallResponse.ReplicaInfo(Directory.GROUP, ClusterId.parse("id.origin.17"), 3, "a.1", "host:7700", 8, 9, 0,
+        false, List.of("a.1")),
+      new RollCallResponse.ReplicaInfo(DataGroup.NAME, ClusterId.parse("recovered"), 1, "a.2", "", 0, 1, 0, false,
+        List.of())),
     Map.of(), List.of());
 
   @Test
@@ -60,19 +62,20 @@ class ClusterFormatTest {
       Directory restored = new Directory();
       restored.restore(COMMANDS.size(), ChunkSource.of(snapshot));
       assertEquals(snapshot, snapshot(restored));
-      assertEquals(PRESENCE, Presence.of(Fields.of(golden.check("presence", PRESENCE.toJson().toBuffer()))));
+      assertEquals(PRESENCE, RollCallResponse.of(Fields.of(golden.check("presence", PRESENCE.toJson().toBuffer()))));
       golden.check("application", Buffer.buffer(directory.application()));
     }
   }
 
   @Test
   void aRollCallCarriesMissingNodesAndDeclarationsInOptionalFields() {
-    Presence waiting = new Presence(PRESENCE.application(), "a", "10.0.0.2", true, false, false, Presence.Standing.NEW,
-      PRESENCE.seats(), Map.of("b", "b:7700", "closed", ""), List.of("c:7700"));
+    RollCallResponse waiting = new RollCallResponse(PRESENCE.application(), "a", "10.0.0.2", true, false, false,
+      RollCallResponse.LastCertainCluster.NEW,
+      PRESENCE.replicas(), Map.of("b", "b:7700", "closed", ""), List.of("c:7700"));
 
     assertEquals(PRESENCE.toJson().put("missing", JsonObject.of("b", "b:7700", "closed", ""))
       .put("declaredDead", JsonArray.of("c:7700")), waiting.toJson());
-    assertEquals(waiting, Presence.of(Fields.of(waiting.toJson().toBuffer())));
+    assertEquals(waiting, RollCallResponse.of(Fields.of(waiting.toJson().toBuffer())));
   }
 
   private static Buffer snapshot(Directory directory) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.shared.FencedLock;
 import io.rafty.vertx.shared.SharedDataOptions;
@@ -195,7 +195,7 @@ class ComebackTest {
     fleet.isolate(five.subList(0, 2));
     fleet.run(4 * NODE_TIMEOUT);
 
-    Seat shown = splinter.manager.presence("old", true).seat(Directory.GROUP).orElseThrow();
+    ReplicaInfo shown = splinter.manager.presence("old", true).seat(Directory.GROUP).orElseThrow();
 
     assertTrue(splinter.manager.presence("new", false).seat(Directory.GROUP).orElseThrow().hasLeader());
     assertEquals(List.of("", 0L), List.of(shown.leader(), shown.size()));
@@ -209,7 +209,7 @@ class ComebackTest {
     fleet.operator.declareDead(survivor, three.subList(1, 3)).await();
 
     fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presence("old", true).seat(Directory.GROUP)
-      .filter(seat -> seat.inDoubt() && seat.hasLeader()).isPresent());
+      .filter(replica -> replica.inDoubt() && replica.hasLeader()).isPresent());
 
     assertTrue(survivor.manager.cluster().isEmpty(), "the doubt must not have to end first");
   }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.Simulated;
-import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,7 +77,7 @@ class ForkTest {
   void aNodeOfTheLastReleaseIsShownNoForkToYieldTo() {
     Fork fork = oneOfThreeGetsTwoMore();
 
-    Seat shown = fork.mistaken.get(0).manager.presence("old", true).seat(DataGroup.NAME).orElseThrow();
+    ReplicaInfo shown = fork.mistaken.get(0).manager.presence("old", true).seat(DataGroup.NAME).orElseThrow();
 
     assertEquals(0, shown.size());
     assertTrue(shown.hasLeader(), "an old node without a majority must still find the data");

@@ -8,14 +8,14 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.cluster.internal.group.Application;
+import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.ForwardedRequests;
 import io.rafty.vertx.sim.PeerRequest;
@@ -46,7 +46,7 @@ final class SimHost implements Host {
   private final SimNode owner;
   private final SimEnv env;
   private final long clockError;
-  private final Promise<Presence> connections = Promise.promise();
+  private final Promise<RollCallResponse> connections = Promise.promise();
   private final Map<String, RaftNode> served = new HashMap<>();
   private final Set<String> watchers = new HashSet<>();
 
@@ -92,21 +92,21 @@ final class SimHost implements Host {
   }
 
   @Override
-  public Future<Presence> ask(String address) {
+  public Future<RollCallResponse> ask(String address) {
     if (fleet.denies(address)) {
       return Future.future(answer -> env.schedule(1,
         () -> answer.fail(new RejectedException(RejectedException.Reason.NOT_ALLOWED, address + " denies access"))));
     }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
-        () -> answer.complete(Presence.ofStranger(new Application("another", "", "", false)))));
+        () -> answer.complete(RollCallResponse.ofStranger(new ApplicationIdentity("another", "", "", false)))));
     }
     return call(address, there -> Future.succeededFuture(presenceOf(there)));
   }
 
   /** A real node responds every few seconds. More than the first response would only slow the simulation down. */
   @Override
-  public Future<Presence> watch(String address, String nodeId) {
+  public Future<RollCallResponse> watch(String address, String nodeId) {
     return call(address, there -> !there.id.equals(nodeId) ? Future.succeededFuture(presenceOf(there))
       : Future.future(answer -> {
         there.host.connections.future().onFailure(answer::tryFail);
@@ -116,7 +116,7 @@ final class SimHost implements Host {
       }));
   }
 
-  private Presence presenceOf(SimNode there) {
+  private RollCallResponse presenceOf(SimNode there) {
     return there.manager.presence(fleet.callerHost(owner), false);
   }
 
@@ -126,7 +126,7 @@ final class SimHost implements Host {
   }
 
   @Override
-  public Future<Presence> askThrough(String relay, String address) {
+  public Future<RollCallResponse> askThrough(String relay, String address) {
     return call(relay, there -> there.host.ask(address).onSuccess(answer -> there.manager.met(address)));
   }
 
@@ -163,7 +163,7 @@ final class SimHost implements Host {
         public Peer connect(String address) {
           return new Connection(group, address.split("/")[0]);
         }
-      }, Hosting.managed());
+      }, HostContext.managed());
     node.onEvent(event -> {
       if (event instanceof RaftEvent.Stopped) {
         node.ended().onFailure(cause ->
@@ -192,7 +192,7 @@ final class SimHost implements Host {
   }
 
   /** Passes messages as they are: other simulations cover the codec. */
-  private final class Connection implements Peer, ForwardedRequests, Trusted {
+  private final class Connection implements Peer, ForwardedRequests, BuiltInComponent {
 
     private final String group;
     private final String address;

@@ -11,7 +11,7 @@ import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.log.FileSnapshots;
 import io.rafty.vertx.log.GroupLogs;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.transport.SimProcess;
 import io.rafty.vertx.spi.Log;
@@ -44,7 +44,8 @@ final class CountedServer {
     this.disks = disks;
     this.peers = HttpPeers.create(process.vertx(), options);
     if (groups == 1) {
-      LocalNode node = start(options, FileLog.create(disks.get(), options.getSegmentBytes()), peers, Hosting.alone());
+      LocalNode node = start(options, FileLog.create(disks.get(), options.getSegmentBytes()), peers,
+        HostContext.alone());
       RaftRouter.create(process.vertx(), node, options).mountPeers(process.router());
     } else {
       startGroups(groups);
@@ -62,7 +63,7 @@ final class CountedServer {
         .setAddress(options.getAddress() + GroupName.path(name))
         .setPeers(options.getPeers().stream().map(peer -> peer + GroupName.path(name)).toList());
       LocalNode node = start(own, logs.of(name, disks.get(), options.getSegmentBytes()),
-        peers.group(name, options.getPeers()), Hosting.among(busyLeaders, () -> false));
+        peers.group(name, options.getPeers()), HostContext.among(busyLeaders, () -> false));
       router.mount(name, node, process.router(), process.router());
     }
     Runnable pulse = peers.pulse(silent -> {
@@ -78,9 +79,9 @@ final class CountedServer {
     return "group-" + group;
   }
 
-  private LocalNode start(RaftOptions own, Log log, PeersProvider reached, Hosting hosting) {
+  private LocalNode start(RaftOptions own, Log log, PeersProvider reached, HostContext hostContext) {
     LocalNode node = LocalNode.create(process, own, log, FileSnapshots.create(disks.get()), StateMachines.of(MACHINE),
-      reached, hosting);
+      reached, hostContext);
     nodes.add(node);
     node.start();
     return node;

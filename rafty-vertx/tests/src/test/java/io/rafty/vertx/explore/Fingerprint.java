@@ -40,7 +40,7 @@ final class Fingerprint {
     "Writes.startedAt", "CommitNotice", "Membership.readInTurn", "Progress.levelAt", "Progress.added",
     "Progress.failing", "Followers.slowestLearner", "Leaving",
     "Progress.receivedIndex", "Progress.waitingSince", "MemberManager.restingIn",
-    "MemberManager.restingPriority", "Window", "Sent.flight");
+    "MemberManager.restingPriority", "FlowControlWindow", "Sent.flight");
   private static final Set<String> COUNTS = Set.of("started", "finished", "write");
   private static final String UNORDERED = "gated";
   private static final int LONG_AGO = -4;

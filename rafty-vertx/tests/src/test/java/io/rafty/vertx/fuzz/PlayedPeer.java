@@ -1,6 +1,6 @@
 package io.rafty.vertx.fuzz;
 
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.Messages;
 import io.rafty.vertx.http.WireCodec;
@@ -12,7 +12,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 
 /** The connection from one server to another. The cluster sees all messages, and may change the answers. */
-final class PlayedPeer implements Peer, ForwardedRequests, Trusted {
+final class PlayedPeer implements Peer, ForwardedRequests, BuiltInComponent {
 
   private static final long DELAY_MICROS = 300;
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.groups;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.groups.Fact.Kind;
+import io.rafty.vertx.groups.RegistryEntry.Kind;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.sim.SimCluster;
 import io.rafty.vertx.sim.SimServer;
@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One group on simulated servers, each with its {@link Register}. The nodes and the registers are production code; this
- * class passes the facts on, as {@link Roster} does over sockets.
+ * One group on simulated servers, each with its {@link GroupRegistry}. The nodes and the registers are production code;
+ * this class passes the facts on, as {@link GroupCoordinator} does over sockets.
  *
  * <p>Its invariant is <em>one cluster</em>: no cluster gets a leader while a server has another one that has had a
  * leader, unless that one was deleted. And <em>a cluster holds its name</em> on each server that goes on running it.
@@ -33,7 +33,7 @@ final class GroupLives {
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final List<String> ids;
-  private final Map<String, Register> registers = new HashMap<>();
+  private final Map<String, GroupRegistry> registers = new HashMap<>();
   private final Set<String> led = new HashSet<>();
   private final Set<String> deleted = new HashSet<>();
   private final Set<String> isolated = new HashSet<>();
@@ -53,7 +53,7 @@ final class GroupLives {
     for (String id : ids) {
       // the invariants of the paper speak of one log
       cluster.add(id, ids.stream().map(each -> each + PATH).toList()).changedCluster();
-      registers.put(id, new Register());
+      registers.put(id, new GroupRegistry());
       cluster.server(id).registry(() -> registers.get(id).living(GROUP));
     }
     ids.forEach(id -> ids.stream().filter(other -> !other.equals(id)).forEach(other -> hear(id, other)));
@@ -74,15 +74,16 @@ final class GroupLives {
 
   private void see(String id) {
     if (!clusterOf(id).isEmpty()) {
-      registers.get(id).add(new Fact(Kind.EXISTS, GROUP, clusterOf(id)));
+      registers.get(id).add(new RegistryEntry(Kind.EXISTS, GROUP, clusterOf(id)));
     }
   }
 
   private void hear(String id, String other) {
     see(other);
-    registers.get(other).from(0, Integer.MAX_VALUE).stream().filter(fact -> fact.kind().isShared())
+    registers.get(other).from(0, Integer.MAX_VALUE).stream().filter(entry -> entry.kind().isShared())
       .forEach(registers.get(id)::add);
-    registers.get(id).add(new Fact(cluster.server(other).options().isReadReplica() ? Kind.HEARD_REPLICA : Kind.HEARD,
+    registers.get(id)
+      .add(new RegistryEntry(cluster.server(other).options().isReadReplica() ? Kind.HEARD_REPLICA : Kind.HEARD,
       other, other, PEERS));
   }
 
@@ -104,14 +105,14 @@ final class GroupLives {
 
   void loseDisk(String id) {
     cluster.server(id).wipe();
-    registers.put(id, new Register());
+    registers.put(id, new GroupRegistry());
   }
 
   private void delete(String id) {
     if (!clusterOf(id).isEmpty()) {
-      for (Fact fact : registers.get(id).deleting(GROUP, clusterOf(id))) {
-        deleted.add(fact.id());
-        registers.get(id).add(fact);
+      for (RegistryEntry entry : registers.get(id).deleting(GROUP, clusterOf(id))) {
+        deleted.add(entry.id());
+        registers.get(id).add(entry);
       }
     }
   }

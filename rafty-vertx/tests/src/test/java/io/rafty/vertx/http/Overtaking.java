@@ -1,15 +1,15 @@
 package io.rafty.vertx.http;
 
 import io.rafty.vertx.http.exchange.RaftCall;
-import io.rafty.vertx.http.link.Backlog;
 import io.rafty.vertx.http.link.PendingCall;
+import io.rafty.vertx.http.link.RequestBacklog;
 import io.rafty.vertx.http.wire.Frames;
 import io.vertx.core.Future;
 
 /** Lets a simulated peer decide by the rule of real ones which requests take the bypass. */
 public final class Overtaking {
 
-  private final Backlog backlog = new Backlog();
+  private final RequestBacklog backlog = new RequestBacklog();
 
   /** A request is sent. Returns true if it overtakes those before it. */
   public <Q> boolean sends(MessageKind<Q> kind, Q request, Future<?> answer) {

@@ -12,7 +12,7 @@ import io.rafty.vertx.http.exchange.MemoryLimit;
 import io.rafty.vertx.http.wire.Addressed;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.options.HeapShare;
 import io.vertx.core.Future;
@@ -83,10 +83,10 @@ class RouteServiceTest {
       request.exceptionHandler(lost -> { }).setChunked(true).putHeader("content-type", RouteExchange.CONTENT_TYPE)
         .putHeader("authorization", "Bearer " + RouteWorld.SECRET).putHeader(CommandNumber.HEADER, "mine").writeHead();
       response = await(agreed);
-      send(1, WireKind.GREETING, Long.MAX_VALUE);
+      send(1, WireMessageType.GREETING, Long.MAX_VALUE);
     }
 
-    <T> void send(int times, WireKind<T> kind, T message) {
+    <T> void send(int times, WireMessageType<T> kind, T message) {
       Buffer out = Buffer.buffer();
       for (int i = 0; i < times; i++) {
         Frames.append(out, WireCodec.OLDEST, ++id, kind, message);
@@ -96,14 +96,14 @@ class RouteServiceTest {
     }
 
     int status(RouteRequest request) {
-      send(1, WireKind.ROUTE_REQUEST, request);
+      send(1, WireMessageType.ROUTE_REQUEST, request);
       until("an answer", () -> answers.containsKey(id));
-      return WireKind.ROUTE_ANSWER.decode(answers.get(id)).status();
+      return WireMessageType.ROUTE_ANSWER.decode(answers.get(id)).status();
     }
 
     String farewell() {
       await(ended.future());
-      return WireKind.FAILURE.decode(answers.get(Frames.FAREWELL)).text();
+      return WireMessageType.FAILURE.decode(answers.get(Frames.FAREWELL)).text();
     }
   }
 
@@ -111,7 +111,7 @@ class RouteServiceTest {
     return new RouteRequest("", 1, 1, 0, Buffer.buffer(body));
   }
 
-  private <T> void assertEndsTheExchange(WireKind<T> kind, T message, String why) {
+  private <T> void assertEndsTheExchange(WireMessageType<T> kind, T message, String why) {
     Hostile hostile = new Hostile("/command");
     hostile.send(1, kind, message);
     assertTrue(hostile.farewell().contains(why), hostile::farewell);
@@ -120,12 +120,12 @@ class RouteServiceTest {
   @Test
   void messagesOfServersAndOperatorsReachNoNode() {
     String why = "expected RouteRequest";
-    assertEndsTheExchange(WireKind.REQUEST_VOTE, HttpWorld.vote(9), why);
+    assertEndsTheExchange(WireMessageType.REQUEST_VOTE, HttpWorld.vote(9), why);
     for (CommandRequest.Kind kind : CommandRequest.Kind.values()) {
-      assertEndsTheExchange(WireKind.COMMAND_REQUEST, new CommandRequest("", kind, Buffer.buffer("x"), 0), why);
+      assertEndsTheExchange(WireMessageType.COMMAND_REQUEST, new CommandRequest("", kind, Buffer.buffer("x"), 0), why);
     }
-    assertEndsTheExchange(WireKind.ADDRESSED,
-      new Addressed("other", WireKind.ROUTE_REQUEST.encode(first("x"))), why);
+    assertEndsTheExchange(WireMessageType.ADDRESSED,
+      new Addressed("other", WireMessageType.ROUTE_REQUEST.encode(first("x"))), why);
     assertEquals(List.of(), world.applied);
   }
 
@@ -177,13 +177,13 @@ class RouteServiceTest {
     assertEquals(RouteAnswer.NOT_TAKEN.status(), hostile.status(first("x")));
     world.polls.get(0).complete(Buffer.buffer("news"));
     await(hostile.ended.future());
-    assertEquals("news", WireKind.ROUTE_ANSWER.decode(hostile.answers.get(2L)).body().toString());
+    assertEquals("news", WireMessageType.ROUTE_ANSWER.decode(hostile.answers.get(2L)).body().toString());
   }
 
   /** On a slow machine, an exchange may expire before its first query. */
   private Hostile polling() {
     Hostile hostile = new Hostile(LOCAL);
-    hostile.send(1, WireKind.ROUTE_REQUEST, first("poll"));
+    hostile.send(1, WireMessageType.ROUTE_REQUEST, first("poll"));
     until("it polls or has expired", () -> !world.polls.isEmpty() || hostile.ended.future().isComplete());
     return world.polls.isEmpty() ? polling() : hostile;
   }
@@ -226,10 +226,10 @@ class RouteServiceTest {
     deaf.response.pause();
     HttpServerRequest served = world.exchanges.get(0);
     while (!served.response().writeQueueFull()) {
-      deaf.send(1000, WireKind.ROUTE_REQUEST, first("1000"));
+      deaf.send(1000, WireMessageType.ROUTE_REQUEST, first("1000"));
       until("they are read", () -> world.queries.get() == deaf.id - 1 || served.response().writeQueueFull());
     }
-    deaf.send(50_000, WireKind.ROUTE_REQUEST, first("1000"));
+    deaf.send(50_000, WireMessageType.ROUTE_REQUEST, first("1000"));
     Hostile other = new Hostile(LOCAL);
     long seen;
     do {
@@ -258,7 +258,7 @@ class RouteServiceTest {
     whileFull(MemoryLimit.SHARED, () -> assertEquals(503, hostile.status(first("x"))));
     whileFull(MemoryLimit.UNREAD, () -> {
       hostile.answers.clear();
-      hostile.send(1, WireKind.ROUTE_REQUEST, first("x"));
+      hostile.send(1, WireMessageType.ROUTE_REQUEST, first("x"));
       until("a frame", () -> !hostile.answers.isEmpty());
       assertEquals(Set.of(Frames.FAREWELL), hostile.answers.keySet());
       assertTrue(hostile.farewell().contains("memory limit"), hostile::farewell);
@@ -269,7 +269,7 @@ class RouteServiceTest {
   void theExchangesOfOneConnectionShareALimitOfQueries() {
     HttpClient http2 = world.vertx.createHttpClient(new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2)
       .setHttp2ClearTextUpgrade(false));
-    new Hostile(http2, LOCAL).send(RouteService.MOST_QUERIES, WireKind.ROUTE_REQUEST, first("poll"));
+    new Hostile(http2, LOCAL).send(RouteService.MOST_QUERIES, WireMessageType.ROUTE_REQUEST, first("poll"));
     until("all wait", () -> world.polls.size() == RouteService.MOST_QUERIES);
     assertEquals(RouteAnswer.NOT_TAKEN.status(), new Hostile(http2, LOCAL).status(first("x")));
     assertEquals(200, new Hostile(LOCAL).status(first("x")));
@@ -282,7 +282,7 @@ class RouteServiceTest {
     Hostile deaf = new Hostile(LOCAL);
     assertEquals(200, deaf.status(first("x")));
     ConnectionLoad.of(world.exchanges.get(0)).unread().addAndGet(HeapShare.ANSWERS.bytes() / 4);
-    deaf.send(1, WireKind.ROUTE_REQUEST, first("x"));
+    deaf.send(1, WireMessageType.ROUTE_REQUEST, first("x"));
     assertTrue(deaf.farewell().contains("memory limit"), deaf::farewell);
     assertEquals(200, new Hostile(LOCAL).status(first("x")));
   }

@@ -10,7 +10,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.shared.SharedDataOptions;
 import io.rafty.vertx.sim.Nodes;
@@ -47,7 +47,7 @@ class CrowdedServerTest {
     public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                          PeersProvider peers) {
       return LocalNode.create(env, options, log, snapshots, StateMachines.of(machine), peers,
-        Hosting.among(busyLeaders, () -> true));
+        HostContext.among(busyLeaders, () -> true));
     }
 
     @Override

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.Simulated;
 import io.rafty.vertx.node.GroupMemory;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.sim.InHeap;
 import io.rafty.vertx.sim.SimCluster;
@@ -33,7 +33,7 @@ class GroupMemoryTest {
 
   private SimCluster group(int seed) {
     SimCluster group = SimCluster.of(seed)
-      .plant(new InHeap(HEAP, id -> Hosting.alone().sharing(memory(id).join(HEAP))))
+      .plant(new InHeap(HEAP, id -> HostContext.alone().sharing(memory(id).join(HEAP))))
       .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer()))
       .limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress())
         .setPriority(options.getNodeId().equals("1") ? 1 : 0));

@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim;
 
 import io.rafty.vertx.NodeState;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.MessageKind;
 import io.rafty.vertx.http.Messages;
@@ -16,7 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import java.net.ConnectException;
 
 /** A peer over the simulated network. Messages pass through the production codec. */
-final class SimPeer implements Peer, ForwardedRequests, Trusted {
+final class SimPeer implements Peer, ForwardedRequests, BuiltInComponent {
 
   private final SimCluster cluster;
   private final SimServer from;

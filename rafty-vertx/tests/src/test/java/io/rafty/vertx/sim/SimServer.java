@@ -10,7 +10,7 @@ import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.server.RepairSpace;
 import io.rafty.vertx.server.RepairableFolder;
@@ -239,7 +239,7 @@ public final class SimServer {
     SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
     node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
       : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),
-        Hosting.alone().withRegistry(registeredClusters).in(new RepairableFolder(
+        HostContext.alone().withRegistry(registeredClusters).in(new RepairableFolder(
           new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(plant), RepairSpace.UNSHARED))));
     transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));

@@ -6,25 +6,25 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.ClusterOverview;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.cluster.internal.directory.Certainty;
 import io.rafty.vertx.cluster.internal.directory.Change;
 import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.Directory;
 import io.rafty.vertx.cluster.internal.directory.Enrollment;
 import io.rafty.vertx.cluster.internal.directory.Founding;
-import io.rafty.vertx.cluster.internal.directory.Lookout;
 import io.rafty.vertx.cluster.internal.directory.Lookups;
+import io.rafty.vertx.cluster.internal.directory.ProcessExitWatcher;
 import io.rafty.vertx.cluster.internal.directory.Registration;
+import io.rafty.vertx.cluster.internal.directory.SplitBrainGuard;
 import io.rafty.vertx.cluster.internal.directory.View;
-import io.rafty.vertx.cluster.internal.group.Application;
+import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.CommonFailures;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.Presence;
 import io.rafty.vertx.cluster.internal.group.Reaper;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.cluster.internal.shared.DataGroup;
 import io.rafty.vertx.cluster.internal.shared.NodeLocks;
@@ -52,10 +52,10 @@ public final class ClusterNode implements Group.Owner<Directory> {
   private final Group<Directory> group;
   private final Founding founding;
   private final Enrollment enrollment;
-  private final Certainty certainty;
+  private final SplitBrainGuard certainty;
   private final View view;
   private final Lookups lookups;
-  private final Lookout lookout;
+  private final ProcessExitWatcher lookout;
   private final Reaper reaper;
   private final DataGroup data;
   private final NodeLocks locks;
@@ -83,10 +83,10 @@ public final class ClusterNode implements Group.Owner<Directory> {
     this.group = new Group<>(Directory.GROUP, self, false, this);
     this.founding = new Founding(self);
     this.enrollment = new Enrollment(self, this::changed);
-    this.certainty = new Certainty(self, enrollment);
+    this.certainty = new SplitBrainGuard(self, enrollment);
     this.view = new View(self, enrollment.registrations(), observer, this::changed);
     this.lookups = new Lookups(self, enrollment::listedAt);
-    this.lookout = new Lookout(self, view);
+    this.lookout = new ProcessExitWatcher(self, view);
     this.reaper = new Reaper(self, this::expel);
     this.data = new DataGroup(self, enrollment::listedAt, certainty, this::changed);
     this.locks = new NodeLocks(host, data::current, data::locksBarredFor);
@@ -125,7 +125,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   /** Why this node is not ready; empty if it is. */
   private String trouble() {
     if (left) {
-      return Failures.left().getMessage();
+      return CommonFailures.left().getMessage();
     }
     if (view.connected()) {
       return !data.ready() ? data.unavailable().getMessage() : certainty.doubt()
@@ -135,7 +135,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (listedSince.isEmpty() && group.replica().isEmpty()) {
       return discoveryFailure.isEmpty() ? obstacle : discoveryFailure;
     }
-    return listedSince.isPresent() || group.note().isEmpty() ? Failures.noMajority().getMessage()
+    return listedSince.isPresent() || group.note().isEmpty() ? CommonFailures.noMajority().getMessage()
       : "a cluster answers, but has not admitted this node: check the firewall, and that it is reached at "
         + self.address() + ", or set options 'publicHost' and 'publicPort' (" + group.note() + ")";
   }
@@ -315,7 +315,8 @@ public final class ClusterNode implements Group.Owner<Directory> {
   public void called(RollCall roll) {
     view.called(roll);
     lastMet = lastMet.filter(address -> !roll.asked().contains(address) || roll.answers().containsKey(address));
-    List<Presence> members = roll.answers().values().stream().filter(other -> !other.seats().isEmpty()).toList();
+    List<RollCallResponse> members = roll.answers().values().stream().filter(other -> !other.replicas().isEmpty())
+      .toList();
     if (listedSince.isEmpty() && !members.isEmpty()
       && members.stream().allMatch(other -> other.durable() != self.durable())) {
       joined.tryFail(new ClusterException(Reason.DATA_FOLDER, "set option 'dataFolder' on all nodes or on none: here it"
@@ -338,17 +339,17 @@ public final class ClusterNode implements Group.Owner<Directory> {
   }
 
   /** {@code olderRelease} is true for a caller of release 590f2758 or before. */
-  public Presence presence(String callerHost, boolean olderRelease) {
+  public RollCallResponse presence(String callerHost, boolean olderRelease) {
     self.fates().heardFrom(callerHost);
-    return new Presence(Application.of(options), self.id(), callerHost, !left, self.durable(), data.holdsOtherData(),
-      certainty.standing(), Stream.concat(group.seat().stream(), data.seat().stream())
+    return new RollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
+      data.holdsOtherData(), certainty.lastCertain(), Stream.concat(group.seat().stream(), data.seat().stream())
       .map(seat -> olderRelease ? seat.forOlderRelease(certainty.isGathering()) : seat).toList(),
       self.fates().lastMissing(), self.fates().declaredDead());
   }
 
   public Future<Void> addRegistration(String address, RegistrationInfo info) {
     if (left) {
-      return Future.failedFuture(Failures.left());
+      return Future.failedFuture(CommonFailures.left());
     }
     Registration registration = new Registration(address, info.seq());
     view.touch(List.of(registration));
@@ -381,7 +382,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   public Future<Void> describe(NodeInfo info) {
     Future<Void> described = self.checkEventBus(info).compose(reachable -> enrollment.describe(info));
     return host.atMost(options.getJoinTimeout(), described)
-      .compose(over -> described.isComplete() ? described : Future.failedFuture(Failures.noMajority()));
+      .compose(over -> described.isComplete() ? described : Future.failedFuture(CommonFailures.noMajority()));
   }
 
   public Future<NodeInfo> nodeInfo(String nodeId) {
@@ -451,7 +452,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   private Future<Void> depart(long millis) {
     left = true;
-    joined.tryFail(Failures.left());
+    joined.tryFail(CommonFailures.left());
     Future<Void> passedOn = data.leave(millis);
     // The directory must record that this node has closed before the node leaves its group.
     Future<Void> written = host.atMost(millis / 3, Future.join(enrollment.leave(), passedOn));

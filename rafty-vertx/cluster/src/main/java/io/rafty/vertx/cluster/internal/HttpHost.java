@@ -8,11 +8,11 @@ import io.rafty.vertx.StateMachines;
 import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.RaftClusterOptions;
 import io.rafty.vertx.cluster.internal.directory.Directory;
-import io.rafty.vertx.cluster.internal.group.Application;
-import io.rafty.vertx.cluster.internal.group.Binding;
+import io.rafty.vertx.cluster.internal.group.ApplicationIdentity;
 import io.rafty.vertx.cluster.internal.group.Fields;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.Presence;
+import io.rafty.vertx.cluster.internal.group.PortBinding;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
 import io.rafty.vertx.cluster.internal.group.Storage;
 import io.rafty.vertx.http.GroupRouter;
 import io.rafty.vertx.http.HttpPeers;
@@ -21,7 +21,7 @@ import io.rafty.vertx.http.RaftRouter;
 import io.rafty.vertx.http.SecretGate;
 import io.rafty.vertx.log.FileLog;
 import io.rafty.vertx.node.Env;
-import io.rafty.vertx.node.loop.Hosting;
+import io.rafty.vertx.node.loop.HostContext;
 import io.rafty.vertx.node.loop.LocalNode;
 import io.rafty.vertx.options.Hosts;
 import io.rafty.vertx.server.NodeAssembly;
@@ -72,7 +72,7 @@ public final class HttpHost implements Host {
   private final Vertx vertx;
   private final Env env;
   private final RaftClusterOptions options;
-  private final Binding binding;
+  private final PortBinding binding;
   private final RaftOptions bound;
   private final Ports ports;
   private final GroupRouter router;
@@ -89,7 +89,7 @@ public final class HttpHost implements Host {
     this.vertx = vertx;
     this.env = Env.of(vertx);
     this.options = options;
-    this.binding = new Binding(options);
+    this.binding = new PortBinding(options);
     this.bound = bound;
     this.ports = ports;
     this.resolver = resolver;
@@ -113,7 +113,7 @@ public final class HttpHost implements Host {
 
   private static Future<HttpHost> open(Vertx vertx, String nodeId, RaftClusterOptions options,
                                        Function<String, Future<List<String>>> resolver, int from) {
-    Binding binding = new Binding(options);
+    PortBinding binding = new PortBinding(options);
     Future<Integer> free = binding.onLoopback() ? vertx.executeBlocking(() -> freePort(options, from))
       : Future.succeededFuture(from);
     return free.compose(port -> {
@@ -126,7 +126,7 @@ public final class HttpHost implements Host {
 
   /** Faster than trying to listen, which waits for a port to become free. */
   private static int freePort(RaftClusterOptions options, int from) throws IOException {
-    Binding binding = new Binding(options);
+    PortBinding binding = new PortBinding(options);
     if (!isFree(binding.bindHost(), 0)) {
       throw new BindException("option 'host' is '" + binding.bindHost() + "'; allowed: an address of this machine");
     }
@@ -175,11 +175,12 @@ public final class HttpHost implements Host {
   /** Needs no secret: a node of another application lacks it, and would take a refusal for its own mistake. */
   private void dismissStranger(RoutingContext context) {
     MultiMap query = context.queryParams();
-    Application own = Application.of(options);
-    Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new Application(name,
+    ApplicationIdentity own = ApplicationIdentity.of(options);
+    Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new ApplicationIdentity(name,
         Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), ""), false))
       .filter(caller -> own.reasonToIgnore(caller).isPresent())
-      .ifPresentOrElse(caller -> context.json(Presence.ofStranger(own.maskedFor(caller)).toJson()), context::next);
+      .ifPresentOrElse(caller -> context.json(RollCallResponse.ofStranger(own.maskedFor(caller)).toJson()),
+        context::next);
   }
 
   private static void present(ClusterNode node, RoutingContext context) {
@@ -203,7 +204,7 @@ public final class HttpHost implements Host {
     }
     relayed++;
     Future<Buffer> answer = peers(Directory.GROUP).getOnce(address, PRESENCE);
-    answer.map(body -> Presence.of(Fields.of(body))).onComplete((presence, failure) -> {
+    answer.map(body -> RollCallResponse.of(Fields.of(body))).onComplete((presence, failure) -> {
       relayed--;
       if (failure == null && presence.reasonToIgnore(options).isEmpty()) {
         node.met(address);
@@ -255,8 +256,8 @@ public final class HttpHost implements Host {
   }
 
   @Override
-  public Future<Presence> ask(String address) {
-    Application own = Application.of(options);
+  public Future<RollCallResponse> ask(String address) {
+    ApplicationIdentity own = ApplicationIdentity.of(options);
     return presence(address, "?" + parameter(CLUSTER_NAME, own.clusterName()) + "&" + parameter(DNS, own.dns()) + "&"
       + parameter(PROGRAM, own.program()))
       // TLS 1.3 refuses a certificate after the handshake, and the alert that says so may be lost
@@ -270,12 +271,12 @@ public final class HttpHost implements Host {
 
   /** A node of release 2da5714d answers at once. */
   @Override
-  public Future<Presence> watch(String address, String nodeId) {
+  public Future<RollCallResponse> watch(String address, String nodeId) {
     return presence(address, "?" + parameter(WATCHED, nodeId));
   }
 
   @Override
-  public Future<Presence> askThrough(String relay, String address) {
+  public Future<RollCallResponse> askThrough(String relay, String address) {
     return presence(relay, "?" + parameter(RELAYED_TO, address));
   }
 
@@ -283,8 +284,8 @@ public final class HttpHost implements Host {
     return name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  private Future<Presence> presence(String address, String query) {
-    return peers(Directory.GROUP).get(address, PRESENCE + query).map(body -> Presence.of(Fields.of(body)));
+  private Future<RollCallResponse> presence(String address, String query) {
+    return peers(Directory.GROUP).get(address, PRESENCE + query).map(body -> RollCallResponse.of(Fields.of(body)));
   }
 
   /** The JDK has no types for a reset connection or a broken pipe, but it has subtypes for all other failures. */
@@ -294,7 +295,7 @@ public final class HttpHost implements Host {
   }
 
   /** After most of these mistakes the node founds a cluster of its own, and nothing else would say why. */
-  private Optional<String> mistake(String address, AsyncResult<Presence> answer) {
+  private Optional<String> mistake(String address, AsyncResult<RollCallResponse> answer) {
     if (answer.succeeded()) {
       return answer.result().reasonToIgnore(options).map(why -> "the node at " + address + " is ignored: " + why);
     } else if (answer.cause() instanceof UnknownHostException) {
@@ -331,7 +332,7 @@ public final class HttpHost implements Host {
       }
     };
     LocalNode node = NodeAssembly.create(vertx, secured, NodeAssembly.Part.of(storage.log()),
-      NodeAssembly.Part.of(storage.snapshots()), machines, provider, Hosting.managed(), RepairSpace.UNSHARED);
+      NodeAssembly.Part.of(storage.snapshots()), machines, provider, HostContext.managed(), RepairSpace.UNSHARED);
     Routers routers = Routers.apart(vertx);
     RaftRouter.create(vertx, node, secured, ports.security()).mountClients(routers.clients());
     Optional.ofNullable(router.nodes().get(group)).ifPresent(earlier -> router.unmount(group, earlier));

@@ -7,10 +7,10 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
-import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.round.Round;
+import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -261,7 +261,7 @@ public final class ClientExchange {
       flush();
     } else if (state == State.STREAMING && out.length() > 0 && !flushScheduled) {
       flushScheduled = true;
-      Round.pass(context, () -> {
+      EventLoopRound.pass(context, () -> {
         flushScheduled = false;
         flush();
       });
@@ -327,7 +327,7 @@ public final class ClientExchange {
       flush();
     }
     if (out.length() == 0) {
-      out = SpareBuffers.take(bytes);
+      out = RequestBufferPool.take(bytes);
     }
   }
 
@@ -336,7 +336,7 @@ public final class ClientExchange {
       Buffer turn = out;
       out = NOTHING;
       lastWritten = lastEncoded;
-      request.write(turn).onSuccess(sent -> SpareBuffers.giveBack(turn));
+      request.write(turn).onSuccess(sent -> RequestBufferPool.giveBack(turn));
     }
   }
 
@@ -358,7 +358,7 @@ public final class ClientExchange {
 
   private void answered(long id, Buffer message) {
     if (id == Frames.FAREWELL) {
-      end("ended by the server: " + WireKind.FAILURE.decode(message).text());
+      end("ended by the server: " + WireMessageType.FAILURE.decode(message).text());
       return;
     }
     Request call = outstanding.get(id);

@@ -4,7 +4,7 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
-import io.rafty.vertx.round.Round;
+import io.rafty.vertx.round.EventLoopRound;
 import io.rafty.vertx.spi.RaftEndpoint;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -92,7 +92,7 @@ public final class Dispatcher implements ServerExchange.Service {
       if (Vertx.currentContext() == context && Context.isOnEventLoopThread()) {
         end.accept(result, failure);
       } else {
-        Round.pass(context, () -> end.accept(result, failure));
+        EventLoopRound.pass(context, () -> end.accept(result, failure));
       }
     });
   }

@@ -2,7 +2,7 @@ package io.rafty.vertx.http.exchange;
 
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.http.MalformedMessageException;
-import io.rafty.vertx.http.wire.WireKind;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.AppendEntriesResponse;
 import io.rafty.vertx.message.CommandRequest;
@@ -26,39 +26,39 @@ import java.util.function.ToIntFunction;
  * @param path   the path for a single request outside an exchange
  * @param weight the bytes that a request counts for the limits
  */
-public record RaftCall<Q, A>(String path, WireKind<Q> request, WireKind<A> answer, ToIntFunction<Q> weight,
-                             BiFunction<RaftRequests, Q, Future<A>> method) {
+public record RaftCall<Q, A>(String path, WireMessageType<Q> request, WireMessageType<A> answer,
+                             ToIntFunction<Q> weight, BiFunction<RaftRequests, Q, Future<A>> method) {
 
   /** The weight of a message without entries. */
   public static final int SMALL = 256;
 
   public static final RaftCall<AppendEntries, AppendEntriesResponse> APPEND_ENTRIES = new RaftCall<>("/appendentries",
-    WireKind.APPEND_ENTRIES, WireKind.APPEND_ENTRIES_RESPONSE,
+    WireMessageType.APPEND_ENTRIES, WireMessageType.APPEND_ENTRIES_RESPONSE,
     message -> SMALL + (int) Entries.of(message.entries()).bytes(), RaftRequests::appendEntries);
 
   public static final RaftCall<RequestVote, RequestVoteResponse> REQUEST_VOTE = new RaftCall<>("/requestvote",
-    WireKind.REQUEST_VOTE, WireKind.REQUEST_VOTE_RESPONSE, message -> SMALL, RaftRequests::requestVote);
+    WireMessageType.REQUEST_VOTE, WireMessageType.REQUEST_VOTE_RESPONSE, message -> SMALL, RaftRequests::requestVote);
 
   public static final RaftCall<CommandRequest, CommandResponse> COMMAND = new RaftCall<>("/command",
-    WireKind.COMMAND_REQUEST, WireKind.COMMAND_RESPONSE, message -> SMALL + message.body().length(),
+    WireMessageType.COMMAND_REQUEST, WireMessageType.COMMAND_RESPONSE, message -> SMALL + message.body().length(),
     (node, request) -> node.command(request).otherwise(CommandResponse::failure));
 
   public static final RaftCall<JoinRequest, JoinResponse> JOIN = new RaftCall<>("/join",
-    WireKind.JOIN_REQUEST, WireKind.JOIN_RESPONSE, message -> SMALL, RaftRequests::join);
+    WireMessageType.JOIN_REQUEST, WireMessageType.JOIN_RESPONSE, message -> SMALL, RaftRequests::join);
 
   public static final RaftCall<InstallSnapshot, InstallSnapshotResponse> INSTALL_SNAPSHOT =
-    new RaftCall<>("/installsnapshot", WireKind.INSTALL_SNAPSHOT, WireKind.INSTALL_SNAPSHOT_RESPONSE,
+    new RaftCall<>("/installsnapshot", WireMessageType.INSTALL_SNAPSHOT, WireMessageType.INSTALL_SNAPSHOT_RESPONSE,
       message -> SMALL + message.data().length(), RaftRequests::installSnapshot);
 
   /** The question of a {@code Pulse}, which is sent back. It needs no node, and has no route outside an exchange. */
-  public static final RaftCall<Long, Long> PULSE = new RaftCall<>("", WireKind.GREETING, WireKind.GREETING,
-    message -> SMALL, (node, message) -> Future.succeededFuture(message));
+  public static final RaftCall<Long, Long> PULSE = new RaftCall<>("", WireMessageType.GREETING,
+    WireMessageType.GREETING, message -> SMALL, (node, message) -> Future.succeededFuture(message));
 
   public static final List<RaftCall<?, ?>> ALL = List.of(APPEND_ENTRIES, REQUEST_VOTE, COMMAND, JOIN, INSTALL_SNAPSHOT);
 
   /** The type of the request in a message. */
   public static RaftCall<?, ?> of(Buffer message) {
-    WireKind<?> kind = WireKind.of(message);
+    WireMessageType<?> kind = WireMessageType.of(message);
     for (RaftCall<?, ?> call : ALL) {
       if (call.request == kind) {
         return call;

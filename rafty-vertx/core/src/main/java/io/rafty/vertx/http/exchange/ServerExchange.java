@@ -6,10 +6,10 @@ import io.rafty.vertx.http.MalformedMessageException;
 import io.rafty.vertx.http.wire.FrameReader;
 import io.rafty.vertx.http.wire.Frames;
 import io.rafty.vertx.http.wire.WireFailure;
-import io.rafty.vertx.http.wire.WireKind;
 import io.rafty.vertx.http.wire.WireLimits;
+import io.rafty.vertx.http.wire.WireMessageType;
 import io.rafty.vertx.http.wire.WireVersion;
-import io.rafty.vertx.round.Round;
+import io.rafty.vertx.round.EventLoopRound;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -196,12 +196,12 @@ public final class ServerExchange {
   }
 
   /** Answers the request of {@code size} bytes when the result is complete. May be called from any thread. */
-  public <A> void answerLater(long id, int size, WireKind<A> kind, Future<A> result) {
+  public <A> void answerLater(long id, int size, WireMessageType<A> kind, Future<A> result) {
     Dispatcher.on(context, result, (answer, failure) -> answer(id, size, kind, answer, failure));
   }
 
   /** Answers the request of {@code size} bytes, with the failure if that is not null. */
-  public <A> void answer(long id, int size, WireKind<A> kind, A answer, Throwable failure) {
+  public <A> void answer(long id, int size, WireMessageType<A> kind, A answer, Throwable failure) {
     if (!over) {
       append(kind, id, answer, failure);
       answeredUnwritten++;
@@ -215,14 +215,14 @@ public final class ServerExchange {
     }
   }
 
-  private <A> void append(WireKind<A> kind, long id, A answer, Throwable failure) {
+  private <A> void append(WireMessageType<A> kind, long id, A answer, Throwable failure) {
     if (lastTurn > 0) {
       // not before there is an answer: thousands of idle connections may have had a large one
       out = Frames.next(lastTurn);
       lastTurn = 0;
     }
     if (failure != null) {
-      Frames.append(out, version, id, WireKind.FAILURE, WireFailure.of(failure));
+      Frames.append(out, version, id, WireMessageType.FAILURE, WireFailure.of(failure));
       return;
     }
     int start = out.length();
@@ -240,7 +240,7 @@ public final class ServerExchange {
       if (client) {
         refuse(dropped);
       } else {
-        Frames.append(out, version, id, WireKind.FAILURE, WireFailure.of(dropped));
+        Frames.append(out, version, id, WireMessageType.FAILURE, WireFailure.of(dropped));
       }
       return;
     }
@@ -253,7 +253,7 @@ public final class ServerExchange {
   private void scheduleFlush() {
     if (!flushScheduled) {
       flushScheduled = true;
-      Round.pass(context, () -> {
+      EventLoopRound.pass(context, () -> {
         flushScheduled = false;
         flush();
       });
@@ -304,7 +304,7 @@ public final class ServerExchange {
 
   /** Ends the exchange with a reason. After a malformed frame, the beginning of the next one is unknown. */
   private void refuse(RuntimeException why) {
-    Frames.append(out, version, Frames.FAREWELL, WireKind.FAILURE, WireFailure.of(why));
+    Frames.append(out, version, Frames.FAREWELL, WireMessageType.FAILURE, WireFailure.of(why));
     end(true);
   }
 

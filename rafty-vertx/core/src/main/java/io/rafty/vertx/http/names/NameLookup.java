@@ -5,8 +5,8 @@ import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.util.NetUtil;
-import io.rafty.vertx.http.names.DnsCall.Kind;
-import io.rafty.vertx.http.names.DnsCall.Reply;
+import io.rafty.vertx.http.names.DnsExchange.Kind;
+import io.rafty.vertx.http.names.DnsExchange.Reply;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -242,7 +242,7 @@ public final class NameLookup {
     Future<DnsQuestion> question =
       outcome(() -> new DefaultDnsQuestion(absolute, ipv6 ? DnsRecordType.AAAA : DnsRecordType.A));
     // what is no name has no address
-    Future<Reply> reply = context.succeededFuture(question.failed() ? new Reply("", Kind.DENIAL) : DnsCall.SILENCE);
+    Future<Reply> reply = context.succeededFuture(question.failed() ? new Reply("", Kind.DENIAL) : DnsExchange.SILENCE);
     boolean tcp = dns.has("use-vc");
     int first = dns.has("rotate") && ipv6 == six ? ROTATION.getAndIncrement() : 0;
     for (int i = 0; i < dns.attempts() * dns.servers().size(); i++) {
@@ -251,7 +251,7 @@ public final class NameLookup {
       boolean afterHearsay = ownServers && i < dns.servers().size();
       reply = reply.compose(last -> over.future().isComplete() || (last.kind() == Kind.HEARSAY ? !afterHearsay
         : last.trouble().isEmpty() || (tcp && last.answered())) ? Future.succeededFuture(last)
-        : DnsCall.ask(context, server, question.result(), dns, tcp, over.future()).map(next -> better(last, next)));
+        : DnsExchange.ask(context, server, question.result(), dns, tcp, over.future()).map(next -> better(last, next)));
     }
     return reply.compose(last -> last.alias().isEmpty() ? Future.succeededFuture(last)
       : aliases > 0 ? ask(dns, last.alias(), ipv6, aliases - 1)

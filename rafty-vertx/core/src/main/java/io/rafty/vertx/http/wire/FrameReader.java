@@ -1,6 +1,6 @@
 package io.rafty.vertx.http.wire;
 
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.http.MalformedMessageException;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -19,7 +19,7 @@ public final class FrameReader {
   private static final Buffer NOTHING = Buffer.buffer();
 
   private final int maxMessage;
-  private final Deque<Bytes> pieces = new ArrayDeque<>(2);
+  private final Deque<ArrayBackedBuffer> pieces = new ArrayDeque<>(2);
   private final CRC32C crc = new CRC32C();
   /** How many bytes of the first piece are read already. */
   private int read;
@@ -32,14 +32,14 @@ public final class FrameReader {
   }
 
   public void add(Buffer piece) {
-    Bytes last = pieces.peekLast();
+    ArrayBackedBuffer last = pieces.peekLast();
     unread += piece.length();
     if (last != null && last.length() < TINY && piece.length() < TINY) {
       pieces.removeLast();
-      pieces.add(Bytes.of(Buffer.buffer(last.length() + piece.length())
+      pieces.add(ArrayBackedBuffer.of(Buffer.buffer(last.length() + piece.length())
         .appendBytes(last.array(), last.start(), last.length()).appendBuffer(piece)));
     } else if (piece.length() > 0) {
-      pieces.add(Bytes.of(piece));
+      pieces.add(ArrayBackedBuffer.of(piece));
     }
   }
 
@@ -57,10 +57,10 @@ public final class FrameReader {
     if (unread - Frames.LENGTH_BYTES < length) {
       return false;
     }
-    Bytes frame = first(Frames.LENGTH_BYTES + length);
+    ArrayBackedBuffer frame = first(Frames.LENGTH_BYTES + length);
     int start = frame.start() + read + Frames.LENGTH_BYTES;
     int end = start + length;
-    id = Bytes.longAt(frame.array(), start);
+    id = ArrayBackedBuffer.longAt(frame.array(), start);
     boolean checked = Frames.hasChecksum(frame.array()[start + Frames.ID_BYTES]);
     message = frame.slice(start + Frames.ID_BYTES, checked ? checked(frame.array(), start, end) : end);
     unread -= Frames.LENGTH_BYTES + length;
@@ -69,17 +69,17 @@ public final class FrameReader {
   }
 
   private int announced() {
-    Bytes piece = first(Frames.LENGTH_BYTES);
-    return Bytes.intAt(piece.array(), piece.start() + read);
+    ArrayBackedBuffer piece = first(Frames.LENGTH_BYTES);
+    return ArrayBackedBuffer.intAt(piece.array(), piece.start() + read);
   }
 
   /** The first piece, after so many of the unread bytes have been brought together in it. */
-  private Bytes first(int length) {
-    Bytes piece = pieces.element();
+  private ArrayBackedBuffer first(int length) {
+    ArrayBackedBuffer piece = pieces.element();
     if (piece.length() - read >= length) {
       return piece;
     }
-    Bytes joined = Bytes.allocate(length);
+    ArrayBackedBuffer joined = ArrayBackedBuffer.allocate(length);
     for (int at = 0; at < length; ) {
       piece = pieces.element();
       int count = Math.min(length - at, piece.length() - read);
@@ -89,7 +89,7 @@ public final class FrameReader {
     }
     if (read > 0) {
       piece = pieces.remove();
-      pieces.addFirst(Bytes.of(piece.slice(piece.start() + read, piece.end())));
+      pieces.addFirst(ArrayBackedBuffer.of(piece.slice(piece.start() + read, piece.end())));
     }
     pieces.addFirst(joined);
     read = 0;
@@ -109,7 +109,7 @@ public final class FrameReader {
     int last = end - Integer.BYTES;
     crc.reset();
     crc.update(array, start, last - start);
-    if (last < start + Frames.ID_BYTES || Bytes.intAt(array, last) != (int) crc.getValue()) {
+    if (last < start + Frames.ID_BYTES || ArrayBackedBuffer.intAt(array, last) != (int) crc.getValue()) {
       throw new MalformedMessageException("a frame of " + (Frames.LENGTH_BYTES + end - start) + " bytes has a wrong"
         + " checksum, so it was changed on its way: check the network and its cards");
     }

@@ -34,18 +34,18 @@ public final class Frames {
   }
 
   /** Appends a frame and returns the size of its message. */
-  public static <T> int append(Buffer out, int version, long id, WireKind<T> kind, T message) {
+  public static <T> int append(Buffer out, int version, long id, WireMessageType<T> kind, T message) {
     return append(out, version, id, NO_GROUP, kind, message);
   }
 
   /** Appends a frame for a group, and returns the size of its message. */
-  public static <T> int append(Buffer out, int version, long id, String group, WireKind<T> kind, T message) {
+  public static <T> int append(Buffer out, int version, long id, String group, WireMessageType<T> kind, T message) {
     int start = out.length();
     WireWriter writer = new WireWriter(out.appendInt(0), version);
     writer.number(id);
     if (!group.equals(NO_GROUP)) {
       // the message itself follows
-      WireKind.ADDRESSED.write(writer, new Addressed(group, Buffer.buffer()));
+      WireMessageType.ADDRESSED.write(writer, new Addressed(group, Buffer.buffer()));
     }
     kind.write(writer, message);
     int checksum = writer.end();

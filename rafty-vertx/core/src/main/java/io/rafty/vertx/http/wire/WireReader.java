@@ -1,7 +1,7 @@
 package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.http.MalformedMessageException;
@@ -22,13 +22,13 @@ final class WireReader {
   private static final char REPLACEMENT = 0xFFFD;
   private static final List<Boolean> FLAGS = List.of(false, true);
 
-  private final Bytes in;
+  private final ArrayBackedBuffer in;
   private final byte[] array;
   /** A position in the array. */
   private int at;
 
   WireReader(Buffer message) {
-    this.in = Bytes.of(message);
+    this.in = ArrayBackedBuffer.of(message);
     this.array = in.array();
     this.at = in.start();
   }
@@ -64,7 +64,7 @@ final class WireReader {
 
   int count(String field) {
     need(field, 4);
-    int value = Bytes.intAt(array, at);
+    int value = ArrayBackedBuffer.intAt(array, at);
     if (value < 0) {
       throw malformed(field + " is negative: " + value);
     }
@@ -81,7 +81,7 @@ final class WireReader {
 
   long number(String field) {
     need(field, 8);
-    long value = Bytes.longAt(array, at);
+    long value = ArrayBackedBuffer.longAt(array, at);
     if (value < 0) {
       throw malformed(field + " is negative: " + value);
     }

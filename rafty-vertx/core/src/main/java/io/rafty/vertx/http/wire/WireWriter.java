@@ -1,7 +1,7 @@
 package io.rafty.vertx.http.wire;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.vertx.core.buffer.Buffer;
@@ -48,11 +48,11 @@ final class WireWriter {
   }
 
   void count(int value) {
-    Bytes.putInt(stage, take(Integer.BYTES), value);
+    ArrayBackedBuffer.putInt(stage, take(Integer.BYTES), value);
   }
 
   void number(long value) {
-    Bytes.putLong(stage, take(Long.BYTES), value);
+    ArrayBackedBuffer.putLong(stage, take(Long.BYTES), value);
   }
 
   void text(String value) {

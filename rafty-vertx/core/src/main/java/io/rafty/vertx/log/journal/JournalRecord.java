@@ -1,7 +1,7 @@
 package io.rafty.vertx.log.journal;
 
 import io.rafty.vertx.UnknownFormatException;
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.Entries;
 import io.rafty.vertx.entries.EntryRun;
 import io.rafty.vertx.log.Disk;
@@ -43,12 +43,13 @@ public record JournalRecord(Buffer bytes) {
 
   /** Encodes contiguous entries, at least one. An entry is as in its run, but without its index. */
   public static JournalRecord of(long ticket, Entries entries) {
-    Bytes to = Bytes.allocate((int) (HEADER + entries.encodedBytes() - (entries.size() - 1L) * Long.BYTES));
+    ArrayBackedBuffer to =
+      ArrayBackedBuffer.allocate((int) (HEADER + entries.encodedBytes() - (entries.size() - 1L) * Long.BYTES));
     byte[] array = to.array();
     array[0] = FORMAT;
     array[1] = (byte) Kind.ENTRIES.ordinal();
-    Bytes.putLong(array, TICKET_AT, ticket);
-    Bytes.putLong(array, HEADER, entries.firstIndex());
+    ArrayBackedBuffer.putLong(array, TICKET_AT, ticket);
+    ArrayBackedBuffer.putLong(array, HEADER, entries.firstIndex());
     int at = HEADER + Long.BYTES;
     for (int i = 0; i < entries.runCount(); i++) {
       EntryRun run = entries.run(i);
@@ -95,17 +96,17 @@ public record JournalRecord(Buffer bytes) {
   }
 
   Entries entries() {
-    Bytes from = Bytes.of(bytes);
+    ArrayBackedBuffer from = ArrayBackedBuffer.of(bytes);
     int first = from.start() + HEADER + Long.BYTES;
     int count = 0;
     for (int at = first; at < from.end(); count++) {
-      at += ENTRY_HEADER + Bytes.intAt(from.array(), at + LENGTH_AT);
+      at += ENTRY_HEADER + ArrayBackedBuffer.intAt(from.array(), at + LENGTH_AT);
     }
-    Bytes to = Bytes.allocate(from.end() - first + count * Long.BYTES);
+    ArrayBackedBuffer to = ArrayBackedBuffer.allocate(from.end() - first + count * Long.BYTES);
     long index = firstIndex();
     for (int at = first, end = 0; at < from.end(); index++) {
-      int length = ENTRY_HEADER + Bytes.intAt(from.array(), at + LENGTH_AT);
-      Bytes.putLong(to.array(), end, index);
+      int length = ENTRY_HEADER + ArrayBackedBuffer.intAt(from.array(), at + LENGTH_AT);
+      ArrayBackedBuffer.putLong(to.array(), end, index);
       System.arraycopy(from.array(), at, to.array(), end + Long.BYTES, length);
       at += length;
       end += Long.BYTES + length;

@@ -1,6 +1,6 @@
 package io.rafty.vertx.log.segments;
 
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.entries.EntryRun;
 import java.nio.ByteBuffer;
 
@@ -88,17 +88,17 @@ public final class Frame {
     int length = run.length(index);
     int size = (int) size(length);
     // the end comes first, since the data overwrites those of its zeros that are too many
-    Bytes.putLong(array, start + size - 2 * Long.BYTES, 0);
-    Bytes.putLong(array, start + size - Long.BYTES, marked(write) >>> 48);
-    Bytes.putInt(array, start + LENGTH_AT, length);
-    Bytes.putLong(array, start + INDEX_AT, index);
-    Bytes.putLong(array, start + TERM_AT, run.term());
-    Bytes.putLong(array, start + WRITE_AT, marked(write));
-    Bytes.putInt(array, start + POSITION_AT, position);
+    ArrayBackedBuffer.putLong(array, start + size - 2 * Long.BYTES, 0);
+    ArrayBackedBuffer.putLong(array, start + size - Long.BYTES, marked(write) >>> 48);
+    ArrayBackedBuffer.putInt(array, start + LENGTH_AT, length);
+    ArrayBackedBuffer.putLong(array, start + INDEX_AT, index);
+    ArrayBackedBuffer.putLong(array, start + TERM_AT, run.term());
+    ArrayBackedBuffer.putLong(array, start + WRITE_AT, marked(write));
+    ArrayBackedBuffer.putInt(array, start + POSITION_AT, position);
     array[start + TYPE_AT] = (byte) run.type().ordinal();
     array[start + FLAGS_AT] = (byte) (last ? LAST : 0);
     System.arraycopy(run.memory().array(), run.start(index) + EntryRun.HEAD, array, start + HEADER, length);
-    Bytes.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
+    ArrayBackedBuffer.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
     to.position(to.position() + size);
     return size;
   }

@@ -75,7 +75,7 @@ public final class HardStateFile {
       }
       return StateRecord.FIRST;
     }
-    FirstFormats.refuseLog(disk, names);
+    LegacyFormatDetector.refuseLog(disk, names);
     List<Content> contents = new ArrayList<>();
     for (String name : names) {
       contents.add(Content.read(disk, name));

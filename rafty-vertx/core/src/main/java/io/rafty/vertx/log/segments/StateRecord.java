@@ -133,8 +133,8 @@ public record StateRecord(long number, HardState hardState, long durableIndex, l
     if (magic >>> 8 != MAGIC >>> 8 || format < 1) {
       return Optional.empty();
     }
-    if (format == FirstFormats.MIGRATING) {
-      throw FirstFormats.interrupted(file);
+    if (format == LegacyFormatDetector.MIGRATING) {
+      throw LegacyFormatDetector.interrupted(file);
     }
     if (format > NEWEST_FORMAT) {
       throw new UnknownFormatException(file, format, NEWEST_FORMAT);

@@ -5,7 +5,7 @@ import io.rafty.vertx.UnknownFormatException;
 import io.rafty.vertx.log.Disk;
 import io.rafty.vertx.log.segments.Checksum;
 import io.rafty.vertx.log.segments.Damage;
-import io.rafty.vertx.log.segments.FirstFormats;
+import io.rafty.vertx.log.segments.LegacyFormatDetector;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -89,7 +89,7 @@ public record SnapshotFile(SnapshotMeta meta, int headerSize, int headerCrc) {
       throw new UnknownFormatException("The snapshot " + name + " in " + disk.describe(), version, VERSION);
     }
     Buffer json = Buffer.buffer(length).appendBytes(header.array(), FIXED, length);
-    FirstFormats.refuseSnapshot(disk, name, file, json, (long) end + CRC + CRC);
+    LegacyFormatDetector.refuseSnapshot(disk, name, file, json, (long) end + CRC + CRC);
     try {
       SnapshotMeta meta = new SnapshotMeta(header.getLong(16), header.getLong(24), Configuration.fromBuffer(json),
         header.getLong(32));

@@ -24,16 +24,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One reader's stream. It asks the {@link Feed} for a page when it has passed on the last one, and more is wanted. Its
- * methods may be called from any thread: they only note what is wanted, and all work is done on the reader's context.
+ * One reader's stream. It asks the {@link ChangeFeed} for a page when it has passed on the last one, and more is
+ * wanted. Its methods may be called from any thread: they only note what is wanted, and all work is done on the
+ * reader's context.
  */
 public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
 
   /** The way to the node's thread. */
-  public interface Door {
+  public interface NodeExecutor {
 
     /** Fails if the node rejects the task. */
-    Future<Void> run(Consumer<Feed> task);
+    Future<Void> run(Consumer<ChangeFeed> task);
   }
 
   /** A reader that is behind and never pauses gets ever more pages at once, or a burst of events would outrun it. */
@@ -41,7 +42,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
   private static final int PAGES_GROWTH = 4;
 
   private final Env env;
-  private final Door onNode;
+  private final NodeExecutor onNode;
   private final String machine;
   private final Codec<E> codec;
   private final Optional<Context> home = Optional.ofNullable(Vertx.currentContext());
@@ -56,12 +57,12 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
   private int pages = 1;
   private Iterator<Buffer> page = Collections.emptyIterator();
   private @Nullable Promise<ChangePage> awaited;
-  private Feed.Place place;
+  private ChangeFeed.Position place;
   private long after;
   /** On a virtual thread, other tasks run while a handler waits. */
   private boolean working;
 
-  public ChangeStream(Env env, Door onNode, String machine, long after, Codec<E> codec) {
+  public ChangeStream(Env env, NodeExecutor onNode, String machine, long after, Codec<E> codec) {
     if (after < 0) {
       throw new IllegalArgumentException("the number of a change must not be negative: " + after);
     }
@@ -69,7 +70,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     this.onNode = onNode;
     this.machine = machine;
     this.after = after;
-    this.place = new Feed.Place(machine, after, pages);
+    this.place = new ChangeFeed.Position(machine, after, pages);
     this.codec = Objects.requireNonNull(codec, "codec");
   }
 
@@ -157,7 +158,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
     closeHook.ifPresent(Env.Timer::cancel);
     closeHook = Optional.empty();
     Promise<ChangePage> open = awaited;
-    Feed.Place waitingAt = place;
+    ChangeFeed.Position waitingAt = place;
     awaited = null;
     if (open != null) {
       onNode.run(feed -> feed.cancel(waitingAt, open));
@@ -185,7 +186,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
 
   private void ask() {
     Promise<ChangePage> asked = Promise.promise();
-    Feed.Place next = new Feed.Place(machine, after, pages);
+    ChangeFeed.Position next = new ChangeFeed.Position(machine, after, pages);
     place = next;
     page = Collections.emptyIterator();
     awaited = asked;

@@ -1,8 +1,8 @@
 package io.rafty.vertx.node.checks;
 
 import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.spi.AppliedMark;
 import io.rafty.vertx.spi.DiskUsage;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * of a new order of size, and each replaced tail. A read that fails is no violation: the node repairs damage as it
  * does in any log.
  */
-public final class CheckedLog implements Log, Trusted {
+public final class CheckedLog implements Log, BuiltInComponent {
 
   private static final long ANY_SIZE = Integer.MAX_VALUE;
 
@@ -48,7 +48,7 @@ public final class CheckedLog implements Log, Trusted {
 
   /** The log with checks; a log of this library as it is. */
   public static Log of(NodeContext context, Log log) {
-    return log instanceof Trusted ? log : new CheckedLog(context, log);
+    return log instanceof BuiltInComponent ? log : new CheckedLog(context, log);
   }
 
   /** Fails if the log has checks, and its entries do not fit the result of {@link #open()}. */
@@ -142,7 +142,7 @@ public final class CheckedLog implements Log, Trusted {
           + " has " + LogContract.describe(found.get(1)));
       }
       // a command that is valid UTF-8 would also survive in a text column
-      if (TextConversion.isBinaryCommand(written)) {
+      if (TextCorruptionDetector.isBinaryCommand(written)) {
         verifiedBytes = Math.max(verifiedBytes, written.data().length());
       }
     });

@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.checks;
 
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.spi.DiskUsage;
 import io.rafty.vertx.spi.SnapshotMeta;
@@ -11,7 +11,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
 
 /** Wraps the snapshot store of an application, so that each failure and each overdue call names its method. */
-public final class CheckedStore implements SnapshotStore, Trusted {
+public final class CheckedStore implements SnapshotStore, BuiltInComponent {
 
   private static final String READ = "SnapshotStore.Reader.read()";
 
@@ -25,7 +25,7 @@ public final class CheckedStore implements SnapshotStore, Trusted {
 
   /** The store with checks; a store of this library as it is. */
   public static SnapshotStore of(NodeContext context, SnapshotStore store) {
-    return store instanceof Trusted ? store : new CheckedStore(context, store);
+    return store instanceof BuiltInComponent ? store : new CheckedStore(context, store);
   }
 
   @Override

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class StartupScan {
 
   private final List<LogEntry> reported;
-  private final TextConversion text = new TextConversion();
+  private final TextCorruptionDetector text = new TextCorruptionDetector();
   private List<LogEntry> found = List.of();
 
   StartupScan(RecoveredLog recovered) {

@@ -23,7 +23,7 @@ final class EntryBatch {
   private final SessionMachine machine;
   private final RaftCore core;
   private final RequestLimits limits;
-  private final Overload overload;
+  private final OverloadGuard overloadGuard;
   private final Proposals proposals;
   private BooleanSupplier postponed = () -> false;
   private List<Envelope> admitted = List.of();
@@ -34,12 +34,13 @@ final class EntryBatch {
   private long index;
   private long waiting;
 
-  EntryBatch(NodeContext context, RaftCore core, RequestLimits limits, Overload overload, Proposals proposals) {
+  EntryBatch(NodeContext context, RaftCore core, RequestLimits limits, OverloadGuard overloadGuard,
+             Proposals proposals) {
     this.context = context;
     this.machine = context.machine();
     this.core = core;
     this.limits = limits;
-    this.overload = overload;
+    this.overloadGuard = overloadGuard;
     this.proposals = proposals;
   }
 
@@ -66,7 +67,7 @@ final class EntryBatch {
   }
 
   /** Returns true if the command may enter the log now, and otherwise rejects it. */
-  boolean admits(Gathering.Command command) {
+  boolean admits(CommandBatcher.Command command) {
     Envelope envelope = command.envelope();
     try {
       Optional<Answer> refusal = refusal(envelope);
@@ -75,8 +76,9 @@ final class EntryBatch {
         return false;
       }
       core.admit();
-      overload.admitToMachine(now, core.appliedState().backlog() + admitted.size(), proposals.deadline(), envelope);
-      overload.admitToCommit(now, core.term(), waiting, envelope);
+      overloadGuard.admitToMachine(now, core.appliedState().backlog() + admitted.size(), proposals.deadline(),
+        envelope);
+      overloadGuard.admitToCommit(now, core.term(), waiting, envelope);
       limits.admitEntry(envelope, waiting);
       return true;
     } catch (RejectedException e) {
@@ -85,7 +87,7 @@ final class EntryBatch {
     }
   }
 
-  void reject(Gathering.Command command, RejectedException why) {
+  void reject(CommandBatcher.Command command, RejectedException why) {
     rejections.add(() -> command.handler().fail(why));
   }
 
@@ -109,7 +111,7 @@ final class EntryBatch {
   void add(Envelope envelope, Completable<Answer> handler) {
     admitted.add(envelope.stamp(time));
     proposals.add(++index, core.term(), now + context.options().getRequestTimeout(), handler);
-    overload.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
+    overloadGuard.appended(now, core.term(), index, waiting, waiting + LogEntry.OVERHEAD + envelope.length());
     waiting += LogEntry.OVERHEAD + envelope.length();
   }
 

@@ -31,7 +31,7 @@ public final class LocalResults {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final Commands commands;
+  private final CommandRouter commands;
   private final Inspection inspection;
   private final Deque<Held> held = new ArrayDeque<>();
   private long heldBytes;
@@ -39,7 +39,7 @@ public final class LocalResults {
   /** After a leader has not confirmed in time, the state machine does not pause again before this time. */
   private long nextPauseAt = Long.MIN_VALUE;
 
-  public LocalResults(NodeContext context, RaftCore core, Commands commands, Inspection inspection) {
+  public LocalResults(NodeContext context, RaftCore core, CommandRouter commands, Inspection inspection) {
     this.context = context;
     this.core = core;
     this.commands = commands;

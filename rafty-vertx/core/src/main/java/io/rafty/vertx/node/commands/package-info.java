@@ -1,2 +1,2 @@
-/** From a command to its entry and its answer, behind {@link io.rafty.vertx.node.commands.Commands}. */
+/** From a command to its entry and its answer, behind {@link io.rafty.vertx.node.commands.CommandRouter}. */
 package io.rafty.vertx.node.commands;

@@ -1,2 +1,2 @@
-/** What operators see of a node: {@link io.rafty.vertx.node.events.Events}, reports and measurements. */
+/** What operators see of a node: {@link io.rafty.vertx.node.events.NodeEventPublisher}, reports and measurements. */
 package io.rafty.vertx.node.events;

@@ -6,7 +6,7 @@ import io.rafty.vertx.message.CommandRequest;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
 import io.vertx.core.Future;
@@ -23,10 +23,10 @@ final class Farewell implements Feature {
   private final Env env;
   private final RaftOptions options;
   private final RaftCore core;
-  private final Commands commands;
+  private final CommandRouter commands;
   private final Promise<Void> left;
 
-  Farewell(NodeContext context, RaftCore core, Commands commands) {
+  Farewell(NodeContext context, RaftCore core, CommandRouter commands) {
     this.env = context.env();
     this.options = context.options();
     this.core = core;

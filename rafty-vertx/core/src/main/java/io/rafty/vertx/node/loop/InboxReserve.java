@@ -1,6 +1,6 @@
 package io.rafty.vertx.node.loop;
 
-import io.rafty.vertx.guard.StatelessUrgency;
+import io.rafty.vertx.guard.ThreadSafeUrgencyCheck;
 import io.rafty.vertx.node.RequestLimits;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.Machines;
@@ -37,7 +37,7 @@ final class InboxReserve {
     if (shares == null || !RequestLimits.mayBeUrgent(command.length())) {
       return Optional.empty();
     }
-    boolean knowsUrgency = machines.named(machine) instanceof StatelessUrgency;
+    boolean knowsUrgency = machines.named(machine) instanceof ThreadSafeUrgencyCheck;
     if (knowsUrgency && !machines.named(machine).isUrgent(command)) {
       return Optional.empty();
     }

@@ -28,12 +28,12 @@ import io.rafty.vertx.node.checks.CheckedStore;
 import io.rafty.vertx.node.events.Announcer;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
-import io.rafty.vertx.node.machine.MachineLife;
+import io.rafty.vertx.node.machine.MachineLifecycle;
 import io.rafty.vertx.node.peers.PeerCache;
-import io.rafty.vertx.node.repair.BadCopy;
+import io.rafty.vertx.node.repair.ManualRepairRequest;
 import io.rafty.vertx.node.repair.RecentRepairs;
-import io.rafty.vertx.node.repair.RepairOrder;
-import io.rafty.vertx.node.repair.StartRepair;
+import io.rafty.vertx.node.repair.RepairReason;
+import io.rafty.vertx.node.repair.StartupRepair;
 import io.rafty.vertx.protocol.members.MemberManager;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.Log;
@@ -67,7 +67,7 @@ public final class LocalNode implements RaftNode {
 
   private final Env env;
   private final RaftOptions options;
-  private final Hosting hosting;
+  private final HostContext hosting;
   private final PeerCache peerCache;
   private final PeersProvider provider;
   private final NodeContext context;
@@ -76,7 +76,7 @@ public final class LocalNode implements RaftNode {
   private final RecentRepairs repairs;
   private final Instrumentation instrumentation;
   private final LogLines lines;
-  private final MachineLife life;
+  private final MachineLifecycle life;
   private final RequestLimits limits;
   private final Inbox inbox;
   private final RaftEndpoint endpoint;
@@ -88,7 +88,7 @@ public final class LocalNode implements RaftNode {
   /** Pauses that must end with the node, whose timers may be cancelled then. */
   private final List<Promise<Void>> pauses = new ArrayList<>();
   private Optional<NodeLoop> loop = Optional.empty();
-  private Optional<StartRepair> repair = Optional.empty();
+  private Optional<StartupRepair> repair = Optional.empty();
   /** Fails if the node ends before it has started, so that no caller of {@code start()} waits forever. */
   private final Promise<Void> started;
   /** Without a context, since it may be asked for after Vert.x was closed. */
@@ -101,18 +101,18 @@ public final class LocalNode implements RaftNode {
   /** Creates the only node of a server. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                                  PeersProvider peers) {
-    return create(env, options, log, snapshots, machines, peers, Hosting.alone());
+    return create(env, options, log, snapshots, machines, peers, HostContext.alone());
   }
 
   /** Creates a node. Every node is made here, whoever serves it. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
-                                 PeersProvider peers, Hosting hosting) {
+                                 PeersProvider peers, HostContext hosting) {
     return new LocalNode(env, HeapLimits.of(new RaftOptions(options).validate(), env.heap()), log, snapshots, machines,
       peers, hosting);
   }
 
   private LocalNode(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
-                    PeersProvider peers, Hosting hosting) {
+                    PeersProvider peers, HostContext hosting) {
     String id = options.getNodeId();
     this.env = env;
     this.options = options;
@@ -120,7 +120,7 @@ public final class LocalNode implements RaftNode {
     this.hosting = hosting.reaching(peers);
     this.started = env.promise();
     this.lines = new LogLines(env, id, group(), hosting.quiet());
-    this.life = new MachineLife(machines, options, env, lines);
+    this.life = new MachineLifecycle(machines, options, env, lines);
     this.context = new NodeContext(env, options, log, snapshots, life.sessions(), lines, this::fail);
     context.replace(CheckedLog.of(context, log), CheckedStore.of(context, snapshots));
     this.announcer = new Announcer(id, lines);
@@ -155,16 +155,16 @@ public final class LocalNode implements RaftNode {
     });
   }
 
-  private Start newStart() {
-    repair = Optional.of(new StartRepair(context, hosting.folder(), peerCache, inspection, repairs, permit -> {
+  private NodeStartup newStart() {
+    repair = Optional.of(new StartupRepair(context, hosting.folder(), peerCache, inspection, repairs, permit -> {
       if (stopped.isEmpty() && left.isEmpty()) {
         renew(start -> start.with(permit));
       }
     }));
-    return new Start(context, provider, peerCache, announcer.conditions(), repair.get());
+    return new NodeStartup(context, provider, peerCache, announcer.conditions(), repair.get());
   }
 
-  private void run(Start.Beginning begin) {
+  private void run(NodeStartup.InitialState begin) {
     loop = Optional.of(new NodeLoop(context, hosting, limits, peerCache, announcer, instrumentation, inspection,
       begin));
     lifecycle = Lifecycle.RUNNING;
@@ -186,7 +186,7 @@ public final class LocalNode implements RaftNode {
   }
 
   /** Ends the running loop, but not the node, and starts its next life. */
-  private void renew(Function<Start, Future<Start.Beginning>> next) {
+  private void renew(Function<NodeStartup, Future<NodeStartup.InitialState>> next) {
     NodeLoop old = loop.orElseThrow();
     lifecycle = Lifecycle.STARTING;
     loop = Optional.empty();
@@ -203,7 +203,7 @@ public final class LocalNode implements RaftNode {
     Objects.requireNonNull(memberId, "memberId");
     return inbox.call(() -> {
       refuseUnlessRunning();
-      return RepairOrder.give(this, context, inspection, memberId);
+      return ManualRepairRequest.give(this, context, inspection, memberId);
     });
   }
 
@@ -254,8 +254,8 @@ public final class LocalNode implements RaftNode {
 
   /** Fail-stop: a node that can no longer guarantee correctness stops, unless a new copy of the data cures that. */
   private void fail(Throwable cause) {
-    if (lifecycle == Lifecycle.RUNNING && stopped.isEmpty() && StartRepair.isOn(context, hosting.folder())
-      && Guard.value(() -> BadCopy.of(cause, true).isPresent(), false)) {
+    if (lifecycle == Lifecycle.RUNNING && stopped.isEmpty() && StartupRepair.isOn(context, hosting.folder())
+      && Guard.value(() -> RepairReason.of(cause, true).isPresent(), false)) {
       Guard.run(() -> renew(start -> start.after(cause))).ifPresent(thrown -> failForGood(cause));
     } else {
       failForGood(cause);
@@ -295,7 +295,7 @@ public final class LocalNode implements RaftNode {
     Promise<Void> over = Promise.promise();
     Map<String, Future<?>> closing = new TreeMap<>(Map.of("Log.close()", Guard.call(context.log()::close),
       "SnapshotStore.close()", Guard.call(context.store()::close), "Peer.close()", peerCache.close(),
-      "the repair", repair.map(StartRepair::close).orElse(Future.succeededFuture()),
+      "the repair", repair.map(StartupRepair::close).orElse(Future.succeededFuture()),
       "close() of the state machine, or a call before it", life.close()));
     Future.join(List.copyOf(closing.values())).onComplete(all -> over.tryComplete());
     if (!over.future().isComplete()) {

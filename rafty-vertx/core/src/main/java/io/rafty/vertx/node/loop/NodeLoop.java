@@ -18,19 +18,19 @@ import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.commands.Commands;
-import io.rafty.vertx.node.commands.HandlerFailures;
+import io.rafty.vertx.node.commands.CommandRouter;
+import io.rafty.vertx.node.commands.HandlerFailureReporter;
 import io.rafty.vertx.node.events.Announcer;
-import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
 import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.machine.AppliedMarks;
 import io.rafty.vertx.node.machine.Applier;
 import io.rafty.vertx.node.machine.ServiceTasks;
 import io.rafty.vertx.node.peers.PeerCache;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.node.reads.Reads;
-import io.rafty.vertx.node.repair.Repair;
+import io.rafty.vertx.node.repair.DiskDamageRepair;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -51,17 +51,17 @@ final class NodeLoop {
 
   private final NodeContext context;
   private final Env env;
-  private final Hosting hosting;
+  private final HostContext hosting;
   private final RaftCore core;
   private final Instrumentation instrumentation;
   private final RequestLimits limits;
   private final PendingReplies replies;
   private final Peers peers;
-  private final Events events;
-  private final Commands commands;
+  private final NodeEventPublisher events;
+  private final CommandRouter commands;
   private final Reads reads;
   private final Snapshots snapshots;
-  private final Repair repair;
+  private final DiskDamageRepair repair;
   private final Applier applier;
   private final AppliedMarks marks;
   private final Farewell farewell;
@@ -73,8 +73,8 @@ final class NodeLoop {
   private long alarm = Long.MAX_VALUE;
   private Env.Timer timer = () -> { };
 
-  NodeLoop(NodeContext context, Hosting hosting, RequestLimits limits, PeerCache peerCache, Announcer announcer,
-           Instrumentation instrumentation, Inspection inspection, Start.Beginning beginning) {
+  NodeLoop(NodeContext context, HostContext hosting, RequestLimits limits, PeerCache peerCache, Announcer announcer,
+           Instrumentation instrumentation, Inspection inspection, NodeStartup.InitialState beginning) {
     this.context = context;
     this.env = context.env();
     this.hosting = hosting;
@@ -95,12 +95,12 @@ final class NodeLoop {
     this.replies = new PendingReplies(context, core);
     this.peers = new Peers(context, core, peerCache, instrumentation, announcer.conditions(), hosting.idleLeaders(),
       this::tick);
-    this.events = new Events(context, core, announcer);
-    this.commands = new Commands(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(),
-      new HandlerFailures(context, instrumentation, announcer.conditions()));
+    this.events = new NodeEventPublisher(context, core, announcer);
+    this.commands = new CommandRouter(context, core, limits, stopwatch, replies, peers, hosting.busyLeaders(),
+      new HandlerFailureReporter(context, instrumentation, announcer.conditions()));
     this.reads = new Reads(context, core, limits, commands);
     this.snapshots = new Snapshots(context, core, replies, peers, events, beginning.snapshot());
-    this.repair = new Repair(context, core, snapshots, reads, announcer, beginning.repair());
+    this.repair = new DiskDamageRepair(context, core, snapshots, reads, announcer, beginning.repair());
     this.applier = new Applier(context, core, stopwatch, commands, reads, snapshots, events, inspection,
       context.machines().transactional().keySet().stream().map(name ->
         new ServiceTasks(context, core, commands, announcer.conditions(), instrumentation, name)).toList());
@@ -279,7 +279,7 @@ final class NodeLoop {
     return events.vitals(limits, applier.appliedEntries(), snapshots.transfers());
   }
 
-  Commands commands() {
+  CommandRouter commands() {
     return commands;
   }
 
@@ -295,7 +295,7 @@ final class NodeLoop {
     return peers;
   }
 
-  Repair repair() {
+  DiskDamageRepair repair() {
     return repair;
   }
 

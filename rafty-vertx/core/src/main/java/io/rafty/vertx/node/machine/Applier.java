@@ -6,12 +6,12 @@ import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.ApplyStopwatch;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.changes.Feed;
-import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.changes.ChangeFeed;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.commands.LocalResults;
 import io.rafty.vertx.node.commands.Proposals;
-import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.reads.Reads;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
@@ -55,14 +55,14 @@ public final class Applier implements Feature {
   private final Proposals proposals;
   private final Reads reads;
   private final Snapshots snapshots;
-  private final Events events;
+  private final NodeEventPublisher events;
   private final FailedMachine failedMachine;
-  private final Digests digests;
+  private final StateDigests digests;
   private final ReplicaCheck check;
-  private final Alarms alarms;
+  private final AlarmScheduler alarms;
   private final VersionSurvey survey;
-  private final SaveCheck saveCheck;
-  private final Feed feed;
+  private final UnsavableStateCheck saveCheck;
+  private final ChangeFeed feed;
   private final List<ServiceTasks> serviceTasks;
   private final ApplyStopwatch stopwatch;
   private final SessionMachine.Boundary batchEnds;
@@ -82,8 +82,9 @@ public final class Applier implements Feature {
   private boolean busy;
   private boolean slowWrites = true;
 
-  public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, Commands commands, Reads reads,
-                 Snapshots snapshots, Events events, Inspection inspection, List<ServiceTasks> serviceTasks) {
+  public Applier(NodeContext context, RaftCore core, ApplyStopwatch stopwatch, CommandRouter commands, Reads reads,
+                 Snapshots snapshots, NodeEventPublisher events, Inspection inspection,
+                 List<ServiceTasks> serviceTasks) {
     this.context = context;
     this.core = core;
     this.localResults = new LocalResults(context, core, commands, inspection);
@@ -93,12 +94,12 @@ public final class Applier implements Feature {
     this.events = events;
     this.stopwatch = stopwatch;
     this.failedMachine = new FailedMachine(context, core, this::machineFailed);
-    this.digests = new Digests(context);
+    this.digests = new StateDigests(context);
     this.check = new ReplicaCheck(context, core, digests, inspection, events, failedMachine, snapshots);
-    this.alarms = new Alarms(context, core, commands);
+    this.alarms = new AlarmScheduler(context, core, commands);
     this.survey = new VersionSurvey(context, core, inspection);
-    this.saveCheck = new SaveCheck(context, snapshots);
-    this.feed = new Feed(context, core, commands, reads);
+    this.saveCheck = new UnsavableStateCheck(context, snapshots);
+    this.feed = new ChangeFeed(context, core, commands, reads);
     this.serviceTasks = serviceTasks;
     this.appliedTo = core.lastApplied();
     this.applyOne = context.machine()::apply;
@@ -155,7 +156,7 @@ public final class Applier implements Feature {
   }
 
   /** The readers of the state machines' events. */
-  public Feed feed() {
+  public ChangeFeed feed() {
     return feed;
   }
 

@@ -1,7 +1,7 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.NodeFailedException;
-import io.rafty.vertx.guard.ScheduledFailure;
+import io.rafty.vertx.guard.ScheduledWorkFailure;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.machine.FailureRecords.Failure;
 import io.rafty.vertx.protocol.RaftCore;
@@ -104,7 +104,7 @@ final class FailedMachine {
         + " or removed", Cure.UPGRADE);
     } else {
       noteTerm();
-      scheduled = cause instanceof ScheduledFailure;
+      scheduled = cause instanceof ScheduledWorkFailure;
       own = Optional.of(new Failure(first, last, List.copyOf(termsLed)));
       state.fail(context.now(), first, last, cause.toString());
       if (scheduled) {

@@ -1,12 +1,12 @@
 package io.rafty.vertx.node.machine;
 
 import io.rafty.vertx.Configuration;
-import io.rafty.vertx.divergence.Comparison;
-import io.rafty.vertx.divergence.Fingerprint;
+import io.rafty.vertx.divergence.ReplicaComparison;
 import io.rafty.vertx.divergence.RunningChecksum;
+import io.rafty.vertx.divergence.StateFingerprint;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.events.Events;
 import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.snapshots.Snapshots;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Beat;
@@ -40,13 +40,13 @@ final class ReplicaCheck {
   private final NodeContext context;
   private final RaftCore core;
   private final Optional<RunningChecksum> checksum;
-  private final Digests digests;
+  private final StateDigests digests;
   private final Inspection inspection;
-  private final Events events;
+  private final NodeEventPublisher events;
   private final FailedMachine failedMachine;
   private final Snapshots snapshots;
   /** The latest fingerprints of the other members, as long as any server differs. */
-  private Map<String, Fingerprint> others = new HashMap<>();
+  private Map<String, StateFingerprint> others = new HashMap<>();
   private List<String> live = List.of();
   /** The entry at which all live members agreed; 0 if they must be asked again. */
   private long agreedAt;
@@ -55,8 +55,8 @@ final class ReplicaCheck {
   private boolean asking;
   private boolean told;
 
-  ReplicaCheck(NodeContext context, RaftCore core, Digests digests, Inspection inspection, Events events,
-               FailedMachine failedMachine, Snapshots snapshots) {
+  ReplicaCheck(NodeContext context, RaftCore core, StateDigests digests, Inspection inspection,
+               NodeEventPublisher events, FailedMachine failedMachine, Snapshots snapshots) {
     this.context = context;
     this.core = core;
     this.checksum = context.machine().checksum();
@@ -69,7 +69,7 @@ final class ReplicaCheck {
   }
 
   private void describe(JsonObject report) {
-    own().ifPresent(mine -> report.put(Fingerprint.FIELD, mine.toJson()));
+    own().ifPresent(mine -> report.put(StateFingerprint.FIELD, mine.toJson()));
     if (core.appliedState().failedAt() > 0) {
       report.put("cure", core.appliedState().cure().name());
       if (failedMachine.hasFailedAtTimer()) {
@@ -79,8 +79,8 @@ final class ReplicaCheck {
   }
 
   /** This server's fingerprint; empty if it compares nothing. */
-  private Optional<Fingerprint> own() {
-    Optional<Fingerprint> own = checksum.filter(sum -> !sum.isEmpty())
+  private Optional<StateFingerprint> own() {
+    Optional<StateFingerprint> own = checksum.filter(sum -> !sum.isEmpty())
       .map(sum -> sum.fingerprint(core.lastApplied(), digests.recent(core.lastApplied())));
     if (digests.wanted()) {
       context.wake();
@@ -91,31 +91,31 @@ final class ReplicaCheck {
   /** Answers the leader's question. */
   JsonObject answer(JsonObject question) {
     read(question).ifPresent(all -> others = all);
-    Optional<Fingerprint> mine = own();
+    Optional<StateFingerprint> mine = own();
     conclude(mine);
     JsonObject answer = new JsonObject().put(SETTLED, digests.isSettled(core.lastApplied()));
-    mine.ifPresent(present -> answer.put(Fingerprint.FIELD, present.toJson()));
+    mine.ifPresent(present -> answer.put(StateFingerprint.FIELD, present.toJson()));
     return answer;
   }
 
   /** Empty if the leader is new, and has not compared yet. */
-  private static Optional<Map<String, Fingerprint>> read(JsonObject question) {
+  private static Optional<Map<String, StateFingerprint>> read(JsonObject question) {
     if (!(question.getValue(OTHERS) instanceof JsonObject byId)) {
       return Optional.empty();
     }
-    Map<String, Fingerprint> all = new HashMap<>();
+    Map<String, StateFingerprint> all = new HashMap<>();
     byId.fieldNames().stream().filter(id -> byId.getValue(id) instanceof JsonObject)
-      .forEach(id -> Fingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
+      .forEach(id -> StateFingerprint.read(byId.getJsonObject(id)).ifPresent(found -> all.put(id, found)));
     return Optional.of(all);
   }
 
   /** Compares, reacts, and returns whether all agree. */
-  private boolean conclude(Optional<Fingerprint> mine) {
+  private boolean conclude(Optional<StateFingerprint> mine) {
     String self = context.options().getNodeId();
     others.remove(self);
-    Map<String, Fingerprint> all = new HashMap<>(others);
+    Map<String, StateFingerprint> all = new HashMap<>(others);
     mine.ifPresent(present -> all.put(self, present));
-    Comparison comparison = Comparison.of(all, core.state().configuration());
+    ReplicaComparison comparison = ReplicaComparison.of(all, core.state().configuration());
     Map<String, Long> diverged = comparison.diverged();
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
@@ -183,10 +183,10 @@ final class ReplicaCheck {
         continue;
       }
       JsonObject answer = each.getValue().result();
-      Optional<Fingerprint> theirs = Fingerprint.in(answer);
+      Optional<StateFingerprint> theirs = StateFingerprint.in(answer);
       others.compute(each.getKey(), (id, before) -> theirs.orElse(null));
       complete &= !Boolean.FALSE.equals(answer.getValue(SETTLED))
-        && theirs.map(Fingerprint::index).orElse(index) == index;
+        && theirs.map(StateFingerprint::index).orElse(index) == index;
     }
     agreedAt = 0;
     if (conclude(own())) {

@@ -3,7 +3,7 @@ package io.rafty.vertx.node.machine;
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.events.Instrumentation;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.session.Envelope;
@@ -23,18 +23,18 @@ public final class ServiceTasks {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final Commands commands;
+  private final CommandRouter commands;
   private final Conditions conditions;
   private final Instrumentation instrumentation;
   private final String name;
   private final TransactionalMachine machine;
-  private final Map<String, ConsumerCalls> consumers = new TreeMap<>();
+  private final Map<String, ConsumerDispatcher> consumers = new TreeMap<>();
   private BackgroundWork reported = BackgroundWork.NONE;
   private boolean entryUnderway;
   private boolean pollPending;
 
   /** Creates the tasks of the state machine with that name. */
-  public ServiceTasks(NodeContext context, RaftCore core, Commands commands, Conditions conditions,
+  public ServiceTasks(NodeContext context, RaftCore core, CommandRouter commands, Conditions conditions,
                       Instrumentation instrumentation, String name) {
     this.context = context;
     this.core = core;
@@ -65,7 +65,7 @@ public final class ServiceTasks {
     }
     reported = work;
     for (BackgroundWork.ConsumerState consumer : work.consumers()) {
-      ConsumerCalls calls = consumers.computeIfAbsent(consumer.name(), this::newCalls);
+      ConsumerDispatcher calls = consumers.computeIfAbsent(consumer.name(), this::newCalls);
       calls.look(leads, consumer);
       instrumentation.consumerLag(name, consumer.name(), consumer.lag());
       report(ConditionKind.CONSUMER_BEHIND, subject(consumer), leads ? calls.trouble(consumer) : "");
@@ -76,9 +76,9 @@ public final class ServiceTasks {
     }
   }
 
-  private ConsumerCalls newCalls(String consumer) {
+  private ConsumerDispatcher newCalls(String consumer) {
     // numbers repeat in a restored backup, which has another cluster id
-    return new ConsumerCalls(context, machine, consumer,
+    return new ConsumerDispatcher(context, machine, consumer,
       () -> core.clusterId() + ":" + (name.isEmpty() ? "" : name + ":") + consumer + ":", this::leads, this::look);
   }
 

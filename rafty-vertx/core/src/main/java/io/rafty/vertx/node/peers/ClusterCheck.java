@@ -55,7 +55,7 @@ public final class ClusterCheck {
 
   /** False for a group whose founding another one may have overtaken: it joins that one once it runs. */
   public static boolean applies(RaftOptions options, long lastIndex) {
-    return !ClusterWatch.isOnlyFounded(options, lastIndex);
+    return !RivalClusterDetector.isOnlyFounded(options, lastIndex);
   }
 
   /**
@@ -93,10 +93,10 @@ public final class ClusterCheck {
         .ifPresent(why -> verdict.tryFail(restored.orElseThrow().losesNothingTo(answered)
           ? new LogUnavailableException(why, new SecondClusterException(answered, address, false))
           : new LogUnavailableException(why)));
-      Descent descent = Descent.of(answered, clusterId);
-      if (descent == Descent.SUCCESSOR) {
+      ClusterLineage descent = ClusterLineage.of(answered, clusterId);
+      if (descent == ClusterLineage.SUCCESSOR) {
         askMembers(address, answered);
-      } else if (descent != Descent.SIBLING || !RestoredServer.isAlone(answer.configuration())) {
+      } else if (descent != ClusterLineage.SIBLING || !RestoredServer.isAlone(answer.configuration())) {
         foreign.put(address, answered);
       }
     }

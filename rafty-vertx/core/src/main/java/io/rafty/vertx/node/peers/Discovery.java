@@ -2,8 +2,8 @@ package io.rafty.vertx.node.peers;
 
 import io.rafty.vertx.conditions.ConditionKind;
 import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.protocol.raft.Beat;
 import io.rafty.vertx.spi.PeersProvider;
@@ -62,7 +62,7 @@ final class Discovery {
       patience = next;
       if (question > answered) {
         fail(Objects.requireNonNullElse(failure.getMessage(), failure)
-          + (provider instanceof Trusted ? "" : " (in " + ADDRESSES + ")"));
+          + (provider instanceof BuiltInComponent ? "" : " (in " + ADDRESSES + ")"));
       }
     });
   }

@@ -3,8 +3,8 @@ package io.rafty.vertx.node.peers;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.guard.Guard;
-import io.rafty.vertx.guard.Trusted;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.spi.Peer;
 import io.rafty.vertx.spi.PeersProvider;
@@ -68,15 +68,15 @@ public final class PeerCache {
   /** The peers of this library have their own timeouts, and report their own failures. */
   private Peer open(String address) {
     Optional<Peer> first = Guard.value(() -> Optional.of(connect(address)), Optional.empty());
-    if (first.isPresent() && first.get() instanceof Trusted) {
+    if (first.isPresent() && first.get() instanceof BuiltInComponent) {
       return first.get();
     }
     customTransport |= first.isPresent();
-    return new WatchedPeer(context, first, () -> {
+    return new TimeLimitedPeer(context, first, () -> {
       // the closed peer can no longer withdraw its reason
       reporter.tell(ConditionKind.CONNECTION_FAILING, address, "");
       return connect(address);
-    }, new PeerFailures(context, address, detail -> reporter.tell(ConditionKind.PEER_FAILING, address, detail)));
+    }, new PeerFailureReporter(context, address, detail -> reporter.tell(ConditionKind.PEER_FAILING, address, detail)));
   }
 
   private Peer connect(String address) {
@@ -92,7 +92,7 @@ public final class PeerCache {
 
   private void closeSilent(long now) {
     for (Connection connection : List.copyOf(connections.values())) {
-      if (connection.peer instanceof WatchedPeer watched) {
+      if (connection.peer instanceof TimeLimitedPeer watched) {
         watched.tick(now);
       }
     }

@@ -55,7 +55,7 @@ public final class Peers implements Feature {
   private final Calls messages;
   private final Calls commands;
   private final Optional<BooleanSupplier> idleLeaders;
-  private final ClusterWatch watch;
+  private final RivalClusterDetector watch;
   private final TransportCheck transportCheck;
   private final Discovery discovery;
   private final BooleanSupplier often;
@@ -83,7 +83,7 @@ public final class Peers implements Feature {
     this.messages = new Calls(options::getMaxElectionTimeout);
     this.commands = new Calls(options.getRequestTimeout());
     this.idleLeaders = idleLeaders;
-    this.watch = new ClusterWatch(context, core, conditions, idleLeaders.isPresent());
+    this.watch = new RivalClusterDetector(context, core, conditions, idleLeaders.isPresent());
     this.transportCheck = new TransportCheck(context, conditions);
     this.often = () -> core.clusterId().isEmpty() || watch.isAlert();
     this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {

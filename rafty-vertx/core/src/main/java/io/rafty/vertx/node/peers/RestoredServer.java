@@ -18,7 +18,7 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
 
   /** Empty for any other server. The only voter votes for itself before it leads. */
   static Optional<RestoredServer> of(String id, String address, Configuration own, Stage stage, boolean hasVoted) {
-    return Descent.isRestored(own.clusterId()) && isAlone(own) && own.isVoter(id)
+    return ClusterLineage.isRestored(own.clusterId()) && isAlone(own) && own.isVoter(id)
       ? Optional.of(new RestoredServer(own.clusterId(), address, stage, !hasVoted && own.removed().isEmpty()))
       : Optional.empty();
   }
@@ -32,35 +32,35 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
     Configuration theirs = answer.configuration();
     boolean led = !answer.leaderAddress().isEmpty();
     String found = at + " belongs to cluster " + theirs.clusterId();
-    Descent descent = Descent.of(theirs.clusterId(), clusterId);
-    if (descent == Descent.SIBLING && isAlone(theirs)) {
+    ClusterLineage lineage = ClusterLineage.of(theirs.clusterId(), clusterId);
+    if (lineage == ClusterLineage.SIBLING && isAlone(theirs)) {
       int order = (led ? Stage.LEADING : Stage.LISTENING).compareTo(stage);
       return order > 0 || (order == 0 && theirs.clusterId().compareTo(clusterId) < 0)
         ? Optional.of(refusal(found + ", which was made from the same cluster. Restore or recover only one server,"
-          + " and let the others join it", descent)) : Optional.empty();
+          + " and let the others join it", lineage)) : Optional.empty();
     }
-    boolean concerned = descent == Descent.PREDECESSOR || descent == Descent.SIBLING
+    boolean concerned = lineage == ClusterLineage.PREDECESSOR || lineage == ClusterLineage.SIBLING
       || theirs.everybody().stream().anyMatch(member -> MemberManager.samePlace(member.address(), address));
-    return led && concerned ? Optional.of(refusal(found + ", which has a leader", descent)) : Optional.empty();
+    return led && concerned ? Optional.of(refusal(found + ", which has a leader", lineage)) : Optional.empty();
   }
 
   /** The same for a message of a leader, which does not say where that is. */
   Optional<String> givesWayToLeaderOf(String other) {
-    Descent descent = Descent.of(other, clusterId);
-    return descent == Descent.PREDECESSOR || descent == Descent.SIBLING
-      ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member", descent)) : Optional.empty();
+    ClusterLineage lineage = ClusterLineage.of(other, clusterId);
+    return lineage == ClusterLineage.PREDECESSOR || lineage == ClusterLineage.SIBLING
+      ? Optional.of(refusal("the leader of cluster " + other + " calls it as a member", lineage)) : Optional.empty();
   }
 
   /** Only the cluster that the data has come from is known to have all of it. Any other may be from an older backup. */
   boolean losesNothingTo(String other) {
-    return untouched && Descent.of(other, clusterId) == Descent.PREDECESSOR;
+    return untouched && ClusterLineage.of(other, clusterId) == ClusterLineage.PREDECESSOR;
   }
 
-  private String refusal(String why, Descent other) {
+  private String refusal(String why, ClusterLineage other) {
     return "this server was restored or recovered, and does not serve: " + why + ". " + advice(other);
   }
 
-  private String advice(Descent other) {
+  private String advice(ClusterLineage other) {
     String join = "move this data folder and any database aside, and start this server with that cluster's servers as"
       + " its peers";
     String choose = "keep all data folders, and choose a cluster as 'Two clusters' in the manual says";
@@ -68,7 +68,7 @@ record RestoredServer(String clusterId, String address, Stage stage, boolean unt
       return "This server has led cluster " + clusterId + ", so it may have acknowledged commands that the other one"
         + " lacks: " + choose;
     }
-    return other == Descent.PREDECESSOR ? "It joins that cluster by itself if it is a member. Otherwise, " + join
+    return other == ClusterLineage.PREDECESSOR ? "It joins that cluster by itself if it is a member. Otherwise, " + join
       : "That cluster may lack commands that this server has. Only if it was made from the same backup or from newer"
         + " data, " + join + ". Otherwise, " + choose;
   }

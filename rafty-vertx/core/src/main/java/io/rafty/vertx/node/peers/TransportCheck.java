@@ -6,7 +6,7 @@ import io.rafty.vertx.conditions.Conditions;
 import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.checks.TextConversion;
+import io.rafty.vertx.node.checks.TextCorruptionDetector;
 
 /** Reports the changes to a message that the receiver can recognize. PeerConformance finds all others. */
 final class TransportCheck {
@@ -16,7 +16,7 @@ final class TransportCheck {
 
   private final NodeContext context;
   private final Conditions conditions;
-  private final TextConversion text = new TextConversion();
+  private final TextCorruptionDetector text = new TextCorruptionDetector();
 
   TransportCheck(NodeContext context, Conditions conditions) {
     this.context = context;

@@ -8,7 +8,7 @@ import io.rafty.vertx.node.Env;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.node.commands.RequestTable;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -60,7 +60,7 @@ public final class Reads implements Feature {
   private final Env env;
   private final NodeContext context;
   private final RaftCore core;
-  private final Commands commands;
+  private final CommandRouter commands;
   private final RequestLimits limits;
   private final Calls calls;
   /** The reads of this turn that wait for a leader if there is none, and those that do not. */
@@ -77,7 +77,7 @@ public final class Reads implements Feature {
   private long localIndex = UNKNOWN;
   private Optional<Throwable> stopped = Optional.empty();
 
-  public Reads(NodeContext context, RaftCore core, RequestLimits limits, Commands commands) {
+  public Reads(NodeContext context, RaftCore core, RequestLimits limits, CommandRouter commands) {
     this.context = context;
     this.env = context.env();
     this.core = core;

@@ -28,13 +28,13 @@ public interface DataFolder {
    * @param owner   {@link HardState#EMPTY} if the hard state is lost
    * @param members those in the log or the snapshot; {@link Configuration#NONE} if neither tells
    */
-  record Remains(HardState owner, Configuration members) {
+  record SalvagedState(HardState owner, Configuration members) {
 
-    static final Remains NONE = new Remains(HardState.EMPTY, Configuration.NONE);
+    static final SalvagedState NONE = new SalvagedState(HardState.EMPTY, Configuration.NONE);
   }
 
   /** A subfolder for the data, while log and snapshot store are closed. */
-  interface Aside {
+  interface QuarantineFolder {
 
     /** Where it is, for messages. */
     String describe();
@@ -53,7 +53,7 @@ public interface DataFolder {
 
   Future<Void> stage(Stage next);
 
-  Future<Remains> remains();
+  Future<SalvagedState> remains();
 
   /**
    * Sets the newest snapshot aside, if the start can do without it. The snapshot store must be closed.
@@ -73,7 +73,7 @@ public interface DataFolder {
   void releaseRoom();
 
   /** Locks the folder. */
-  Future<Aside> aside();
+  Future<QuarantineFolder> aside();
 
   /** A log in this folder that is not open yet. */
   Log log();

@@ -14,14 +14,14 @@ public final class RecentRepairs {
 
   private final Env env;
   private final Announcer announcer;
-  private final Map<BadCopy.Cause, Env.Timer> expiries = new EnumMap<>(BadCopy.Cause.class);
+  private final Map<RepairReason.Cause, Env.Timer> expiries = new EnumMap<>(RepairReason.Cause.class);
 
   public RecentRepairs(Env env, Announcer announcer) {
     this.env = env;
     this.announcer = announcer;
   }
 
-  void add(BadCopy.Cause cause, String detail) {
+  void add(RepairReason.Cause cause, String detail) {
     set(cause, detail);
     Env.Timer earlier = expiries.put(cause, env.schedule(REPORTED_MILLIS, () -> set(cause, "")));
     if (earlier != null) {
@@ -29,7 +29,7 @@ public final class RecentRepairs {
     }
   }
 
-  private void set(BadCopy.Cause cause, String detail) {
+  private void set(RepairReason.Cause cause, String detail) {
     announcer.conditions().set(ConditionKind.REPAIRED, cause.subject, detail);
     announcer.publishConditions();
   }

@@ -39,7 +39,7 @@ final class SnapshotReceiver {
   private final Queue<Waiting> waiting = new ArrayDeque<>();
   private final RaftCore core;
   private final SnapshotStore store;
-  private final StoreWriters writers;
+  private final SnapshotStoreLock writers;
   private final Snapshots owner;
   private Optional<Incoming> incoming = Optional.empty();
   private long position;
@@ -48,7 +48,7 @@ final class SnapshotReceiver {
   private boolean unable;
   private boolean rejecting;
 
-  SnapshotReceiver(NodeContext context, RaftCore core, StoreWriters writers, Snapshots owner) {
+  SnapshotReceiver(NodeContext context, RaftCore core, SnapshotStoreLock writers, Snapshots owner) {
     this.context = context;
     this.store = context.store();
     this.core = core;
@@ -58,7 +58,7 @@ final class SnapshotReceiver {
 
   /** A chunk has arrived. The protocol judges it when its turn comes, since the term may end while it waits. */
   void receive(long call, InstallSnapshot piece) {
-    if (busy && waiting.size() < Delivery.MOST_CHUNKS) {
+    if (busy && waiting.size() < SnapshotDelivery.MOST_CHUNKS) {
       waiting.add(new Waiting(call, piece));
     } else if (core.snapshots().receive(context.now(), call, piece)) {
       accept(call, piece);

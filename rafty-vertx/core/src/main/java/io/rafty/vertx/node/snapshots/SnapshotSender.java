@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Sends snapshots to followers that need entries the log no longer has. Each follower has its own {@link Delivery},
- * so entries and heartbeats for other followers do not wait for it.
+ * Sends snapshots to followers that need entries the log no longer has. Each follower has its own
+ * {@link SnapshotDelivery}, so entries and heartbeats for other followers do not wait for it.
  */
 final class SnapshotSender {
 
@@ -30,8 +30,8 @@ final class SnapshotSender {
   private final Peers peers;
   private final SnapshotTaker taker;
   private final Snapshots owner;
-  private final List<Delivery> deliveries = new ArrayList<>();
-  private final List<Delivery> copies = new ArrayList<>();
+  private final List<SnapshotDelivery> deliveries = new ArrayList<>();
+  private final List<SnapshotDelivery> copies = new ArrayList<>();
   private final Map<ServerId, Long> copiedAt = new HashMap<>();
 
   SnapshotSender(NodeContext context, RaftCore core, Peers peers, SnapshotTaker taker, Snapshots owner) {
@@ -60,7 +60,7 @@ final class SnapshotSender {
           } else {
             deliver(copies, witness, reader, () -> copiedAt.put(witness.to(), appliedBytes));
           }
-        }), Delivery.UNREADABLE);
+        }), SnapshotDelivery.UNREADABLE);
       }
     }
   }
@@ -78,7 +78,7 @@ final class SnapshotSender {
         found.ifPresent(SnapshotStore.Reader::close);
         takeWholeFor(install);
       }
-    }, Delivery.UNREADABLE);
+    }, SnapshotDelivery.UNREADABLE);
   }
 
   /** To copy a database is expensive, so it waits until the follower answers: one that is down may stay down. */
@@ -92,22 +92,24 @@ final class SnapshotSender {
     }
     Future<SnapshotStore.Reader> taken = taker.request();
     context.back(taken, reader -> deliver(deliveries, install, reader, () -> { }), failed ->
-      context.after(Delivery.PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout(), () -> {
+      context.after(SnapshotDelivery.PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout(), () -> {
         core.snapshots().undelivered(context.now(), install);
         context.wake();
       }));
   }
 
-  private void deliver(List<Delivery> list, Ready.Install install, SnapshotStore.Reader reader, Runnable installed) {
-    Delivery delivery = new Delivery(context, core.snapshots(), owner, peers, install, reader, installed, ended -> {
-      list.remove(ended);
-      context.wake();
-    });
+  private void deliver(List<SnapshotDelivery> list, Ready.Install install, SnapshotStore.Reader reader,
+                       Runnable installed) {
+    SnapshotDelivery delivery = new SnapshotDelivery(context, core.snapshots(), owner, peers, install, reader,
+      installed, ended -> {
+        list.remove(ended);
+        context.wake();
+      });
     list.add(delivery);
     delivery.watch();
   }
 
-  private Stream<Delivery> all() {
+  private Stream<SnapshotDelivery> all() {
     return Stream.concat(deliveries.stream(), copies.stream());
   }
 
@@ -116,10 +118,10 @@ final class SnapshotSender {
    * over. Copies for witnesses do not count: a witness has these entries already.
    */
   Optional<SnapshotTransfer> oldest() {
-    return deliveries.stream().map(Delivery::describe).min(Comparator.comparingLong(SnapshotTransfer::index));
+    return deliveries.stream().map(SnapshotDelivery::describe).min(Comparator.comparingLong(SnapshotTransfer::index));
   }
 
   Stream<SnapshotTransfer> transfers() {
-    return all().map(Delivery::describe);
+    return all().map(SnapshotDelivery::describe);
   }
 }

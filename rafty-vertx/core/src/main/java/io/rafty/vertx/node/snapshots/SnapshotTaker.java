@@ -5,7 +5,7 @@ import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.RejectedException.Reason;
 import io.rafty.vertx.guard.Guard;
 import io.rafty.vertx.node.NodeContext;
-import io.rafty.vertx.node.snapshots.StoreWriters.State;
+import io.rafty.vertx.node.snapshots.SnapshotStoreLock.State;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -29,7 +29,7 @@ final class SnapshotTaker {
 
   private final NodeContext context;
   private final RaftCore core;
-  private final StoreWriters writers;
+  private final SnapshotStoreLock writers;
   private final Snapshots owner;
   private final List<Promise<SnapshotStore.Reader>> waiting = new ArrayList<>();
   /** The requests for the snapshot that is being taken. */
@@ -50,7 +50,7 @@ final class SnapshotTaker {
   private long begunAt = Long.MIN_VALUE / 2;
   private final long startedAt;
 
-  SnapshotTaker(NodeContext context, RaftCore core, StoreWriters writers, Snapshots owner) {
+  SnapshotTaker(NodeContext context, RaftCore core, SnapshotStoreLock writers, Snapshots owner) {
     this.context = context;
     this.core = core;
     this.writers = writers;

@@ -9,7 +9,7 @@ import io.rafty.vertx.message.InstallSnapshotResponse;
 import io.rafty.vertx.node.Feature;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
-import io.rafty.vertx.node.events.Events;
+import io.rafty.vertx.node.events.NodeEventPublisher;
 import io.rafty.vertx.node.peers.Peers;
 import io.rafty.vertx.protocol.RaftCore;
 import io.rafty.vertx.protocol.raft.AppliedState;
@@ -32,7 +32,7 @@ public final class Snapshots implements Feature {
   private final NodeContext context;
   private final RaftCore core;
   private final PendingReplies replies;
-  private final Events events;
+  private final NodeEventPublisher events;
   private final Compaction compaction;
   private final SnapshotTaker taker;
   private final SnapshotSender sender;
@@ -45,13 +45,13 @@ public final class Snapshots implements Feature {
   private Supplier<Future<Void>> afterRestore = Future::succeededFuture;
   private BiConsumer<SnapshotMeta, Throwable> unreadable = (meta, cause) -> { };
 
-  public Snapshots(NodeContext context, RaftCore core, PendingReplies replies, Peers peers, Events events,
+  public Snapshots(NodeContext context, RaftCore core, PendingReplies replies, Peers peers, NodeEventPublisher events,
                    Optional<SnapshotMeta> newest) {
     this.context = context;
     this.core = core;
     this.replies = replies;
     this.events = events;
-    StoreWriters writers = new StoreWriters();
+    SnapshotStoreLock writers = new SnapshotStoreLock();
     this.taker = new SnapshotTaker(context, core, writers, this);
     this.sender = new SnapshotSender(context, core, peers, taker, this);
     this.receiver = new SnapshotReceiver(context, core, writers, this);

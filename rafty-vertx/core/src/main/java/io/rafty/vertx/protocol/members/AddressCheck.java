@@ -5,8 +5,8 @@ import io.rafty.vertx.Member;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.Probes.Probe;
-import io.rafty.vertx.protocol.members.Probes.Question;
+import io.rafty.vertx.protocol.members.AddressProbes.Probe;
+import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.List;
 import java.util.Optional;
@@ -19,11 +19,11 @@ import java.util.Optional;
 final class AddressCheck {
 
   private final Replica replica;
-  private final Probes probes;
+  private final AddressProbes probes;
   private final CopyCheck copyCheck;
   private boolean seenHere;
 
-  AddressCheck(Replica replica, Probes probes, CopyCheck copyCheck) {
+  AddressCheck(Replica replica, AddressProbes probes, CopyCheck copyCheck) {
     this.replica = replica;
     this.probes = probes;
     this.copyCheck = copyCheck;
@@ -37,8 +37,8 @@ final class AddressCheck {
     if (met(server, address) || isMemberAt(server, address)) {
       return true;
     }
-    probes.forget(Question.CLAIMED_ADDRESS, probe -> isMemberAt(probe.about, probe.address));
-    probes.ask(address, Question.CLAIMED_ADDRESS, server, copyCheck.introduction(List.of()));
+    probes.forget(Purpose.CLAIMED_ADDRESS, probe -> isMemberAt(probe.about, probe.address));
+    probes.ask(address, Purpose.CLAIMED_ADDRESS, server, copyCheck.introduction(List.of()));
     return false;
   }
 
@@ -58,7 +58,7 @@ final class AddressCheck {
   }
 
   private Optional<Probe> probe(ServerId server, String address) {
-    return probes.find(address, Question.CLAIMED_ADDRESS, server);
+    return probes.find(address, Purpose.CLAIMED_ADDRESS, server);
   }
 
   private boolean mayBeMember(JoinResponse answer) {

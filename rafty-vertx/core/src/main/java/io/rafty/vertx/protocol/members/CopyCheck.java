@@ -5,7 +5,7 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.Probes.Question;
+import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
 import io.rafty.vertx.protocol.raft.Replica;
 import java.util.HashSet;
 import java.util.List;
@@ -25,14 +25,14 @@ final class CopyCheck {
   private static final long COPY = (1L << 53) - 1;
 
   private final Replica replica;
-  private final Probes probes;
+  private final AddressProbes probes;
   private final Leaving leaving;
   private final long process;
   private final Set<String> here = new HashSet<>();
   private String claimed = "";
 
   /** Creates the check; {@code process} is a random number that a copy does not have. */
-  CopyCheck(Replica replica, Probes probes, Leaving leaving, long process) {
+  CopyCheck(Replica replica, AddressProbes probes, Leaving leaving, long process) {
     this.replica = replica;
     this.probes = probes;
     this.leaving = leaving;
@@ -73,13 +73,13 @@ final class CopyCheck {
   }
 
   private long nextQuestion(String address) {
-    return isHere(address) ? Long.MAX_VALUE : probes.nextAllowed(address, Question.OWN_IDENTITY);
+    return isHere(address) ? Long.MAX_VALUE : probes.nextAllowed(address, Purpose.OWN_IDENTITY);
   }
 
   /** Asks at the addresses in question. They need not answer: the server may have moved here from one of them. */
   void ask() {
     Stream.of(replica.loggedAddress(), claimed).filter(address -> !isHere(address))
-      .forEach(address -> probes.ask(address, Question.OWN_IDENTITY, introduction(List.of())));
+      .forEach(address -> probes.ask(address, Purpose.OWN_IDENTITY, introduction(List.of())));
   }
 
   private boolean isHere(String address) {

@@ -28,12 +28,12 @@ final class Departures {
   }
 
   private final Replica replica;
-  private final ChangeRules rules;
+  private final MembershipChangeRules rules;
   private final Seats seats;
   private final Leaving leaving;
   private final List<Waiting> waiting = new ArrayList<>();
 
-  Departures(Replica replica, ChangeRules rules, Seats seats, Leaving leaving) {
+  Departures(Replica replica, MembershipChangeRules rules, Seats seats, Leaving leaving) {
     this.replica = replica;
     this.leaving = leaving;
     this.rules = rules;
@@ -97,7 +97,7 @@ final class Departures {
    * would block the rest lose their votes. A roll call comes first: to a leader that was paused, all seem absent.
    */
   private Optional<List<Member>> survivors(List<Member> members, Leadership leader) {
-    boolean voterGoes = ChangeRules.voters(members).size() < replica.configuration().voters().size();
+    boolean voterGoes = MembershipChangeRules.voters(members).size() < replica.configuration().voters().size();
     return seats.among(members, leader.health()).or(() -> seats.amongPresent(members, leader.health())
       .filter(few -> voterGoes && rules.answerRollCall(few, leader) && rules.hasWaitedForAbsentees()));
   }

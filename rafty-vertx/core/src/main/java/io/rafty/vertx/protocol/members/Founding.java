@@ -101,7 +101,7 @@ final class Founding {
   }
 
   /** Founds a cluster of this server alone. Returns why it must wait; empty if it has founded one. */
-  String withoutPeers(LoneStart lone) {
+  String withoutPeers(SingleNodeBootstrap lone) {
     String objection = registered.isEmpty() ? lone.objection() : alreadyRegistered();
     if (replica.options().isReadReplica()) {
       return NO_VOTER;

@@ -9,12 +9,12 @@ import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.message.JoinResponse.Standing;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.Probes.Probe;
-import io.rafty.vertx.protocol.members.Probes.Question;
+import io.rafty.vertx.protocol.members.AddressProbes.Probe;
+import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
 import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
 import io.rafty.vertx.protocol.raft.Progress;
 import io.rafty.vertx.protocol.raft.Replica;
-import io.rafty.vertx.protocol.raft.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,9 +40,9 @@ final class JoinClient {
     List.of(Standing.NOT_LEADER, Standing.PENDING, Standing.ACCEPTED, Standing.ADDRESS_IN_USE);
 
   private final Replica replica;
-  private final Probes probes;
+  private final AddressProbes probes;
   private final Founding founding;
-  private final LoneStart lone;
+  private final SingleNodeBootstrap lone;
   private final CopyCheck copyCheck;
   private final Leaving leaving;
   private final TreeSet<String> seeds = new TreeSet<>();
@@ -70,7 +70,8 @@ final class JoinClient {
   private String admitting = "";
   private boolean outdatedCopy;
 
-  JoinClient(Replica replica, Probes probes, Founding founding, LoneStart lone, CopyCheck copyCheck, Leaving leaving) {
+  JoinClient(Replica replica, AddressProbes probes, Founding founding, SingleNodeBootstrap lone, CopyCheck copyCheck,
+             Leaving leaving) {
     this.replica = replica;
     this.probes = probes;
     this.founding = founding;
@@ -89,7 +90,7 @@ final class JoinClient {
     seedsKnown = true;
     seeds.clear();
     addresses.stream().filter(address -> !Addresses.same(address, self())).forEach(seeds::add);
-    probes.forget(Question.ROUND, probe -> !seeds.contains(probe.address));
+    probes.forget(Purpose.ROUND, probe -> !seeds.contains(probe.address));
     peers = sortedPeers();
   }
 
@@ -205,7 +206,7 @@ final class JoinClient {
 
   private long nextFollowUp() {
     return admitting.isEmpty() || replica.log().lastIndex() > 0 ? Long.MAX_VALUE
-      : probes.nextAllowed(admitting, Question.FOLLOW_UP);
+      : probes.nextAllowed(admitting, Purpose.FOLLOW_UP);
   }
 
   /** True if this server has nothing to ask or to tell, until its configuration or its leader is lost. */
@@ -234,7 +235,7 @@ final class JoinClient {
       copyCheck.ask();
     }
     if (replica.now() >= nextFollowUp()) {
-      probes.ask(admitting, Question.FOLLOW_UP, introduction());
+      probes.ask(admitting, Purpose.FOLLOW_UP, introduction());
       admitting = "";
     }
     if (needed() && replica.now() >= nextRound) {
@@ -255,7 +256,7 @@ final class JoinClient {
     }
     // a server may have thousands of groups that all ask; a founder needs answers that are recent
     long longest = replica.fresh() ? replica.options().getMinElectionTimeout()
-      : Threshold.PROBE_PAUSE.millis(replica.options());
+      : ElectionTimeoutMultiple.PROBE_PAUSE.millis(replica.options());
     pause = Math.max(usual, Math.min(2 * pause, longest));
     return pause;
   }
@@ -292,7 +293,7 @@ final class JoinClient {
     JoinRequest request = introduction();
     for (String target : asked) {
       if (replica.fresh() && seeds.contains(target)) {
-        probes.ask(target, Question.ROUND, request);
+        probes.ask(target, Purpose.ROUND, request);
       } else {
         probes.send(target, request);
       }
@@ -304,13 +305,13 @@ final class JoinClient {
     for (String seed : seeds) {
       if (Addresses.same(seed, request.address()) && knowsItself()
         && !(request.fresh() && round(seed).flatMap(Probe::answer).isPresent())) {
-        probes.ask(seed, request.fresh() ? Question.STARTED : Question.FOUNDED, introduction());
+        probes.ask(seed, request.fresh() ? Purpose.STARTED : Purpose.FOUNDED, introduction());
       }
     }
   }
 
   private Optional<Probe> round(String seed) {
-    return probes.find(seed, Question.ROUND, ServerId.NONE);
+    return probes.find(seed, Purpose.ROUND, ServerId.NONE);
   }
 
   /** A server has answered the introduction. */
@@ -381,7 +382,7 @@ final class JoinClient {
       case FRESH, FOUNDED -> waiting(foundTogether());
       case ACCEPTED -> {
         replica.joinCluster(response.configuration().clusterId(), response.term());
-        probes.forget(Question.FOLLOW_UP, any -> true);
+        probes.forget(Purpose.FOLLOW_UP, any -> true);
       }
       case NOT_LEADER -> waiting(response.leaderAddress().isEmpty()
         ? "discovered a cluster that has no leader now"
@@ -398,8 +399,8 @@ final class JoinClient {
   /** An old answer founds no cluster: that server may have lost its disk since, and have a new identity. */
   private String foundTogether() {
     Map<String, JoinResponse> answers = new TreeMap<>();
-    probes.all(Question.ROUND).forEach(probe -> probe.answer().ifPresent(last -> answers.put(probe.address, last)));
-    return lone.rejoins() ? LoneStart.REJOINING
+    probes.all(Purpose.ROUND).forEach(probe -> probe.answer().ifPresent(last -> answers.put(probe.address, last)));
+    return lone.rejoins() ? SingleNodeBootstrap.REJOINING
       : founding.together(peers, answers, seed -> replica.recent(round(seed).orElseThrow().answeredAt()));
   }
 
@@ -429,7 +430,7 @@ final class JoinClient {
   }
 
   private boolean moved() {
-    return Admission.moved(replica).isPresent();
+    return MemberAdmission.moved(replica).isPresent();
   }
 
   private String self() {

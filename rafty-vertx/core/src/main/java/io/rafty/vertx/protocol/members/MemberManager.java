@@ -11,7 +11,7 @@ import io.rafty.vertx.message.AppendEntries;
 import io.rafty.vertx.message.JoinRequest;
 import io.rafty.vertx.message.JoinResponse;
 import io.rafty.vertx.options.Addresses;
-import io.rafty.vertx.protocol.members.Probes.Question;
+import io.rafty.vertx.protocol.members.AddressProbes.Purpose;
 import io.rafty.vertx.protocol.raft.ElectionTimer;
 import io.rafty.vertx.protocol.raft.Leadership;
 import io.rafty.vertx.protocol.raft.Ready;
@@ -24,25 +24,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who belongs to the cluster, and who votes. A server asks through {@link JoinClient}, {@link Founding} and {@link
- * Leaving}. A leader decides through {@link Admission}, {@link Departures}, {@link Promotion}, {@link Seats} and {@link
- * Reconfiguration}, all under the same {@link ChangeRules}. Both learn from {@link Probes} who is at an address.
+ * Leaving}. A leader decides through {@link MemberAdmission}, {@link Departures}, {@link Promotion}, {@link Seats} and
+ * {@link Reconfiguration}, all under the same {@link MembershipChangeRules}. Both learn from {@link AddressProbes} who
+ * is at an address.
  *
  * <p>Members seldom change. While none of these parts has work, the manager rests, and turns pass it by.
  */
 public final class MemberManager {
 
   private final Replica replica;
-  private final Probes probes;
+  private final AddressProbes probes;
   private final Leaving leaving;
   private final CopyCheck copyCheck;
-  private final LoneStart lone;
+  private final SingleNodeBootstrap lone;
   private final Founding founding;
   private final JoinClient joinClient;
   private final Greetings greetings;
   private final Seats seats;
   private final UnreachableMembers unreachable;
-  private final ChangeRules rules;
-  private final Admission admission;
+  private final MembershipChangeRules rules;
+  private final MemberAdmission admission;
   private final Departures departures;
   private final Reconfiguration reconfiguration;
   private final Skipping skipping;
@@ -61,16 +62,16 @@ public final class MemberManager {
   public MemberManager(Replica replica, ElectionTimer timer, long process, boolean known) {
     this.replica = replica;
     this.leaving = new Leaving(replica, known);
-    this.probes = new Probes(replica);
+    this.probes = new AddressProbes(replica);
     this.copyCheck = new CopyCheck(replica, probes, leaving, process);
-    this.lone = new LoneStart(replica, probes);
+    this.lone = new SingleNodeBootstrap(replica, probes);
     this.founding = new Founding(replica);
     this.joinClient = new JoinClient(replica, probes, founding, lone, copyCheck, leaving);
     this.greetings = new Greetings(replica, joinClient, timer);
     this.seats = new Seats(replica);
     this.unreachable = new UnreachableMembers(replica);
-    this.rules = new ChangeRules(replica);
-    this.admission = new Admission(replica, rules, probes, copyCheck, founding);
+    this.rules = new MembershipChangeRules(replica);
+    this.admission = new MemberAdmission(replica, rules, probes, copyCheck, founding);
     this.departures = new Departures(replica, rules, seats, leaving);
     this.reconfiguration = new Reconfiguration(replica, rules, seats);
     this.skipping = new Skipping(replica, rules, reconfiguration);
@@ -88,16 +89,16 @@ public final class MemberManager {
 
   /** Asks a server for its cluster, without introducing this one. */
   public static JoinRequest asStranger(RaftOptions options) {
-    return Probes.asStranger(options);
+    return AddressProbes.asStranger(options);
   }
 
   public static boolean isOfStranger(JoinRequest request) {
-    return Probes.isOfStranger(request);
+    return AddressProbes.isOfStranger(request);
   }
 
   /** The milliseconds within which any leader calls a member that has started. */
   public static long calledWithin(RaftOptions options) {
-    return (LoneStart.HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
+    return (SingleNodeBootstrap.HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
   }
 
   /** True if both addresses lead to the same place, as far as their text shows. */
@@ -164,15 +165,15 @@ public final class MemberManager {
 
   /** Tells a member that has lost its disk where its leader is. Entries do not say that, and it may have no peers. */
   public void invite(String address) {
-    probes.ask(address, Question.INVITATION, joinClient.introduction());
+    probes.ask(address, Purpose.INVITATION, joinClient.introduction());
   }
 
   /** Asks the server at that address for its cluster. One that has called is not asked at each call. */
   public void askForCluster(String address, boolean hasCalled) {
     if (hasCalled) {
-      probes.ask(address, Question.CALLER, Probes.asStranger(replica.options()));
+      probes.ask(address, Purpose.CALLER, AddressProbes.asStranger(replica.options()));
     } else {
-      probes.send(address, Probes.asStranger(replica.options()));
+      probes.send(address, AddressProbes.asStranger(replica.options()));
     }
   }
 
@@ -228,7 +229,7 @@ public final class MemberManager {
   public void settled(Ready.SendJoin sent, Optional<JoinResponse> answer, Optional<Leadership> leadership) {
     restingIn = null;
     probes.settle(sent, answer);
-    if (!Probes.isOfStranger(sent.message())) {
+    if (!AddressProbes.isOfStranger(sent.message())) {
       answer.ifPresentOrElse(response -> answered(sent.address(), response, leadership),
         () -> copyCheck.settled(sent.address()));
     } else if (lone.settled(sent.address(), answer)) {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /**
  * Proposes the voters without the option maxVoters: votes move reluctantly, since operators choose the voters.
- * {@link ChangeRules} decides.
+ * {@link MembershipChangeRules} decides.
  */
 final class Promotion {
 
@@ -86,7 +86,7 @@ final class Promotion {
         .thenComparing(member -> !member.role().votes()).thenComparing(member -> !health.isAlive(member.id()))
         .thenComparing(member -> member.role().witnesses())
         .thenComparingInt(member -> -member.priority()).thenComparingLong(Member::since)).toList();
-    return Zones.spread(able, Math.min(able.size(), Math.max(ENOUGH, now.voters().size())));
+    return ZoneAwareVoters.spread(able, Math.min(able.size(), Math.max(ENOUGH, now.voters().size())));
   }
 
   private Configuration withVotesFor(Predicate<Member> votes) {

@@ -42,11 +42,11 @@ final class Reconfiguration {
   }
 
   private final Replica replica;
-  private final ChangeRules rules;
+  private final MembershipChangeRules rules;
   private final Seats seats;
   private Optional<Plan> plan = Optional.empty();
 
-  Reconfiguration(Replica replica, ChangeRules rules, Seats seats) {
+  Reconfiguration(Replica replica, MembershipChangeRules rules, Seats seats) {
     this.replica = replica;
     this.rules = rules;
     this.seats = seats;

@@ -13,7 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Proposes the voters: always with the option maxVoters, and otherwise when servers leave. {@link ChangeRules} decides.
+ * Proposes the voters: always with the option maxVoters, and otherwise when servers leave.
+ * {@link MembershipChangeRules} decides.
  */
 final class Seats {
 
@@ -66,7 +67,7 @@ final class Seats {
     List<Candidate> ranked = Stream.concat(candidates.stream().filter(Candidate::canLead).limit(1), candidates.stream())
       .distinct().toList();
     int count = count(candidates);
-    List<Candidate> chosen = Zones.spread(ranked.stream().filter(each -> each.claim() != Claim.SILENT_VOTER)
+    List<Candidate> chosen = ZoneAwareVoters.spread(ranked.stream().filter(each -> each.claim() != Claim.SILENT_VOTER)
         .map(Candidate::member).toList(), count)
       .map(spread -> ranked.stream().filter(each -> spread.contains(each.member())).toList())
       .orElseGet(() -> ranked.stream().limit(count).toList());

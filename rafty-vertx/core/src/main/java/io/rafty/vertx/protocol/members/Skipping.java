@@ -25,11 +25,11 @@ final class Skipping {
 
   private final Replica replica;
   private final AppliedState applied;
-  private final ChangeRules rules;
+  private final MembershipChangeRules rules;
   private final Reconfiguration reconfiguration;
   private Optional<Wish> wish = Optional.empty();
 
-  Skipping(Replica replica, ChangeRules rules, Reconfiguration reconfiguration) {
+  Skipping(Replica replica, MembershipChangeRules rules, Reconfiguration reconfiguration) {
     this.replica = replica;
     this.applied = replica.applied();
     this.rules = rules;

@@ -3,9 +3,9 @@ package io.rafty.vertx.protocol.members;
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
 import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
 import io.rafty.vertx.protocol.raft.FollowerHealth;
 import io.rafty.vertx.protocol.raft.Replica;
-import io.rafty.vertx.protocol.raft.Threshold;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +35,8 @@ final class UnreachableMembers {
     if (options.getRemoveUnreachableAfter() == 0) {
       return Optional.empty();
     }
-    long grace = Threshold.ARRIVAL.millis(options);
-    long limit = Math.max(options.getRemoveUnreachableAfter(), Threshold.GONE.millis(options));
+    long grace = ElectionTimeoutMultiple.ARRIVAL.millis(options);
+    long limit = Math.max(options.getRemoveUnreachableAfter(), ElectionTimeoutMultiple.GONE.millis(options));
     List<Member> members = replica.configuration().members();
     countVoters(members, health);
     List<String> suspects = members.stream().filter(member -> !member.role().votes()

@@ -50,7 +50,7 @@ public final class FollowerHealth {
       lastNoted = replica.commitIndex();
       committedAt.put(lastNoted, replica.now());
       Map.Entry<Long, Long> second = committedAt.higherEntry(committedAt.firstKey());
-      if (replica.now() - second.getValue() > Threshold.GONE.millis(options)) {
+      if (replica.now() - second.getValue() > ElectionTimeoutMultiple.GONE.millis(options)) {
         committedAt.pollFirstEntry();
       }
     }
@@ -172,6 +172,7 @@ public final class FollowerHealth {
   /** True if another member may take this one's place. A lag does not count while it is being sent a snapshot. */
   public boolean isGone(String id) {
     return followers.progress(id).filter(follower -> Math.min(watched(id),
-      Math.max(silence(id), follower.installing() ? 0 : lag(follower))) > Threshold.GONE.millis(options)).isPresent();
+      Math.max(silence(id), follower.installing() ? 0 : lag(follower))) > ElectionTimeoutMultiple.GONE.millis(options))
+        .isPresent();
   }
 }

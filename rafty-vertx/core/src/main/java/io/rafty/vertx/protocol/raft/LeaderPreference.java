@@ -127,7 +127,7 @@ public final class LeaderPreference {
 
   private boolean isDue(Offer offer) {
     return replica.now() >= notBefore.getOrDefault(offer, Progress.NEVER)
-      && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(Threshold.SETTLED.millis(options)));
+      && (offer.reason() != Reason.SLOW_DISK || leader.hasLedFor(ElectionTimeoutMultiple.SETTLED.millis(options)));
   }
 
   /** A voter's disk is quick only if it is ahead at the first tick at which the leader's is late. */
@@ -188,11 +188,11 @@ public final class LeaderPreference {
   private long waitFor(Reason reason) {
     return switch (reason) {
       case WITNESS, UNAVAILABLE, DIVERGED, BALANCE -> 0;
-      case UNCALLABLE -> Threshold.UNCALLABLE.millis(options);
+      case UNCALLABLE -> ElectionTimeoutMultiple.UNCALLABLE.millis(options);
       case SLOW_DISK -> options.getMinElectionTimeout() / 2;
       case SLOW_APPLY -> options.getMinElectionTimeout();
       case PRIORITY -> options.getMaxElectionTimeout();
-      case UNREADABLE -> Threshold.MENDED.millis(options);
+      case UNREADABLE -> ElectionTimeoutMultiple.MENDED.millis(options);
     };
   }
 
@@ -204,7 +204,8 @@ public final class LeaderPreference {
         + options.getMinElectionTimeout();
       // behind a full link, the voter catches up only while no commands are added
       case SLOW_DISK, SLOW_APPLY -> 0;
-      case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY, BALANCE -> Threshold.OFFER_PAUSE.millis(options);
+      case UNAVAILABLE, UNCALLABLE, DIVERGED, UNREADABLE, PRIORITY,
+        BALANCE -> ElectionTimeoutMultiple.OFFER_PAUSE.millis(options);
     };
   }
 

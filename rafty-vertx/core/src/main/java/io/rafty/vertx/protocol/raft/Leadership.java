@@ -285,7 +285,7 @@ public final class Leadership {
    */
   public boolean reachesNobody() {
     long since = replica.now()
-      - Math.max(Threshold.ARRIVAL.millis(replica.options()), 2 * replica.options().getRequestTimeout());
+      - Math.max(ElectionTimeoutMultiple.ARRIVAL.millis(replica.options()), 2 * replica.options().getRequestTimeout());
     return !Quorum.of(replica.membership().electorate(),
       id -> health.mayBeAlive(id) && progress(id).filter(follower -> follower.waitsSince(since)).isEmpty());
   }

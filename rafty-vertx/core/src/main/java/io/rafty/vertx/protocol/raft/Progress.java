@@ -26,7 +26,7 @@ public final class Progress {
   private static final int MOST_MESSAGES = 256;
 
   /** A message with entries that is not answered yet. */
-  private record Sent(long upTo, int entries, Window.Flight flight) {
+  private record Sent(long upTo, int entries, FlowControlWindow.InFlightMessage flight) {
   }
 
   private enum State {
@@ -46,7 +46,7 @@ public final class Progress {
   /** What may be in flight if the window is still to have room for one full message. */
   private final long sharedEntries;
   private final long sharedBytes;
-  private final Window bytes;
+  private final FlowControlWindow bytes;
   /** From when on the leader could have heard from the follower. */
   private final long added;
   private State state;
@@ -80,7 +80,7 @@ public final class Progress {
     this.maxAppends = options.getMaxAppendsInFlight();
     this.sharedEntries = (maxAppends - 1L) * options.getMaxEntriesPerAppend();
     this.sharedBytes = (maxAppends - 1L) * options.getMaxBytesPerAppend();
-    this.bytes = new Window(options);
+    this.bytes = new FlowControlWindow(options);
     this.nextIndex = nextIndex;
     this.state = probing ? State.PROBING : State.REPLICATING;
     this.added = now;
@@ -133,7 +133,7 @@ public final class Progress {
       && bytes.inFlight() <= sharedBytes && bytes.isOnTime(now, inFlight.getFirst().flight());
   }
 
-  Window bytes() {
+  FlowControlWindow bytes() {
     return bytes;
   }
 
@@ -317,7 +317,7 @@ public final class Progress {
     nextIndex = Math.max(nextIndex, matchIndex + 1);
     received(index);
     while (!inFlight.isEmpty() && inFlight.peek().upTo() <= matchIndex) {
-      Window.Flight arrived = inFlight.remove().flight();
+      FlowControlWindow.InFlightMessage arrived = inFlight.remove().flight();
       bytes.arrived(lastHeard, arrived);
       lastSent = Math.max(lastSent, arrived.sentAt());
     }

@@ -33,7 +33,7 @@ public final class Replica {
   private final Writes writes;
   private final Membership membership;
   private final AppliedState applied;
-  private final Hearsay hearsay = new Hearsay(this);
+  private final StaleDiskVoteGuard hearsay = new StaleDiskVoteGuard(this);
   private final List<Ready.Send> sends = new ArrayList<>();
   private final List<Ready.Reply> replies = new ArrayList<>();
   private final List<Ready.Fetch> fetches = new ArrayList<>();
@@ -87,7 +87,7 @@ public final class Replica {
     return applied;
   }
 
-  public Hearsay hearsay() {
+  public StaleDiskVoteGuard hearsay() {
     return hearsay;
   }
 

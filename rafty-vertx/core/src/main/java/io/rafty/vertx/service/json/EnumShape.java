@@ -7,11 +7,11 @@ import java.util.List;
 final class EnumShape implements TextShape {
 
   /** A constant, which is new in version {@code since}. */
-  record Constant(Object value, Names names, int since) {
+  record Constant(Object value, JsonNames names, int since) {
   }
 
   private final List<Constant> constants;
-  private final Names.Index<Constant> index = new Names.Index<>();
+  private final JsonNames.Index<Constant> index = new JsonNames.Index<>();
 
   /** The constants must be in their order. */
   EnumShape(Class<?> type, List<Constant> constants) {

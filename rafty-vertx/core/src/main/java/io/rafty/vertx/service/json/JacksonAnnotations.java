@@ -73,7 +73,7 @@ record JacksonAnnotations(boolean replaying, Consumer<String> unsupported) {
   }
 
   /** The names of a field or an enum constant; {@code more} are the annotations of its parameter. */
-  Names names(Field field, String stored, List<Annotation> more) {
+  JsonNames names(Field field, String stored, List<Annotation> more) {
     String place = field.getDeclaringClass().getName() + "." + field.getName();
     Stream<Annotation> ofAccessors = methods(field.getDeclaringClass())
       .filter(method -> !field.isEnumConstant() && isAccessor(method, field))
@@ -99,12 +99,12 @@ record JacksonAnnotations(boolean replaying, Consumer<String> unsupported) {
       }
     }
     if (!replaying) {
-      return new Names(stored, http, aliases, hidden, readOnly);
+      return new JsonNames(stored, http, aliases, hidden, readOnly);
     } else if (readOnly || !http.equals(field.getName())) {
       unsupported.accept("with Service.of, a body can always set " + place + ", and responses do not rename it: move to"
         + " Service.create for the full effect of its Jackson annotation");
       aliases.add(http);
     }
-    return new Names(stored, field.getName(), aliases, hidden, false);
+    return new JsonNames(stored, field.getName(), aliases, hidden, false);
   }
 }

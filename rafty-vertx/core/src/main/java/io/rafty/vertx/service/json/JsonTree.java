@@ -77,7 +77,7 @@ record JsonTree(boolean isArray, boolean sortsOutput) implements Shape {
   }
 
   private static String number(Object node) {
-    String text = Scalar.of(node.getClass()).filter(any -> node instanceof Number)
+    String text = ScalarShape.of(node.getClass()).filter(any -> node instanceof Number)
       .orElseThrow(() -> new IllegalArgumentException("a JsonObject or JsonArray contains a "
         + node.getClass().getName() + ": convert it to JSON first")).text(node, Rules.LENIENT);
     // a parser would reject both
@@ -129,7 +129,7 @@ record JsonTree(boolean isArray, boolean sortsOutput) implements Shape {
     if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
       return in.getNumberValue();
     }
-    BigDecimal exact = (BigDecimal) Scalar.of(BigDecimal.class).orElseThrow().parse(in.getText(), in, rules);
+    BigDecimal exact = (BigDecimal) ScalarShape.of(BigDecimal.class).orElseThrow().parse(in.getText(), in, rules);
     double rounded = Double.parseDouble(in.getText());
     if (Double.isFinite(rounded)) {
       return new BigDecimal(NumberOutput.toString(rounded, true)).compareTo(exact) == 0 ? (Number) rounded : exact;
@@ -160,7 +160,7 @@ record JsonTree(boolean isArray, boolean sortsOutput) implements Shape {
   }
 
   @Override
-  public Object copyValue(Object value, Copy copy) {
+  public Object copyValue(Object value, RoundTripCopy copy) {
     return isolate(value);
   }
 }

@@ -29,7 +29,7 @@ record ListShape(Shape element, Supplier<Collection<Object>> create) implements 
     return all;
   }
 
-  static Collection<Object> copyAll(Shape element, Collection<?> from, Collection<Object> to, Copy copy) {
+  static Collection<Object> copyAll(Shape element, Collection<?> from, Collection<Object> to, RoundTripCopy copy) {
     if (element.needsCopy(copy)) {
       copy.elementsOf(from).forEach(each -> to.add(copy.element(element, each)));
     } else {
@@ -65,7 +65,7 @@ record ListShape(Shape element, Supplier<Collection<Object>> create) implements 
   }
 
   @Override
-  public Object copyValue(Object value, Copy copy) {
+  public Object copyValue(Object value, RoundTripCopy copy) {
     return copyAll(element, (Collection<?>) value, create.get(), copy);
   }
 

@@ -130,7 +130,7 @@ record MapShape(Shape key, Shape element, KeyOrder order, boolean sortedType, bo
   }
 
   @Override
-  public Object copyValue(Object value, Copy copy) {
+  public Object copyValue(Object value, RoundTripCopy copy) {
     Map<Object, @Nullable Object> all = empty();
     if (key.needsCopy(copy)) {
       copy.entriesOf((Map<?, ?>) value).forEach((name, each) -> all.put(copy.element(key, name), each));

@@ -70,7 +70,7 @@ record OptionalShape(Shape element) implements Shape {
   }
 
   @Override
-  public Object copyValue(Object value, Copy copy) {
+  public Object copyValue(Object value, RoundTripCopy copy) {
     return ((Optional<?>) value).map(content -> Objects.requireNonNull(copy.element(element, content)));
   }
 

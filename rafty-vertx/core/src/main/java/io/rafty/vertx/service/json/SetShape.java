@@ -55,7 +55,7 @@ record SetShape(Shape element, KeyOrder order, boolean sortedType, boolean sorts
   }
 
   @Override
-  public Object copyValue(Object value, Copy copy) {
+  public Object copyValue(Object value, RoundTripCopy copy) {
     return ListShape.copyAll(element, (Collection<?>) value, empty(), copy);
   }
 

@@ -82,8 +82,8 @@ public interface Shape {
     return true;
   }
 
-  /** False if a {@link Copy} can share the value: no part of it can change, or is newer than the copy. */
-  default boolean needsCopy(Copy copy) {
+  /** False if a {@link RoundTripCopy} can share the value: no part of it can change, or is newer than the copy. */
+  default boolean needsCopy(RoundTripCopy copy) {
     return isMutable() || newest() > copy.version();
   }
 
@@ -93,7 +93,7 @@ public interface Shape {
   }
 
   /** A value that shares nothing with this one that can change. */
-  Object copyValue(Object value, Copy copy);
+  Object copyValue(Object value, RoundTripCopy copy);
 
   /** Passes each collection or cell in a value, with its shape, unless another collection contains it. */
   default void forEachContainer(Object value, BiConsumer<Shape, Object> action) {

@@ -81,7 +81,7 @@ public final class Shapes {
 
   /** True if the library has a format of its own for the class, which a codec must not replace. */
   public static boolean isBuiltIn(Class<?> type) {
-    return Scalar.of(type).isPresent() || JsonTree.of(type, false).isPresent() || type == Optional.class
+    return ScalarShape.of(type).isPresent() || JsonTree.of(type, false).isPresent() || type == Optional.class
       || Stream.of(LISTS, QUEUES, SETS, MAPS).anyMatch(types -> types.contains(type));
   }
 
@@ -121,11 +121,11 @@ public final class Shapes {
       : subclasses.stream().flatMap(each -> kinds(each).stream()).distinct().toList();
   }
 
-  Choice.Kind kind(Type type) {
+  SubtypeShape.Kind kind(Type type) {
     Class<?> raw = Generics.raw(type);
-    Names names = new Names(settings.storedName(raw).orElse(raw.getSimpleName()), raw.getSimpleName(), List.of(), false,
-      false);
-    return new Choice.Kind(raw, names, of(type), since(raw));
+    JsonNames names = new JsonNames(settings.storedName(raw).orElse(raw.getSimpleName()), raw.getSimpleName(),
+      List.of(), false, false);
+    return new SubtypeShape.Kind(raw, names, of(type), since(raw));
   }
 
   /** The type argument with which a class implements a generic interface. */
@@ -148,9 +148,9 @@ public final class Shapes {
 
   private Shape examine(Type type) {
     Class<?> raw = Generics.raw(type);
-    Optional<Shape> simple = Optional.ofNullable(known.get(type)).or(() -> Scalar.of(raw))
+    Optional<Shape> simple = Optional.ofNullable(known.get(type)).or(() -> ScalarShape.of(raw))
       .or(() -> JsonTree.of(raw, settings.isReplaying()))
-      .or(() -> settings.textForm(raw).map(form -> Scalar.custom(raw, form.format(), form.parser())));
+      .or(() -> settings.textForm(raw).map(form -> ScalarShape.custom(raw, form.format(), form.parser())));
     if (simple.isPresent()) {
       return simple.get();
     } else if (Generics.depth(type) > MAX_TYPE_DEPTH) {
@@ -188,7 +188,7 @@ public final class Shapes {
     String field = currentField;
     pendingChecks.add(() -> {
       if (order.comparator() != null
-        && key.contains(shape -> shape instanceof Composite fields && fields.hasRemovedFields())) {
+        && key.contains(shape -> shape instanceof ObjectShape fields && fields.hasRemovedFields())) {
         throw new IllegalArgumentException("the keys of " + field + " have a @Removed field, so different keys could"
           + " become equal: keep the field, or migrate the entries to a new collection with another type of keys");
       }
@@ -211,7 +211,7 @@ public final class Shapes {
   }
 
   private Shape choice(Type type) {
-    Choice choice = new Choice();
+    SubtypeShape choice = new SubtypeShape();
     known.put(type, choice);
     kinds(Generics.raw(type)).forEach(each -> choice.add(kind(Generics.subtype(each, type))));
     return choice;
@@ -224,7 +224,7 @@ public final class Shapes {
       extension.checkMutable(raw, currentField);
     }
     jackson.check(raw, layout.properties().stream().map(ClassLayout.Property::field).toList());
-    Composite composite = new Composite(layout, settings.removedFields(raw), extension);
+    ObjectShape composite = new ObjectShape(layout, settings.removedFields(raw), extension);
     known.put(type, composite);
     // only the parameters of a constructor have an order that all JVMs keep
     composite.complete(layout.properties().stream()
@@ -233,7 +233,7 @@ public final class Shapes {
     return composite;
   }
 
-  private Composite.Part part(Type owner, ClassLayout layout, ClassLayout.Property property) {
+  private ObjectShape.Part part(Type owner, ClassLayout layout, ClassLayout.Property property) {
     Field field = property.field();
     String label = layout.type().getSimpleName() + "." + field.getName();
     if (layout.setsFields() && Modifier.isFinal(field.getModifiers()) && !settings.isReplaying()) {
@@ -252,7 +252,7 @@ public final class Shapes {
       throw new IllegalArgumentException("the new field '" + field.getName() + "' of " + layout.type().getName()
         + " has no value in older data: declare it as an Optional");
     }
-    return new Composite.Part(label, property,
+    return new ObjectShape.Part(label, property,
       jackson.names(field, storedName(field), layout.parameterAnnotations(property)), shape, since);
   }
 

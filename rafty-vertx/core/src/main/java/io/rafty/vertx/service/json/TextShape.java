@@ -31,7 +31,7 @@ interface TextShape extends Shape {
   }
 
   @Override
-  default Object copyValue(Object value, Copy copy) {
+  default Object copyValue(Object value, RoundTripCopy copy) {
     return isolate(value);
   }
 }

@@ -1,6 +1,6 @@
 package io.rafty.vertx.service.state;
 
-import io.rafty.vertx.service.json.Composite;
+import io.rafty.vertx.service.json.ObjectShape;
 import io.rafty.vertx.service.json.Shape;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,10 +28,10 @@ public final class CollectionLocks {
     }
   }
 
-  private final Store store;
+  private final StateStore store;
   private boolean touched;
 
-  CollectionLocks(Store store) {
+  CollectionLocks(StateStore store) {
     this.store = store;
   }
 
@@ -44,7 +44,7 @@ public final class CollectionLocks {
   private static void collect(String path, int since, Shape shape, @Nullable Object value, List<Outermost> all) {
     if (value instanceof StoredCollection.View view) {
       all.add(new Outermost(path, since, Objects.requireNonNull(view.whole())));
-    } else if (value != null && shape instanceof Composite fields) {
+    } else if (value != null && shape instanceof ObjectShape fields) {
       fields.parts().forEach(part -> collect((path.isEmpty() ? "" : path + ".") + part.storedName(),
         Math.max(since, part.since()), part.shape(), part.get(value), all));
     }
@@ -63,7 +63,7 @@ public final class CollectionLocks {
   /** The paths of the collections that the running handler has changed since a mark, at any depth. */
   public List<String> writtenSince(int mark) {
     Set<StoredCollection> written = new HashSet<>();
-    for (Write write : store.writesSince(mark)) {
+    for (CollectionWrite write : store.writesSince(mark)) {
       for (StoredCollection each = write.target(); each != null && written.add(each); ) {
         each = each.owner;
       }

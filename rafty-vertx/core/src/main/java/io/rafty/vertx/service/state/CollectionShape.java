@@ -3,9 +3,9 @@ package io.rafty.vertx.service.state;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.rafty.vertx.service.json.Copy;
 import io.rafty.vertx.service.json.Json;
 import io.rafty.vertx.service.json.KeyOrder;
+import io.rafty.vertx.service.json.RoundTripCopy;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class CollectionShape implements Shape {
   private static final Pattern IMMUTABLE = Pattern.compile("java\\.util\\.(ImmutableCollections\\$|Collections\\$"
     + "(Unmodifiable|Empty|Singleton)).*|com\\.google\\.common\\.collect\\.\\w*Immutable.*");
 
-  private final Store store;
+  private final StateStore store;
   private final Kind kind;
   private final String field;
   private final List<Type> arguments;
@@ -56,7 +56,7 @@ final class CollectionShape implements Shape {
   private boolean keptByConstructor;
 
   /** Creates the shape; {@code parts} are the shapes of the type arguments. */
-  CollectionShape(Store store, Kind kind, String field, List<Type> arguments, List<Shape> parts, Shape plain,
+  CollectionShape(StateStore store, Kind kind, String field, List<Type> arguments, List<Shape> parts, Shape plain,
     Shapes shapes) {
     this.store = store;
     this.kind = kind;
@@ -69,7 +69,7 @@ final class CollectionShape implements Shape {
     this.ofKotlin = shapes.isInKotlinClass();
   }
 
-  Store store() {
+  StateStore store() {
     return store;
   }
 
@@ -335,7 +335,7 @@ final class CollectionShape implements Shape {
   }
 
   @Override
-  public Object copyValue(Object value, Copy copy) {
+  public Object copyValue(Object value, RoundTripCopy copy) {
     throw new UnsupportedOperationException("a snapshot does not copy " + field);
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /** A queue of the state, as handlers see it. Like an {@code ArrayDeque}, it rejects null. */
 @SuppressWarnings("NullAway") // poll and peek return null for an empty queue
 final class DequeView extends AbstractCollection<Object>
-  implements Deque<Object>, StoredCollection.View, Traversal.View {
+  implements Deque<Object>, StoredCollection.View, CollectionTraversal.View {
 
   private final ListView list;
 
@@ -27,7 +27,7 @@ final class DequeView extends AbstractCollection<Object>
   }
 
   @Override
-  public Traversal.Source source() {
+  public CollectionTraversal.Source source() {
     return list.source();
   }
 

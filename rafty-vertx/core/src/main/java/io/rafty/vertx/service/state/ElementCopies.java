@@ -20,10 +20,10 @@ final class ElementCopies {
   private record Added(CollectionShape set, Object original, Buffer json) {
   }
 
-  private final Store store;
+  private final StateStore store;
   private final List<Added> added = new ArrayList<>();
 
-  ElementCopies(Store store) {
+  ElementCopies(StateStore store) {
     this.store = store;
   }
 

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 
 /** A list of the state, as handlers see it. */
 @SuppressWarnings("NullAway") // a list may contain null
-final class ListView extends AbstractList<Object> implements RandomAccess, StoredCollection.View, Traversal.View {
+final class ListView extends AbstractList<Object> implements RandomAccess, StoredCollection.View,
+  CollectionTraversal.View {
 
   private final StoredSequence stored;
 
@@ -110,8 +111,8 @@ final class ListView extends AbstractList<Object> implements RandomAccess, Store
   }
 
   @Override
-  public Traversal.Source source() {
-    return new Traversal.Source(stored, index -> get((Integer) index));
+  public CollectionTraversal.Source source() {
+    return new CollectionTraversal.Source(stored, index -> get((Integer) index));
   }
 
   @Override

@@ -47,8 +47,9 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   /** The source of a migration that gets a part of each entry. */
-  Traversal.Source source(Function<Entry<Object, Object>, Object> part) {
-    return new Traversal.Source(whole(), key -> part.apply(new WritingEntry(stored.entries().floorEntry(key))));
+  CollectionTraversal.Source source(Function<Entry<Object, Object>, Object> part) {
+    return new CollectionTraversal.Source(whole(),
+      key -> part.apply(new WritingEntry(stored.entries().floorEntry(key))));
   }
 
   private MapView view(UnaryOperator<NavigableMap<Object, Object>> narrower) {
@@ -85,8 +86,8 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
 
   @Override
   public Object getOrDefault(Object key, Object otherwise) {
-    Object value = entries().getOrDefault(key, Write.ABSENT);
-    return value == Write.ABSENT ? otherwise : isolatedValue(value);
+    Object value = entries().getOrDefault(key, CollectionWrite.ABSENT);
+    return value == CollectionWrite.ABSENT ? otherwise : isolatedValue(value);
   }
 
   @Override
@@ -111,7 +112,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
   }
 
   private Object orNull(Object old) {
-    return old == Write.ABSENT ? null : isolatedValue(old);
+    return old == CollectionWrite.ABSENT ? null : isolatedValue(old);
   }
 
   @Override
@@ -266,7 +267,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     return stored.shape.isolatedKey(entries().higherKey(key));
   }
 
-  private final class Entries extends AbstractSet<Entry<Object, Object>> implements Traversal.View {
+  private final class Entries extends AbstractSet<Entry<Object, Object>> implements CollectionTraversal.View {
 
     @Override
     public Iterator<Entry<Object, Object>> iterator() {
@@ -294,12 +295,12 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
 
     @Override
-    public Traversal.Source source() {
+    public CollectionTraversal.Source source() {
       return MapView.this.source(entry -> entry);
     }
   }
 
-  private final class Values extends AbstractCollection<Object> implements Traversal.View {
+  private final class Values extends AbstractCollection<Object> implements CollectionTraversal.View {
 
     private final Collection<Object> values;
 
@@ -323,7 +324,7 @@ final class MapView extends AbstractMap<Object, Object> implements NavigableMap<
     }
 
     @Override
-    public Traversal.Source source() {
+    public CollectionTraversal.Source source() {
       return MapView.this.source(Entry::getValue);
     }
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A set of the state, or the keys of a map, as handlers see them. */
 @SuppressWarnings("NullAway") // navigation returns null if there is no such element
 final class SetView extends AbstractSet<Object>
-  implements NavigableSet<Object>, StoredCollection.View, Traversal.View {
+  implements NavigableSet<Object>, StoredCollection.View, CollectionTraversal.View {
 
   private final MapView map;
   /** False for the keys of a map, to which nothing can be added. */
@@ -27,7 +27,7 @@ final class SetView extends AbstractSet<Object>
   }
 
   @Override
-  public Traversal.Source source() {
+  public CollectionTraversal.Source source() {
     return map.source(Map.Entry::getKey);
   }
 

@@ -37,7 +37,7 @@ public final class SnapshotWriter {
   private record Gap(int offset, Elements elements) {
   }
 
-  private final Store store;
+  private final StateStore store;
   private final int number;
   private final Map<StoredCollection, StoredCollection.Frozen> frozen = new HashMap<>();
   /** Text and elements, in the order of the document. */
@@ -46,12 +46,12 @@ public final class SnapshotWriter {
   private final List<Gap> gaps = new ArrayList<>();
   private boolean closed;
 
-  SnapshotWriter(Store store, int number) {
+  SnapshotWriter(StateStore store, int number) {
     this.store = store;
     this.number = number;
   }
 
-  /** Begins the document, which may use {@link #write(JsonGenerator, Elements)} and {@link Store#writeState}. */
+  /** Begins the document, which may use {@link #write(JsonGenerator, Elements)} and {@link StateStore#writeState}. */
   public void begin(Json.Writing document) {
     render(document, false);
   }

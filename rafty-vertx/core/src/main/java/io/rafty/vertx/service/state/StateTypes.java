@@ -1,7 +1,7 @@
 package io.rafty.vertx.service.state;
 
 import com.fasterxml.jackson.core.JsonParser;
-import io.rafty.vertx.service.json.Composite;
+import io.rafty.vertx.service.json.ObjectShape;
 import io.rafty.vertx.service.json.Shape;
 import io.rafty.vertx.service.json.Shapes;
 import io.vertx.core.json.JsonObject;
@@ -20,7 +20,7 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** The types that a state may have: records, and the collections that can record their writes. */
-record StateTypes(Store store) implements Shapes.Extension {
+record StateTypes(StateStore store) implements Shapes.Extension {
 
   private static final Map<Type, CollectionShape.Kind> KINDS = Map.of(Map.class, CollectionShape.Kind.MAP,
     SortedMap.class, CollectionShape.Kind.MAP, NavigableMap.class, CollectionShape.Kind.MAP,
@@ -69,12 +69,12 @@ record StateTypes(Store store) implements Shapes.Extension {
 
   /** The JSON of a new state. Nothing can replace the state itself, so each of its fields must be able to change. */
   static JsonObject initialJson(String name, Shape state) {
-    if (!(state instanceof Composite fields) || fields.parts().isEmpty()) {
+    if (!(state instanceof ObjectShape fields) || fields.parts().isEmpty()) {
       throw new IllegalArgumentException("no command could change " + name + ": use a record of collections and cells");
     }
     JsonObject records = new JsonObject();
-    for (Composite.Part field : fields.parts()) {
-      if (field.shape() instanceof Composite nested
+    for (ObjectShape.Part field : fields.parts()) {
+      if (field.shape() instanceof ObjectShape nested
         && nested.parts().stream().anyMatch(part -> part.shape() instanceof CollectionShape)) {
         records.put(field.storedName(), initialJson(field.label(), nested));
       } else if (!(field.shape() instanceof CollectionShape)) {

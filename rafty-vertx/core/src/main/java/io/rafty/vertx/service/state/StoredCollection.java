@@ -81,7 +81,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
   abstract Iterator<@Nullable Object> elements();
 
   /** The elements that a write has removed. */
-  abstract Iterator<@Nullable Object> removedBy(Write write);
+  abstract Iterator<@Nullable Object> removedBy(CollectionWrite write);
 
   abstract @Nullable Object elementAt(Object slotOfElement);
 
@@ -92,7 +92,7 @@ abstract sealed class StoredCollection permits StoredMap, StoredSequence {
 
   abstract void clear();
 
-  abstract void undo(Write write);
+  abstract void undo(CollectionWrite write);
 
   /** The content as it is now, whatever is written later. */
   abstract Frozen freeze();

@@ -29,10 +29,10 @@ final class StoredMap extends StoredCollection {
     return entries;
   }
 
-  /** Returns the previous value, or {@link Write#ABSENT}. */
+  /** Returns the previous value, or {@link CollectionWrite#ABSENT}. */
   @Nullable Object put(Object key, @Nullable Object value) {
-    Object old = entries.getOrDefault(key, Write.ABSENT);
-    write(new Write(Write.Operation.PUT, this, key, value, old), () -> entries.put(key, value));
+    Object old = entries.getOrDefault(key, CollectionWrite.ABSENT);
+    write(new CollectionWrite(CollectionWrite.Operation.PUT, this, key, value, old), () -> entries.put(key, value));
     return old;
   }
 
@@ -42,7 +42,7 @@ final class StoredMap extends StoredCollection {
     entries.put(key, value);
   }
 
-  /** Returns the previous value, or {@link Write#ABSENT}. */
+  /** Returns the previous value, or {@link CollectionWrite#ABSENT}. */
   @Nullable Object remove(Object key) {
     return remove(key, () -> entries.remove(key));
   }
@@ -51,9 +51,9 @@ final class StoredMap extends StoredCollection {
   @Nullable Object remove(Object key, Runnable removal) {
     Map.Entry<Object, @Nullable Object> old = entries.floorEntry(Objects.requireNonNull(key));
     if (old == null || shape.order().compare(old.getKey(), key) != 0) {
-      return Write.ABSENT;
+      return CollectionWrite.ABSENT;
     }
-    write(new Write(Write.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
+    write(new CollectionWrite(CollectionWrite.Operation.REMOVE, this, old.getKey(), null, old.getValue()), removal);
     return old.getValue();
   }
 
@@ -62,13 +62,13 @@ final class StoredMap extends StoredCollection {
     NavigableMap<Object, @Nullable Object> empty = shape.newTree();
     if (!entries.isEmpty()) {
       shape.store().frozen(this);
-      shape.store().record(new Write(Write.Operation.CLEAR, this, 0, null, entries));
+      shape.store().record(new CollectionWrite(CollectionWrite.Operation.CLEAR, this, 0, null, entries));
       entries = empty;
     }
   }
 
-  private void write(Write write, Runnable change) {
-    Store store = shape.store();
+  private void write(CollectionWrite write, Runnable change) {
+    StateStore store = shape.store();
     try {
       saveForSnapshot(write.key());
       store.record(write);
@@ -98,13 +98,13 @@ final class StoredMap extends StoredCollection {
 
   @Override
   @SuppressWarnings("unchecked") // clear() has recorded it
-  void undo(Write write) {
-    if (write.operation() == Write.Operation.CLEAR) {
+  void undo(CollectionWrite write) {
+    if (write.operation() == CollectionWrite.Operation.CLEAR) {
       entries = (NavigableMap<Object, @Nullable Object>) Objects.requireNonNull(write.old());
       return;
     }
     saveForSnapshot(write.key());
-    if (write.old() == Write.ABSENT) {
+    if (write.old() == CollectionWrite.ABSENT) {
       int size = entries.size();
       entries.remove(write.key());
       if (entries.size() == size) {
@@ -132,11 +132,12 @@ final class StoredMap extends StoredCollection {
 
   @Override
   @SuppressWarnings("unchecked") // clear() has recorded it
-  Iterator<@Nullable Object> removedBy(Write write) {
-    if (write.operation() == Write.Operation.CLEAR) {
+  Iterator<@Nullable Object> removedBy(CollectionWrite write) {
+    if (write.operation() == CollectionWrite.Operation.CLEAR) {
       return ((Map<Object, @Nullable Object>) Objects.requireNonNull(write.old())).values().iterator();
     }
-    return Collections.<@Nullable Object>singleton(write.old() == Write.ABSENT ? null : write.old()).iterator();
+    return Collections.<@Nullable Object>singleton(write.old() == CollectionWrite.ABSENT ? null : write.old())
+      .iterator();
   }
 
   @Override

@@ -56,18 +56,18 @@ final class StoredSequence extends StoredCollection {
 
   @Nullable Object set(int index, @Nullable Object value) {
     Object old = get(index);
-    store(index, value, new Write(Write.Operation.SET, this, index, value, old));
+    store(index, value, new CollectionWrite(CollectionWrite.Operation.SET, this, index, value, old));
     return old;
   }
 
   void insert(int index, @Nullable Object value) {
     Objects.checkIndex(index, size + 1);
-    insert(index, value, new Write(Write.Operation.INSERT, this, index, value, null));
+    insert(index, value, new CollectionWrite(CollectionWrite.Operation.INSERT, this, index, value, null));
   }
 
   @Nullable Object delete(int index) {
     Object old = get(index);
-    delete(index, new Write(Write.Operation.DELETE, this, index, null, old));
+    delete(index, new CollectionWrite(CollectionWrite.Operation.DELETE, this, index, null, old));
     return old;
   }
 
@@ -88,39 +88,39 @@ final class StoredSequence extends StoredCollection {
     for (int from = indexes.nextClearBit(0), to = 0; from < size; from = indexes.nextClearBit(from + 1)) {
       kept[to++] = get(from);
     }
-    replace(Write.Operation.DELETE_ALL, indexes, kept);
+    replace(CollectionWrite.Operation.DELETE_ALL, indexes, kept);
   }
 
   @Override
   void clear() {
     if (size > 0) {
-      replace(Write.Operation.CLEAR, 0, EMPTY);
+      replace(CollectionWrite.Operation.CLEAR, 0, EMPTY);
     }
   }
 
-  private void replace(Write.Operation operation, Object key, @Nullable Object[] elements) {
+  private void replace(CollectionWrite.Operation operation, Object key, @Nullable Object[] elements) {
     shape.store().frozen(this);
-    record(new Write(operation, this, key, null, new Content(array, head, size)));
+    record(new CollectionWrite(operation, this, key, null, new Content(array, head, size)));
     array = elements;
     head = 0;
     size = elements.length;
   }
 
   /** The write is null while a write is undone. */
-  private void record(@Nullable Write write) {
+  private void record(@Nullable CollectionWrite write) {
     if (write != null) {
       shape.store().record(write);
     }
   }
 
-  private void store(int index, @Nullable Object value, @Nullable Write write) {
+  private void store(int index, @Nullable Object value, @Nullable CollectionWrite write) {
     int at = position(index);
     saveForSnapshot(at, 1);
     record(write);
     array[at] = value;
   }
 
-  private void insert(int index, @Nullable Object value, @Nullable Write write) {
+  private void insert(int index, @Nullable Object value, @Nullable CollectionWrite write) {
     if (size == array.length) {
       grow();
     }
@@ -141,7 +141,7 @@ final class StoredSequence extends StoredCollection {
     size++;
   }
 
-  private void delete(int index, @Nullable Write write) {
+  private void delete(int index, @Nullable CollectionWrite write) {
     int length = array.length;
     boolean atFront = index < size - 1 - index;
     int step = atFront ? length - 1 : 1;
@@ -175,7 +175,7 @@ final class StoredSequence extends StoredCollection {
   }
 
   @Override
-  void undo(Write write) {
+  void undo(CollectionWrite write) {
     switch (write.operation()) {
       case SET -> store((Integer) write.key(), write.old(), null);
       case INSERT -> delete((Integer) write.key(), null);
@@ -205,7 +205,7 @@ final class StoredSequence extends StoredCollection {
   }
 
   @Override
-  Iterator<@Nullable Object> removedBy(Write write) {
+  Iterator<@Nullable Object> removedBy(CollectionWrite write) {
     if (write.old() instanceof Content old) {
       return old.at(write.key() instanceof BitSet indexes ? indexes.stream() : IntStream.range(0, old.size));
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** Applies the writes that {@link WriteEncoder} has encoded. */
 final class WriteDecoder {
 
-  private static final Map<String, Write.Operation> OPERATIONS = Stream.of(Write.Operation.values())
+  private static final Map<String, CollectionWrite.Operation> OPERATIONS = Stream.of(CollectionWrite.Operation.values())
     .collect(Collectors.toUnmodifiableMap(operation -> operation.text, operation -> operation));
 
   private WriteDecoder() {
@@ -22,12 +22,12 @@ final class WriteDecoder {
 
   /** Applies one write. The parser is at its id, and then at the end of its array. */
   static void apply(JsonParser in, String name, StoredCollection target, Shape.Rules rules) throws IOException {
-    Write.Operation operation = OPERATIONS.get(name);
+    CollectionWrite.Operation operation = OPERATIONS.get(name);
     if (operation == null) {
       throw new IllegalArgumentException("the operation '" + name + "' is unknown to this release");
     }
     try {
-      if (operation == Write.Operation.CLEAR) {
+      if (operation == CollectionWrite.Operation.CLEAR) {
         target.clear();
       } else if (target instanceof StoredMap map) {
         apply(in, operation, map, rules);
@@ -37,21 +37,21 @@ final class WriteDecoder {
     } catch (RuntimeException e) {
       throw UnstorableException.naming(target.shape.field(), e);
     }
-    if (operation != Write.Operation.DELETE_ALL) {
+    if (operation != CollectionWrite.Operation.DELETE_ALL) {
       in.nextToken();
     }
     Shape.expect(in, JsonToken.END_ARRAY, "the end of a write");
   }
 
-  private static void apply(JsonParser in, Write.Operation operation, StoredMap map, Shape.Rules rules)
+  private static void apply(JsonParser in, CollectionWrite.Operation operation, StoredMap map, Shape.Rules rules)
     throws IOException {
     Object key = Objects.requireNonNull(Json.next(in, map.shape.key(), rules));
     boolean isSet = map.shape.kind() == CollectionShape.Kind.SET;
     // an element of a set may differ from the element that it replaces in a field that is not compared
-    if (operation == Write.Operation.REMOVE || isSet) {
+    if (operation == CollectionWrite.Operation.REMOVE || isSet) {
       map.remove(key);
     }
-    if (operation == Write.Operation.PUT) {
+    if (operation == CollectionWrite.Operation.PUT) {
       Object value = isSet ? StoredMap.PRESENT : Json.next(in, map.shape.element(), rules);
       if (map.shape.store().isCommitting() && !map.shape.isNesting()) {
         map.putForGood(key, value);
@@ -61,7 +61,8 @@ final class WriteDecoder {
     }
   }
 
-  private static void apply(JsonParser in, Write.Operation operation, StoredSequence sequence, Shape.Rules rules)
+  private static void apply(JsonParser in, CollectionWrite.Operation operation, StoredSequence sequence,
+                            Shape.Rules rules)
     throws IOException {
     switch (operation) {
       case SET -> sequence.set(in.nextIntValue(-1), Json.next(in, sequence.shape.element(), rules));

@@ -28,19 +28,19 @@ final class WriteEncoder implements CollectionWriter {
   /** It claims to have an order. */
   private static final Class<?> SINGLETON = Collections.singleton(0).getClass();
 
-  private final Store store;
-  private final List<Write> writes;
-  private Optional<Placements> placements = Optional.empty();
+  private final StateStore store;
+  private final List<CollectionWrite> writes;
+  private Optional<CollectionPlacements> placements = Optional.empty();
   /** Above 0 within a value whose collections must all be copied. */
   private int copying;
 
-  WriteEncoder(Store store, List<Write> writes) {
+  WriteEncoder(StateStore store, List<CollectionWrite> writes) {
     this.store = store;
     this.writes = writes;
   }
 
   void encode(JsonGenerator out, Shape.Rules rules) throws IOException {
-    for (Write write : writes.size() == 1 ? writes : withoutOverwritten()) {
+    for (CollectionWrite write : writes.size() == 1 ? writes : withoutOverwritten()) {
       if (write.target().id != StoredCollection.NO_ID) {
         try {
           encode(out, write, rules);
@@ -52,15 +52,15 @@ final class WriteEncoder implements CollectionWriter {
   }
 
   /** Only the last write of a key or a cell counts, and none before its collection is cleared. */
-  private List<Write> withoutOverwritten() {
+  private List<CollectionWrite> withoutOverwritten() {
     Map<StoredCollection, Set<Object>> keys = new HashMap<>();
     Set<StoredCollection> cleared = new HashSet<>();
-    List<Write> needed = new ArrayList<>();
+    List<CollectionWrite> needed = new ArrayList<>();
     for (int i = writes.size() - 1; i >= 0; i--) {
-      Write write = writes.get(i);
+      CollectionWrite write = writes.get(i);
       StoredCollection target = write.target();
       boolean keyed = target instanceof StoredMap || target.shape.kind() == CollectionShape.Kind.CELL;
-      if (write.operation() == Write.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
+      if (write.operation() == CollectionWrite.Operation.CLEAR ? cleared.add(target) : !cleared.contains(target)
         && (!keyed || keys.computeIfAbsent(target, WriteEncoder::newKeys).add(write.key()))) {
         needed.add(write);
       }
@@ -73,7 +73,7 @@ final class WriteEncoder implements CollectionWriter {
     return new TreeSet<>(target instanceof StoredMap ? target.shape.order().comparator() : null);
   }
 
-  private void encode(JsonGenerator out, Write write, Shape.Rules rules) throws IOException {
+  private void encode(JsonGenerator out, CollectionWrite write, Shape.Rules rules) throws IOException {
     CollectionShape shape = write.target().shape;
     out.writeStartArray();
     out.writeString(write.operation().text);
@@ -127,7 +127,7 @@ final class WriteEncoder implements CollectionWriter {
 
   private boolean isShared(StoredCollection stored) {
     if (placements.isEmpty()) {
-      placements = Optional.of(new Placements(store, writes, false));
+      placements = Optional.of(new CollectionPlacements(store, writes, false));
     }
     return placements.get().livePlaces(stored).size() > 1;
   }

@@ -26,7 +26,7 @@ class FrameReaderTest {
       byte[] body = new byte[random.nextInt(id % 10 == 0 ? 20_000 : 200)];
       random.nextBytes(body);
       sent.add(new CommandRequest("c", CommandRequest.Kind.COMMAND, Buffer.buffer(body), 1));
-      Frames.append(stream, 1 + id % 2, id, WireKind.COMMAND_REQUEST, sent.get(id - 1));
+      Frames.append(stream, 1 + id % 2, id, WireMessageType.COMMAND_REQUEST, sent.get(id - 1));
     }
     FrameReader frames = new FrameReader(1 << 20);
     List<CommandRequest> received = new ArrayList<>();

@@ -207,11 +207,12 @@ class CheckedLogTest {
   @Test
   void aReplacementCharacterInAHeaderCountsOnlyIfNoCommandIsBinary() {
     Buffer byChance = new Envelope.Writer().plain(Buffer.buffer("text")).stamp(0xEFBFBD).toBuffer();
-    TextConversion text = new TextConversion().see(List.of(new LogEntry(1, 1, EntryType.COMMAND, byChance)));
+    TextCorruptionDetector text = new TextCorruptionDetector()
+      .see(List.of(new LogEntry(1, 1, EntryType.COMMAND, byChance)));
     assertTrue(text.converted().isPresent());
     assertTrue(text.see(commands(2, 2, 1)).converted().isEmpty());
     Buffer inCommand = new Envelope.Writer().plain(Buffer.buffer("\uFFFD")).toBuffer();
-    assertTrue(new TextConversion().see(List.of(new LogEntry(1, 1, EntryType.COMMAND, inCommand))).converted()
+    assertTrue(new TextCorruptionDetector().see(List.of(new LogEntry(1, 1, EntryType.COMMAND, inCommand))).converted()
       .isEmpty());
   }
 

@@ -18,29 +18,29 @@ class OverloadEndsTest {
 
   private final PassingTime time = new PassingTime();
   private final RaftOptions options = new RaftOptions().setNodeId("a");
-  private final Overload overload =
-    new Overload(options, new ApplyStopwatch(time, options, warning -> { }), command -> false);
+  private final OverloadGuard overloadGuard =
+    new OverloadGuard(options, new ApplyStopwatch(time, options, warning -> { }), command -> false);
   private long index;
 
   private void commit(long before, long bytes, long millis) {
-    overload.appended(time.now(), 1, ++index, before, before + bytes);
+    overloadGuard.appended(time.now(), 1, ++index, before, before + bytes);
     time.pass(millis);
-    overload.committed(time, index);
+    overloadGuard.committed(time, index);
   }
 
   private void admitBehind(long bytes) {
-    overload.admitToCommit(time.now(), 1, bytes, new Envelope.Writer().plain(Buffer.buffer()));
+    overloadGuard.admitToCommit(time.now(), 1, bytes, new Envelope.Writer().plain(Buffer.buffer()));
   }
 
   @Test
   void aSmallCommandBehindALargeOneIsAdmittedOnceCommitsAreQuickAgain() {
     commit(0, 100, 3);
     commit(LARGE, LARGE, 800);
-    overload.appended(time.now(), 1, ++index, LARGE, 2 * LARGE);
+    overloadGuard.appended(time.now(), 1, ++index, LARGE, 2 * LARGE);
     time.pass(1_500);
     assertThrows(RejectedException.class, () -> admitBehind(20 * LARGE));
 
-    overload.committed(time, index);
+    overloadGuard.committed(time, index);
     commit(0, 100, 3);
     assertDoesNotThrow(() -> admitBehind(LARGE));
   }

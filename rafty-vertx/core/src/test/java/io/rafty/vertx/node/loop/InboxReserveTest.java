@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.guard.StatelessUrgency;
+import io.rafty.vertx.guard.ThreadSafeUrgencyCheck;
 import io.rafty.vertx.options.FixedLimits;
 import io.rafty.vertx.session.SessionMachine;
 import io.vertx.core.Future;
@@ -20,7 +20,7 @@ class InboxReserveTest {
   private static final Buffer PUT = Buffer.buffer("put");
   private static final Buffer RENEW = Buffer.buffer("renew");
 
-  private static final class Locks implements StateMachine, StatelessUrgency {
+  private static final class Locks implements StateMachine, ThreadSafeUrgencyCheck {
 
     @Override
     public Future<Buffer> apply(long index, Buffer command) {

@@ -12,7 +12,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.RejectedException;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.entries.Bytes;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
 import io.rafty.vertx.log.InMemoryLog;
 import io.rafty.vertx.spi.RaftMeasurements;
 import io.rafty.vertx.spi.SnapshotStore;
@@ -150,7 +150,7 @@ class InboxTest {
     Future.future(done -> context.runOnContext(start -> Future.all(commands(0).stream().map(Buffer::buffer)
       .map(node::request).toList()).<Object>mapEmpty().onComplete(done))).await();
     assertEquals(1 + commands(0).size(), kept.size());
-    kept.forEach(command -> assertEquals(command.length(), Bytes.of(command).array().length));
+    kept.forEach(command -> assertEquals(command.length(), ArrayBackedBuffer.of(command).array().length));
   }
 
   @Test

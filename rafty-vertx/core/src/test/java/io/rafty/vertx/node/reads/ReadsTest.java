@@ -12,7 +12,7 @@ import io.rafty.vertx.node.NodeBench;
 import io.rafty.vertx.node.NodeContext;
 import io.rafty.vertx.node.PendingReplies;
 import io.rafty.vertx.node.RequestLimits;
-import io.rafty.vertx.node.commands.Commands;
+import io.rafty.vertx.node.commands.CommandRouter;
 import io.rafty.vertx.protocol.CoreBench;
 import io.rafty.vertx.protocol.RaftCore;
 import io.vertx.core.Future;
@@ -56,7 +56,7 @@ class ReadsTest {
     limits = new RequestLimits(context, GroupMemory.Parts.ALONE, () -> "a", () -> 0);
     core.appliedState().wasCommitted(1);
     core.appliedState().appliedTo(1);
-    return new Reads(context, core, limits, new Commands(context, core, limits,
+    return new Reads(context, core, limits, new CommandRouter(context, core, limits,
       new ApplyStopwatch(turns, options, warning -> { }), new PendingReplies(context, core), null,
       new AtomicInteger(), null));
   }

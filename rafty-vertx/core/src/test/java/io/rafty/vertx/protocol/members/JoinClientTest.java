@@ -34,7 +34,7 @@ class JoinClientTest {
     new RecoveredLog(new HardState(CoreBench.server("d"), Configuration.NO_CLUSTER, 0, ServerId.NONE), 0, List.of(),
       List.of()),
     Optional.empty(), 0, new SplittableRandom(1), 0);
-  private final Probes probes = new Probes(replica);
+  private final AddressProbes probes = new AddressProbes(replica);
   private final JoinClient client = newClient();
 
   private String noteAfter(String id, Standing standing) {
@@ -145,7 +145,7 @@ class JoinClientTest {
 
   private JoinClient newClient() {
     Leaving leaving = new Leaving(replica, true);
-    return new JoinClient(replica, probes, new Founding(replica), new LoneStart(replica, probes),
+    return new JoinClient(replica, probes, new Founding(replica), new SingleNodeBootstrap(replica, probes),
       new CopyCheck(replica, probes, leaving, 1), leaving);
   }
 

@@ -11,7 +11,7 @@ import io.rafty.vertx.spi.SnapshotMeta;
 import io.rafty.vertx.tool.folder.BackupFile;
 import io.rafty.vertx.tool.folder.DataFolder;
 import io.rafty.vertx.tool.migration.FileChanges;
-import io.rafty.vertx.tool.remote.AllGroups;
+import io.rafty.vertx.tool.remote.AllGroupsRunner;
 import io.rafty.vertx.tool.remote.Cluster;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
@@ -49,7 +49,8 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
     try {
       disk.open(INCOMPLETE).close();
       disk.syncFolder();
-      int code = new AllGroups(context, format).run(groups.names(), AllGroups.FEW, folder + " has new backups of",
+      int code = new AllGroupsRunner(context, format)
+        .run(groups.names(), AllGroupsRunner.FEW, folder + " has new backups of",
         name -> {
           Cluster cluster = groups.cluster(name);
           new Download(context, cluster.reach(cluster.withState()), timeout, false)
@@ -97,7 +98,7 @@ record GroupBackups(ToolContext context, Format format, Path folder) {
       context.err().println("rafty: warning: the backup in " + folder + " was not finished: groups may be missing, or"
         + " be from an earlier backup");
     }
-    return new AllGroups(context, format).run(names, 1, "Restored", name -> {
+    return new AllGroupsRunner(context, format).run(names, 1, "Restored", name -> {
       Path backup = folder.resolve(name + SUFFIX);
       DataFolder target = DataFolder.of(data.resolve("groups").resolve(name), Optional.empty());
       Member server = first.get();

@@ -95,7 +95,7 @@ public final class LogCommand implements Callable<Integer> {
     try {
       log.forEach(first, last, entry -> {
         String separator = entry.index() == first ? "" : ",";
-        out.println(format.json() ? separator + EntryText.json(entry) : EntryText.line(entry));
+        out.println(format.json() ? separator + LogEntryFormatter.json(entry) : LogEntryFormatter.line(entry));
         return !out.checkError();
       });
       requireIntact(log, inUse);

@@ -2,7 +2,7 @@ package io.rafty.vertx.tool.folder;
 
 import io.rafty.vertx.tool.migration.Migration;
 import io.rafty.vertx.tool.migration.MigrationException;
-import io.rafty.vertx.tool.migration.Progress;
+import io.rafty.vertx.tool.migration.MigrationProgress;
 import io.rafty.vertx.tool.terminal.ExitCode;
 import io.rafty.vertx.tool.terminal.Format;
 import io.rafty.vertx.tool.terminal.ProgressBar;
@@ -72,7 +72,7 @@ public final class MigrateCommand implements Callable<Integer> {
   }
 
   /** Shows a bar for each step, and a line for each place that is done. */
-  private final class Report implements Progress, AutoCloseable {
+  private final class Report implements MigrationProgress, AutoCloseable {
 
     private final JsonArray places = new JsonArray();
     private Optional<ProgressBar> bar = Optional.empty();

@@ -39,9 +39,9 @@ final class FolderMigration {
   private final Path snapshotWork;
   private final Path original;
   private final FileChanges changes;
-  private final Progress progress;
+  private final MigrationProgress progress;
 
-  FolderMigration(Path folder, Path snapshots, FileChanges changes, Progress progress) {
+  FolderMigration(Path folder, Path snapshots, FileChanges changes, MigrationProgress progress) {
     this.folder = folder;
     this.snapshots = snapshots;
     this.work = folder.resolve(Migration.WORK);

@@ -48,7 +48,8 @@ final class LogConversion {
   }
 
   /** Converts the log of a folder into another folder, makes it durable, and reads it back. */
-  static void run(Path folder, OldHardState state, Optional<SnapshotConversion> snapshot, Path into, Progress progress)
+  static void run(Path folder, OldHardState state, Optional<SnapshotConversion> snapshot, Path into,
+                  MigrationProgress progress)
     throws IOException {
     Disk from = FolderDisk.readOnly(folder, progress::read);
     Disk written = FolderDisk.readOnly(into, progress::read);

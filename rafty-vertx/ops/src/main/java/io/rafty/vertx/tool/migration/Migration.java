@@ -31,15 +31,15 @@ public final class Migration {
   }
 
   private final FileChanges changes;
-  private final Progress progress;
+  private final MigrationProgress progress;
 
-  Migration(FileChanges changes, Progress progress) {
+  Migration(FileChanges changes, MigrationProgress progress) {
     this.changes = changes;
     this.progress = progress;
   }
 
   /** Creates a migration that reports to {@code progress}. */
-  public static Migration create(Progress progress) {
+  public static Migration create(MigrationProgress progress) {
     return new Migration(new FileChanges(), progress);
   }
 

@@ -75,7 +75,8 @@ final class OldLog {
       ended = lastIndex == before;
     }
     if (whole.index() < state.durableIndex()) {
-      throw OldDamage.at(disk, lastFile, lastOffset, "entry " + (lastIndex + 1) + " is damaged or missing, although"
+      throw LegacyDamageMessage.at(disk, lastFile, lastOffset,
+        "entry " + (lastIndex + 1) + " is damaged or missing, although"
         + " everything up to entry " + state.durableIndex() + " was durable");
     }
     return whole;
@@ -116,7 +117,8 @@ final class OldLog {
     for (Optional<Frame> frame = segment.search(from); frame.isPresent(); frame = segment.search(frame.get().end())) {
       long index = frame.get().entry().index();
       if ((headerDamaged || frame.get().writeFirst() > lastIndex + 1) && state.needs(index, frame.get().write())) {
-        throw OldDamage.at(disk, lastFile, lastOffset, (headerDamaged ? "the header" : "entry " + (lastIndex + 1))
+        throw LegacyDamageMessage.at(disk, lastFile, lastOffset,
+          (headerDamaged ? "the header" : "entry " + (lastIndex + 1))
           + " is damaged or missing, but entry " + index + ", written later, is whole in file " + name);
       }
     }

@@ -42,7 +42,7 @@ final class OldSnapshot extends InputStream {
     this.length = trailer.getLong(0);
     if (trailer.getInt(Long.BYTES) != crc(-1, trailer.slice(0, Long.BYTES))
       || at != header.limit() + length + (length + BLOCK - 1) / BLOCK * CRC) {
-      throw OldDamage.at(disk, name, at, "the end is damaged or missing");
+      throw LegacyDamageMessage.at(disk, name, at, "the end is damaged or missing");
     }
   }
 
@@ -59,7 +59,7 @@ final class OldSnapshot extends InputStream {
 
   static OldSnapshot open(Disk disk, String name) throws IOException {
     Disk.DiskFile file = disk.open(name);
-    ByteBuffer header = header(file).orElseThrow(() -> OldDamage.at(disk, name, 0, "the header is damaged"));
+    ByteBuffer header = header(file).orElseThrow(() -> LegacyDamageMessage.at(disk, name, 0, "the header is damaged"));
     if (hasIncarnations(header)) {
       throw new MigrationException(MigrationException.Reason.NO_DATA, "the log is of release af37554, but the snapshot "
         + name + " in " + disk.describe() + " is of a later one: put the snapshots of af37554 in its place");
@@ -130,7 +130,7 @@ final class OldSnapshot extends InputStream {
       long offset = header.limit() + blocks * (CRC + BLOCK);
       file.read(offset, block.clear().limit(CRC + size));
       if (block.hasRemaining() || block.getInt(0) != crc(blocks, block.slice(CRC, size))) {
-        throw OldDamage.at(disk, name, offset, "durable data has changed here");
+        throw LegacyDamageMessage.at(disk, name, offset, "durable data has changed here");
       }
       block.position(CRC);
       blocks++;

@@ -29,7 +29,8 @@ record SnapshotConversion(Path file, SnapshotMeta meta, OldSessions sessions) {
    * @param into      an empty folder
    * @param clusterId that of the log, if there is one: after a recovery, af37554 left the old id in the snapshot
    */
-  static SnapshotConversion of(Path folder, String name, Path into, Optional<String> clusterId, Progress progress)
+  static SnapshotConversion of(Path folder, String name, Path into, Optional<String> clusterId,
+                               MigrationProgress progress)
     throws IOException {
     long bytes = Files.size(folder.resolve(name));
     progress.begin("Converting the snapshot", 2 * bytes);

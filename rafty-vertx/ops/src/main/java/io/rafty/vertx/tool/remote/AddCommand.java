@@ -51,7 +51,7 @@ public final class AddCommand implements Callable<Integer> {
       return addTo(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(leaving, true);
-      return new AllGroups(context, format).run(groups, AllGroups.MANY, "Changed the members of", name -> {
+      return new AllGroupsRunner(context, format).run(groups, AllGroupsRunner.MANY, "Changed the members of", name -> {
         Cluster cluster = groups.settled(name);
         Configuration members = cluster.members();
         Map<String, String> added = added(cluster, GroupName.path(name));

@@ -29,7 +29,7 @@ record Overview(ExitCode code, String headline, String next, Table table, JsonOb
 
   /** Reads the answer to {@code GET /status/cluster}. */
   static Overview of(JsonObject response) {
-    JsonObject json = OlderStatus.completed(response);
+    JsonObject json = LegacyStatusAdapter.completed(response);
     List<JsonObject> servers = servers(json);
     Optional<JsonObject> leader = servers.stream().filter(server -> server.getBoolean("leads")).findFirst()
       .map(server -> part(part(server, "report"), "state"));

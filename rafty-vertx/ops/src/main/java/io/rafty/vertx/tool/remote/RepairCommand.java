@@ -38,7 +38,8 @@ public final class RepairCommand implements Callable<Integer> {
       return repairIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(List.of(id), false);
-      return new AllGroups(context, format).run(groups, AllGroups.FEW, "Server " + id + " is being repaired in",
+      return new AllGroupsRunner(context, format)
+        .run(groups, AllGroupsRunner.FEW, "Server " + id + " is being repaired in",
         name -> {
           Cluster cluster = groups.settled(name);
           String action = cluster.members().member(id).isEmpty() ? "" : cluster.read("/status/cluster", this::action);
@@ -57,7 +58,8 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   private String action(JsonObject status) {
-    return Overview.servers(OlderStatus.completed(status)).stream().filter(server -> id.equals(server.getString("id")))
+    return Overview.servers(LegacyStatusAdapter.completed(status))
+      .stream().filter(server -> id.equals(server.getString("id")))
       .map(server -> server.getString("action")).findFirst().orElse("");
   }
 

@@ -18,7 +18,7 @@ import io.rafty.vertx.shared.format.Limits;
 import io.rafty.vertx.shared.format.Query;
 import io.rafty.vertx.shared.format.SharedReply;
 import io.rafty.vertx.shared.format.SharedReply.Status;
-import io.rafty.vertx.shared.state.Usage;
+import io.rafty.vertx.shared.state.StateUsage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -41,11 +41,11 @@ public final class StateAccess {
   private final Env env;
   private final Supplier<ReplicatedMachine> machine;
   private final SharedDataOptions options;
-  private final Room room;
-  private final Refusals tooLarge;
-  private final Refusals full;
-  private final Listings listings;
-  private final Turnstile turnstile = new Turnstile();
+  private final CapacityPolicy room;
+  private final RejectedWriteLogger tooLarge;
+  private final RejectedWriteLogger full;
+  private final MapListings listings;
+  private final LockRequestThrottle turnstile = new LockRequestThrottle();
   private final Set<Watch> watches = new LinkedHashSet<>();
   private final Set<Runnable> closeHooks = new LinkedHashSet<>();
   private long tickets;
@@ -57,10 +57,10 @@ public final class StateAccess {
     this.env = env;
     this.machine = machine;
     this.options = options;
-    this.room = new Room(options, HeapShare.heap());
-    this.tooLarge = new Refusals(env);
-    this.full = new Refusals(env);
-    this.listings = new Listings(this);
+    this.room = new CapacityPolicy(options, HeapShare.heap());
+    this.tooLarge = new RejectedWriteLogger(env);
+    this.full = new RejectedWriteLogger(env);
+    this.listings = new MapListings(this);
     this.measuredAt = env.now() - MEASURE_MILLIS;
   }
 
@@ -91,7 +91,7 @@ public final class StateAccess {
     listings.close();
   }
 
-  public Turnstile turnstile() {
+  public LockRequestThrottle turnstile() {
     return turnstile;
   }
 
@@ -163,7 +163,7 @@ public final class StateAccess {
   void measure() {
     measuredAt = env.now();
     local(new Query.Measure()).onSuccess(reply -> {
-      reply.value().map(Usage::decode).ifPresent(room::measured);
+      reply.value().map(StateUsage::decode).ifPresent(room::measured);
       room.notice().filter(due -> !noticing && !closed).ifPresent(notice -> {
         noticing = true;
         command(notice).onComplete(over -> noticing = false);

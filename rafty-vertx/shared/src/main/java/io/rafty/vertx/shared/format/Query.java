@@ -16,7 +16,7 @@ public sealed interface Query {
   record Size(String map) implements Query {
   }
 
-  /** The first of the {@code Pages} with the entries whose keys have this prefix, and the revision of the state. */
+  /** The first of the pages with the entries whose keys have this prefix, and the revision of the state. */
   record Entries(String map, String prefix) implements Query {
   }
 
@@ -28,7 +28,7 @@ public sealed interface Query {
   record More(long cursor, boolean wanted) implements Query {
   }
 
-  /** The {@code Usage} of the state, as the value. */
+  /** The {@code StateUsage} of the state, as the value. */
   record Measure() implements Query {
   }
 

@@ -20,7 +20,7 @@ public record SharedReply(Status status, long number, Optional<Buffer> value, Li
     OK,
     /**
      * The request waits for a permit; {@code number} is its number, {@code value} a {@code Contention}. Or there are
-     * more {@code Pages}.
+     * more pages.
      */
     WAITING,
     /** The condition of the command does not hold: nothing was changed. */

@@ -12,8 +12,8 @@ import io.rafty.vertx.shared.access.LeaseKeeper;
 import io.rafty.vertx.shared.access.StateAccess;
 import io.rafty.vertx.shared.format.Bytes;
 import io.rafty.vertx.shared.format.Limits;
-import io.rafty.vertx.shared.maps.FollowingWatch;
-import io.rafty.vertx.shared.maps.HeededWatch;
+import io.rafty.vertx.shared.maps.FailureLoggingWatch;
+import io.rafty.vertx.shared.maps.ResyncingWatch;
 import io.rafty.vertx.shared.maps.SharedMap;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -76,7 +76,7 @@ public final class Services implements ServiceRegistry {
   @Override
   public Watch watch(String service, Handler<List<ServiceInstance>> handler) {
     Map<String, JsonObject> entries = new TreeMap<>();
-    FollowingWatch<String, JsonObject> watch = new FollowingWatch<>(access, map, prefix(service), state -> {
+    ResyncingWatch<String, JsonObject> watch = new ResyncingWatch<>(access, map, prefix(service), state -> {
       entries.clear();
       entries.putAll(state.entries());
       handler.handle(instances(service, entries));
@@ -85,6 +85,6 @@ public final class Services implements ServiceRegistry {
       handler.handle(instances(service, entries));
     });
     access.env().execute(() -> watch.begin(Optional.empty()));
-    return HeededWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
+    return FailureLoggingWatch.of(access, Caller.current(access.env()), "service '" + service + "'", watch);
   }
 }

@@ -36,14 +36,14 @@ final class Leases {
 
   private final CommonState common;
   private final TreeSet<Due> dues = new TreeSet<>(Comparator.comparingLong(Due::deadline).thenComparing(Due::lease));
-  private Tree<Lease> leases = Tree.empty(Comparator.comparingLong(Lease::id));
+  private ImmutableSortedTree<Lease> leases = ImmutableSortedTree.empty(Comparator.comparingLong(Lease::id));
 
   Leases(CommonState common) {
     this.common = common;
   }
 
   /** The leases as they are now. */
-  Tree<Lease> all() {
+  ImmutableSortedTree<Lease> all() {
     return leases;
   }
 

@@ -186,7 +186,7 @@ public final class LongPolls implements CommonState.Observer {
     answer.ifPresentOrElse(poll.promise::complete, () -> add(poll));
     // to find its changes, a poll passes all that the command has made, some dozens in a microsecond
     int passed = (int) Math.min(state.common().revision() - revisionBefore, Limits.CHANGES);
-    return ANSWER_UNITS + Pace.units(Math.max(0, passed) / 32, answer.map(Buffer::length).orElse(0));
+    return ANSWER_UNITS + WorkSlicer.units(Math.max(0, passed) / 32, answer.map(Buffer::length).orElse(0));
   }
 
   private static Optional<SharedReply> replyTo(State state, Poll poll) {

@@ -40,7 +40,7 @@ public final class Maps {
   private final Map<String, Named> names = new HashMap<>();
   private final TreeSet<Entry> byExpiry = new TreeSet<>(Comparator.comparingLong(Entry::expires).thenComparing(ORDER));
   private final TreeSet<Entry> byLease = new TreeSet<>(Comparator.comparingLong(Entry::lease).thenComparing(ORDER));
-  private Tree<Entry> entries = Tree.empty(ORDER);
+  private ImmutableSortedTree<Entry> entries = ImmutableSortedTree.empty(ORDER);
   private long unleasedBytes;
   /** The map that the current command empties. */
   private Optional<String> clearing = Optional.empty();
@@ -54,7 +54,7 @@ public final class Maps {
   }
 
   /** The entries of all maps, as they are now. */
-  public Tree<Entry> all() {
+  public ImmutableSortedTree<Entry> all() {
     return entries;
   }
 

@@ -79,7 +79,7 @@ public final class Semaphores {
   private final TreeMap<ClaimId, Claim> byId = new TreeMap<>(Comparator.comparingLong(ClaimId::lease)
     .thenComparing(ClaimId::name).thenComparingLong(ClaimId::ticket));
   /** The claims of each semaphore in the order of their arrival, so its holders come first. */
-  private Tree<Claim> queues = Tree.empty(BY_ARRIVAL);
+  private ImmutableSortedTree<Claim> queues = ImmutableSortedTree.empty(BY_ARRIVAL);
   /** The semaphore from which an ended lease has just gone, until its free permits are granted. */
   private Optional<String> vacated = Optional.empty();
 
@@ -88,7 +88,7 @@ public final class Semaphores {
   }
 
   /** The claims of all semaphores, as they are now. */
-  public Tree<Claim> all() {
+  public ImmutableSortedTree<Claim> all() {
     return queues;
   }
 

@@ -42,7 +42,7 @@ public final class SharedSnapshot {
    * Writes the state as it is now, whatever later commands do. The chunks can be made again from the items, which they
    * share with the state: so a store in memory needs no copy.
    */
-  public static ChunkSource of(State state, Pace pace) {
+  public static ChunkSource of(State state, WorkSlicer pace) {
     Writer writer = new Writer(pace);
     long time = state.common().time();
     long revision = state.common().revision();
@@ -101,16 +101,16 @@ public final class SharedSnapshot {
 
   private static final class Writer implements ChunkSource {
 
-    private final Pace pace;
+    private final WorkSlicer pace;
     private final Deque<Section<?>> sections = new ArrayDeque<>();
     private int parts;
     private boolean begun;
 
-    private Writer(Pace pace) {
+    private Writer(WorkSlicer pace) {
       this.pace = pace;
     }
 
-    private <T extends Item> void add(byte kind, Tree<T> items, BiConsumer<T, Buffer> fields) {
+    private <T extends Item> void add(byte kind, ImmutableSortedTree<T> items, BiConsumer<T, Buffer> fields) {
       add(kind, items, items.size(), Item::size, fields);
     }
 
@@ -141,14 +141,14 @@ public final class SharedSnapshot {
         chunk.runs.add(out -> out.appendInt(END).appendInt(all));
       }
       Buffer bytes = InMemorySnapshots.reproducible(chunk::bytes);
-      return pace.spend(Pace.units(chunk.items, bytes.length())).map(Optional.of(bytes));
+      return pace.spend(WorkSlicer.units(chunk.items, bytes.length())).map(Optional.of(bytes));
     }
   }
 
   /**
    * Reads a snapshot into an empty state. Fails with {@link IllegalArgumentException} if it is incomplete or damaged.
    */
-  public static Future<State> read(ChunkSource chunks, State empty, Pace pace) {
+  public static Future<State> read(ChunkSource chunks, State empty, WorkSlicer pace) {
     Parser parser = new Parser(empty);
     ChunkSource paced = () -> pace.spend(parser.takeWork()).compose(rested -> chunks.next());
     return paced.forEach(parser::take).map(done -> parser.whole()).recover(failure -> Future.failedFuture(
@@ -206,7 +206,7 @@ public final class SharedSnapshot {
         } else if (bytes.length() - at >= length) {
           part(new Bytes.In(bytes.slice(at, at + length)));
           at += length;
-          work += Pace.units(2, length);
+          work += WorkSlicer.units(2, length);
         } else {
           at -= Integer.BYTES;
           break;

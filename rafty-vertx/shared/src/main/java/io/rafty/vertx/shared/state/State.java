@@ -35,16 +35,16 @@ public final class State {
 
   private static final int REMOVAL_UNITS = 2;
 
-  private final Pace pace;
+  private final WorkSlicer pace;
   private final CommonState common;
   private final Leases leases;
   private final Semaphores semaphores;
   private final Maps maps;
-  private Tree<Count> counters = Tree.empty(Comparator.comparing(Count::name));
+  private ImmutableSortedTree<Count> counters = ImmutableSortedTree.empty(Comparator.comparing(Count::name));
   /** The lease whose claims and entries are being removed; 0 for none. */
   private long ending;
 
-  public State(Pace pace, CommonState.Observer observer) {
+  public State(WorkSlicer pace, CommonState.Observer observer) {
     this.pace = pace;
     this.common = new CommonState(observer);
     this.leases = new Leases(common);
@@ -69,7 +69,7 @@ public final class State {
   }
 
   /** The counters as they are now. */
-  public Tree<Count> counters() {
+  public ImmutableSortedTree<Count> counters() {
     return counters;
   }
 

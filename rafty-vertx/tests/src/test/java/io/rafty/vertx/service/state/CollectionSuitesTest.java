@@ -45,12 +45,12 @@ class CollectionSuitesTest {
   private static final CellView.Type NO_CELLS = new CellView.Type(Void.class, () -> null);
 
   /** A test uses only a few collections at a time. */
-  private final List<Store> stores = Stream.generate(() -> new Store(State.class, NO_CELLS,
+  private final List<StateStore> stores = Stream.generate(() -> new StateStore(State.class, NO_CELLS,
     extension -> new Shapes(new TypeSettings() { }, extension))).limit(8).toList();
   private int next;
 
   private State emptyState() {
-    Store store = stores.get(next++ % stores.size());
+    StateStore store = stores.get(next++ % stores.size());
     store.undo(0);
     return (State) store.state();
   }

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /** The expected state after each command, and its invariants. The first server that applies a command updates it. */
 public final class SharedReference {
 
-  private final Pace pace = new Pace(Optional::empty);
+  private final WorkSlicer pace = new WorkSlicer(Optional::empty);
   private final State state = new State(pace, new LongPolls());
   private final List<Change> changes = new ArrayList<>();
   private final Map<Long, SharedReply> replies = new HashMap<>();

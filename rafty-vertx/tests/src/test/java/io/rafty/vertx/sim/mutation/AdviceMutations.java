@@ -7,9 +7,9 @@ import java.util.List;
 /** Planted bugs that the operator of {@link OperatorRun} must run into, without a story that leads there. */
 final class AdviceMutations {
 
-  private static final Edit NO_WATCH = new Edit("node/peers/ClusterWatch", "this.on = on;", "this.on = false;");
+  private static final Edit NO_WATCH = new Edit("node/peers/RivalClusterDetector", "this.on = on;", "this.on = false;");
   private static final Edit NOBODY_GIVES_WAY = new Edit("node/peers/RestoredServer",
-    "Descent.isRestored(own.clusterId()) && isAlone(own)", "false && isAlone(own)");
+    "ClusterLineage.isRestored(own.clusterId()) && isAlone(own)", "false && isAlone(own)");
 
   private AdviceMutations() {
   }

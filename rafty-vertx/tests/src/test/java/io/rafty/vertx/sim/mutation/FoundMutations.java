@@ -17,7 +17,7 @@ final class FoundMutations {
       edit("Half a founding is never taken back", FOUND, "protocol/members/Founding",
         "if (hard.fresh() || recovered.lastIndex() > 0) {", "if (hard.term() >= 0) {", "liveness")
         .by(Troubles::foundings),
-      edit("A leader that has moved does not say so", FOUND, "protocol/members/Admission",
+      edit("A leader that has moved does not say so", FOUND, "protocol/members/MemberAdmission",
         ".filter(addressCheck::provedBy)", ".filter(self -> false)", "liveness").byScenario("all-move"),
       edit("Two snapshots in a row are restored as one and a half", FOUND, "node/machine/Applier",
         "ahead = index > core.applicable() ? index : 0;", "ahead = 0;", "fail stop")

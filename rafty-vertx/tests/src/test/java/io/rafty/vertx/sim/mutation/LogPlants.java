@@ -1,7 +1,7 @@
 package io.rafty.vertx.sim.mutation;
 
 import io.rafty.vertx.ServerId;
-import io.rafty.vertx.guard.Trusted;
+import io.rafty.vertx.guard.BuiltInComponent;
 import io.rafty.vertx.log.ForwardingLog;
 import io.rafty.vertx.sim.Plant;
 import io.rafty.vertx.spi.HardState;
@@ -47,7 +47,7 @@ final class LogPlants {
       @Override
       public Log believed(String server, Log log) {
         // the invariants must find this bug, not the checks of a custom log
-        class EarlyLog extends ForwardingLog implements Trusted {
+        class EarlyLog extends ForwardingLog implements BuiltInComponent {
 
           private Optional<Future<Void>> last = Optional.empty();
 

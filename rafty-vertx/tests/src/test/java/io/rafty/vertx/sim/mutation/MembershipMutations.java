@@ -9,7 +9,7 @@ import java.util.List;
 /** Planted bugs in membership changes (dissertation, chapter 4). */
 final class MembershipMutations {
 
-  private static final Edit HEARD_BEFORE = new Edit("protocol/members/ChangeRules",
+  private static final Edit HEARD_BEFORE = new Edit("protocol/members/MembershipChangeRules",
     "|| health.isAlive(id);", "|| health.mayBeAlive(id);");
   private static final Edit NOT_ASKED = new Edit("protocol/members/Reconfiguration",
     "pending.change.force() || rules.answerRollCall(target, leader)", "target != null");
@@ -43,7 +43,8 @@ final class MembershipMutations {
         new Edit("protocol/raft/Leadership",
           "      follower.refused(request.prevLogIndex(), sent.round().sentAt());\n", "")),
         "liveness", "committed entries").byScenario("flipped-bit"),
-      edit("A server that has lost its disk keeps its vote", "Dissertation 4.1, 11.7.2", "protocol/members/Admission",
+      edit("A server that has lost its disk keeps its vote", "Dissertation 4.1, 11.7.2",
+        "protocol/members/MemberAdmission",
         "MemberRole.of(false, request.witness())", "MemberRole.of(true, request.witness())", "one change at a time"),
       edits("A message of another cluster is believed", "Guarantees", List.of(
         new Edit("protocol/Screening", "replica.fresh() || !clusterId.equals(replica.clusterId())", "replica.fresh()"),

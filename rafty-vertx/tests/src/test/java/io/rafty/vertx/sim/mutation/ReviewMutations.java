@@ -31,7 +31,7 @@ final class ReviewMutations {
         "election safety").by(FUZZER),
       edit("A server with a new disk passes for the member that it was", REVIEW, "protocol/raft/Replica",
         "Math.max(1, random.nextLong() >>> 11)", "1", "leader completeness").by(FUZZER),
-      edit("A new log is begun beside old snapshots", REVIEW, "node/loop/Start",
+      edit("A new log is begun beside old snapshots", REVIEW, "node/loop/NodeStartup",
         "otherCluster(snapshot, ", "otherCluster(Optional.empty(), ",
         "durability", "one change at a time"),
       edit("A flipped bit in the last write is taken for a torn write", REVIEW, "log/segments/Recovery",

@@ -25,11 +25,12 @@ final class TransportMutations {
       edit("An idle leader's exchange ends between two heartbeats", SOURCE, "http/link/PeerLimits",
         " * Math.max(1, options.getIdleSlowdown())", "", STEADY_LEADER).by(ExtremeRun::run),
       edits("An exchange was silent while it owed nothing", SOURCE, List.of(
-        new Edit("http/link/Channel", "exchange.isUnused() ? limits.unusedTimeout()", "false ? 0"),
-        new Edit("http/link/Channel", "return limits.unusedTimeout() - ", "return limits.answerTimeout() - ")),
+        new Edit("http/link/ReconnectingStream", "exchange.isUnused() ? limits.unusedTimeout()", "false ? 0"),
+        new Edit("http/link/ReconnectingStream", "return limits.unusedTimeout() - ",
+          "return limits.answerTimeout() - ")),
         STEADY_LEADER).by(ExtremeRun::run),
-      edit("An exchange is late while it owes nothing", SOURCE, "http/link/Channel", " && !exchange.isUnused()", "",
-        STEADY_LEADER).by(ExtremeRun::run),
+      edit("An exchange is late while it owes nothing", SOURCE, "http/link/ReconnectingStream",
+        " && !exchange.isUnused()", "", STEADY_LEADER).by(ExtremeRun::run),
       edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
         "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
       edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
@@ -37,6 +38,7 @@ final class TransportMutations {
         SAME_OUTCOME).by(ExtremeRun::run),
       edit("A request that was written counts as not sent", SOURCE, "http/exchange/ClientExchange",
         "if (id <= lastWritten) {", "if (false) {", "exactly once", "linearizability").by(OVER_HTTP),
-      edit("An exchange is not opened again", SOURCE, "http/link/Channel", "use(next);", "", "liveness").by(OVER_HTTP));
+      edit("An exchange is not opened again", SOURCE, "http/link/ReconnectingStream", "use(next);", "", "liveness")
+        .by(OVER_HTTP));
   }
 }

@@ -20,7 +20,7 @@ final class TurnoverMutations {
         " || !health.mayBeAlive(id)", ""),
       edit("A removed voter takes its vote along", SOURCE, "protocol/members/Reconfiguration",
         "seats.among(target, leader.health()).orElse(target)", "target", "number of voters").by(Turnover::calm),
-      edit("A vote moves without a joint configuration", SOURCE, "protocol/members/ChangeRules",
+      edit("A vote moves without a joint configuration", SOURCE, "protocol/members/MembershipChangeRules",
         ".count() <= 1;", ".count() <= 2;", "one change at a time").by(Turnover::calm),
       edit("Servers leave their votes to dead ones", SOURCE, "protocol/members/MemberManager",
         "rules.answerRollCall(members, leader)", "departures.any() || rules.answerRollCall(members, leader)",

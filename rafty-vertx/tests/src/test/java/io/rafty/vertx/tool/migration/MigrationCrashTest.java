@@ -32,7 +32,7 @@ class MigrationCrashTest {
   private final List<Path> killed = new ArrayList<>();
 
   /** Copies a folder whenever the migration has done something, and its content is new. */
-  private final class Killer extends FileChanges implements Progress {
+  private final class Killer extends FileChanges implements MigrationProgress {
 
     private final Path folder;
     private Map<String, String> last = Map.of();

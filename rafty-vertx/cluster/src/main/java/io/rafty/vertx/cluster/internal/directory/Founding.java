@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * Decides whether a node that has found no cluster founds one: only the new node with the smallest address does, once
  * each address has answered that it is in none, or has been silent for a while. Behind a silent one may be a cluster,
- * which is left to {@link Certainty}.
+ * which is left to {@link SplitBrainGuard}.
  */
 public final class Founding {
 

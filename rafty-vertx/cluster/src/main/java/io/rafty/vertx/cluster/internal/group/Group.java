@@ -8,7 +8,7 @@ import io.rafty.vertx.RaftOptions;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.SnapshotOptions;
 import io.rafty.vertx.StateMachine;
-import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.http.GroupName;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
@@ -128,9 +128,9 @@ public final class Group<M extends StateMachine> {
   }
 
   /** Also while the group is founded anew, or another survivor would do the same. */
-  public Optional<Seat> seat() {
+  public Optional<ReplicaInfo> seat() {
     return holder().map(own -> own.seat(name))
-      .or(() -> sought.filter(next -> refounding).map(next -> Seat.reserved(name, next)));
+      .or(() -> sought.filter(next -> refounding).map(next -> ReplicaInfo.reserved(name, next)));
   }
 
   /** The cluster of a replica, also while it reads a log that begins with the entries of an earlier one. */
@@ -210,7 +210,7 @@ public final class Group<M extends StateMachine> {
     return Math.min(timing.nodeTimeout(), Math.max(timing.answer(), timing.tick() * own.nodesWithAddress().size()));
   }
 
-  private boolean isOpen(Seat seat) {
+  private boolean isOpen(ReplicaInfo seat) {
     return seat.hasLeader() && owner.accepts(seat.cluster());
   }
 
@@ -221,9 +221,9 @@ public final class Group<M extends StateMachine> {
       owner.called(whole);
     }
     RollCall roll = merger.amongAlike(whole);
-    List<Seat> open = roll.seats(name).filter(this::isOpen).toList();
-    Optional<Seat> best = open.stream().filter(seat -> open.stream().noneMatch(other -> other.supersedes(seat)))
-      .min(lostMajority.keepsForks() ? Seat.BY_AGE : Seat.BY_RANK);
+    List<ReplicaInfo> open = roll.seats(name).filter(this::isOpen).toList();
+    Optional<ReplicaInfo> best = open.stream().filter(seat -> open.stream().noneMatch(other -> other.supersedes(seat)))
+      .min(lostMajority.keepsForks() ? ReplicaInfo.BY_AGE : ReplicaInfo.BY_RANK);
     if (vacant()) {
       best.filter(seat -> !self.address().isEmpty()).ifPresent(seat -> join(seat, roll));
     } else if (before.isPresent() && replica.equals(before) && !durable) {
@@ -249,7 +249,7 @@ public final class Group<M extends StateMachine> {
   }
 
   /** Two more seeds, in case the leader goes away. */
-  private void join(Seat seat, RollCall roll) {
+  private void join(ReplicaInfo seat, RollCall roll) {
     List<String> addresses = Stream.concat(Stream.of(seat.leader()), roll.answers().entrySet().stream()
       .filter(answer -> answer.getValue().seat(name).filter(other -> other.cluster().equals(seat.cluster()))
         .isPresent()).map(Map.Entry::getKey)).filter(address -> !address.equals(self.address()))

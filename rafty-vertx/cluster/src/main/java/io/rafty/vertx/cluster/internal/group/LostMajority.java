@@ -2,7 +2,7 @@ package io.rafty.vertx.cluster.internal.group;
 
 import io.rafty.vertx.Configuration;
 import io.rafty.vertx.Member;
-import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.quorum.Quorum;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class LostMajority {
 
   private final Self self;
-  private final Fates fates;
+  private final DeadNodeDetector fates;
   private final String group;
   private final boolean continues;
   /** The directory has nothing that can be lost, so it waits only for a while, and then continues in doubt. */
@@ -56,10 +56,10 @@ final class LostMajority {
    *
    * @param best the first in rank of the clusters that have a leader
    */
-  Optional<String> reasonToAbandon(Replica<?> own, RollCall roll, Optional<Seat> best) {
+  Optional<String> reasonToAbandon(Replica<?> own, RollCall roll, Optional<ReplicaInfo> best) {
     since = since.or(() -> Optional.of(self.host().env().now()));
-    List<Seat> fellows = fellows(own, roll);
-    if (fellows.stream().anyMatch(Seat::hasLeader)) {
+    List<ReplicaInfo> fellows = fellows(own, roll);
+    if (fellows.stream().anyMatch(ReplicaInfo::hasLeader)) {
       // Raft reports a removal sooner, unless all members that this replica knew are gone.
       return Optional.of("the leader no longer lists it").filter(why -> lasts() && fellows.stream()
         .anyMatch(seat -> seat.hasLeader() && !seat.members().isEmpty() && !seat.members().contains(own.id())));
@@ -85,7 +85,7 @@ final class LostMajority {
   }
 
   /** The replicas of clusters that have gone on in place of this replica's. */
-  private Stream<Seat> successors(Replica<?> own, RollCall roll) {
+  private Stream<ReplicaInfo> successors(Replica<?> own, RollCall roll) {
     long committed = own.node().state().commitIndex();
     return roll.seats(group).filter(seat -> seat.cluster().mayContinue(own.cluster(), committed));
   }
@@ -111,11 +111,11 @@ final class LostMajority {
 
   /** Why this replica, and no other, should found the group anew, if so. */
   Optional<String> reasonToContinue(Replica<?> own, RollCall roll) {
-    List<Seat> fellows = fellows(own, roll);
+    List<ReplicaInfo> fellows = fellows(own, roll);
     Configuration members = own.configuration();
     Predicate<String> answers = id -> id.equals(own.id())
       || fellows.stream().anyMatch(seat -> seat.memberId().equals(id));
-    if (!own.counts() || Quorum.of(members, answers) || fellows.stream().anyMatch(Seat::hasLeader)
+    if (!own.counts() || Quorum.of(members, answers) || fellows.stream().anyMatch(ReplicaInfo::hasLeader)
       || !continues && successors(own, roll).findAny().isPresent()) {
       return Optional.empty();
     }
@@ -129,7 +129,7 @@ final class LostMajority {
       obstacle = doubt.filter(why -> !continues && !expendable && lasts());
       return Optional.empty();
     }
-    Seat seat = own.seat(group);
+    ReplicaInfo seat = own.seat(group);
     return Optional.of("the voters at " + addresses + (doubt.isEmpty() ? " are gone" : " do not answer")
         + (expendable ? "" : ". THE LAST WRITES TO THE SHARED DATA MAY BE MISSING, and all locks are lost"))
       .filter(why -> seat.hasNewerLogThan(fellows));
@@ -170,7 +170,7 @@ final class LostMajority {
           && fellows(own, roll).isEmpty());
   }
 
-  private List<Seat> fellows(Replica<?> own, RollCall roll) {
+  private List<ReplicaInfo> fellows(Replica<?> own, RollCall roll) {
     return roll.seats(group).filter(seat -> seat.cluster().equals(own.cluster()) && !seat.memberId().equals(own.id()))
       .toList();
   }

@@ -8,7 +8,7 @@ import io.rafty.vertx.RaftNode;
 import io.rafty.vertx.ServerId;
 import io.rafty.vertx.StateMachine;
 import io.rafty.vertx.StateMachines;
-import io.rafty.vertx.cluster.internal.group.Presence.Seat;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.node.Env;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -189,10 +189,10 @@ public final class Replica<M extends StateMachine> {
       .map(Replica::nodeAddress);
   }
 
-  public Seat seat(String group) {
+  public ReplicaInfo seat(String group) {
     NodeState state = node.state();
     String leader = leaderAddress().orElse("");
-    return new Seat(group, cluster(), weight(), id(), leader, state.commitIndex(), state.lastIndex(),
+    return new ReplicaInfo(group, cluster(), weight(), id(), leader, state.commitIndex(), state.lastIndex(),
       leader.isEmpty() ? storage.termInMemory(state.lastIndex()) : 0, inDoubt(),
       state.isLeader() ? configuration().everybody().stream().map(Member::id).toList() : List.of());
   }

@@ -17,7 +17,7 @@ public final class Self {
   private final String id;
   private final Host host;
   private final RaftClusterOptions options;
-  private final Fates fates;
+  private final DeadNodeDetector fates;
   private volatile String address;
   private boolean addressInUse;
   private Optional<String> foreignAddress = Optional.empty();
@@ -26,8 +26,8 @@ public final class Self {
     this.id = id;
     this.host = host;
     this.options = options;
-    this.fates = new Fates(this);
-    this.address = new Binding(options).knownHost().map(name -> Hosts.address(name, publicPort())).orElse("");
+    this.fates = new DeadNodeDetector(this);
+    this.address = new PortBinding(options).knownHost().map(name -> Hosts.address(name, publicPort())).orElse("");
   }
 
   public String id() {
@@ -42,7 +42,7 @@ public final class Self {
     return options;
   }
 
-  public Fates fates() {
+  public DeadNodeDetector fates() {
     return fates;
   }
 
@@ -64,8 +64,8 @@ public final class Self {
     return Timing.of(options);
   }
 
-  public Binding binding() {
-    return new Binding(options);
+  public PortBinding binding() {
+    return new PortBinding(options);
   }
 
   /** Empty until it is known. May be called from any thread. */
@@ -94,9 +94,9 @@ public final class Self {
     Map<String, Future<Boolean>> candidates = new LinkedHashMap<>();
     own.forEach(there -> candidates.put(there, host.isLocal(there)));
     // Behind a proxy on its own machine, a node sees all callers on the loopback.
-    roll.answers().forEach((there, other) -> other.seats().stream().findAny().ifPresent(member ->
+    roll.answers().forEach((there, other) -> other.replicas().stream().findAny().ifPresent(member ->
       candidates.computeIfAbsent(Hosts.address(other.callerHost(), publicPort()),
-        seen -> host.isLocal(Binding.isLoopback(seen) ? there : seen))));
+        seen -> host.isLocal(PortBinding.isLoopback(seen) ? there : seen))));
     return Future.all(List.copyOf(candidates.values())).onSuccess(checked -> {
       Optional<String> local = candidates.keySet().stream().filter(each -> candidates.get(each).result()).findFirst();
       address = address.isEmpty() ? local.orElse("") : address;
@@ -114,7 +114,8 @@ public final class Self {
   /** Fails if the event bus is on the loopback, and a node on another machine would have to connect to it. */
   public Future<?> checkEventBus(NodeInfo bus) {
     List<Future<Boolean>> local = fates.addresses().stream().filter(other -> !other.equals(address)
-      && !Binding.isLoopback(address) && Binding.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal).toList();
+      && !PortBinding.isLoopback(address) && PortBinding.isLoopback(bus.host() + ":" + bus.port())).map(host::isLocal)
+        .toList();
     return Future.all(local).compose(checked -> local.stream().allMatch(Future::result) ? checked
       : Future.failedFuture(new IllegalArgumentException("the event bus is on '" + bus.host() + "', where the nodes on"
       + " other machines cannot reach it: remove 'host' and 'clusterPublicHost' from EventBusOptions, or set them to an"

@@ -8,18 +8,18 @@ import io.rafty.vertx.cluster.ClusterException;
 import io.rafty.vertx.cluster.ClusterException.Reason;
 import io.rafty.vertx.cluster.OnLostMajority;
 import io.rafty.vertx.cluster.RaftClusterOptions;
-import io.rafty.vertx.cluster.internal.directory.Certainty;
 import io.rafty.vertx.cluster.internal.directory.Command;
 import io.rafty.vertx.cluster.internal.directory.DataPlan;
 import io.rafty.vertx.cluster.internal.directory.Directory;
+import io.rafty.vertx.cluster.internal.directory.SplitBrainGuard;
 import io.rafty.vertx.cluster.internal.group.ClusterId;
-import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.CommonFailures;
 import io.rafty.vertx.cluster.internal.group.Group;
 import io.rafty.vertx.cluster.internal.group.Host;
-import io.rafty.vertx.cluster.internal.group.Presence.Seat;
 import io.rafty.vertx.cluster.internal.group.Reaper;
 import io.rafty.vertx.cluster.internal.group.Replica;
 import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.ReplicaInfo;
 import io.rafty.vertx.cluster.internal.group.Self;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.quorum.Quorum;
@@ -80,14 +80,14 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private final Host host;
   private final Supplier<Optional<Replica<Directory>>> directory;
   private final Group<SharedStateMachine> group;
-  private final Certainty certainty;
+  private final SplitBrainGuard certainty;
   private final Runnable opened;
   private final Reaper reaper;
   private final boolean durable;
   private final SnapshotRefresh refresh = new SnapshotRefresh();
   private final Deque<Caller> waiting = new ArrayDeque<>();
-  private final Handover handover;
-  private Optional<DataAccess> access = Optional.empty();
+  private final SharedDataHandover handover;
+  private Optional<SharedDataSession> access = Optional.empty();
   /** The origin of the data in the folder. */
   private Optional<String> stored = Optional.empty();
   private long nextResume;
@@ -111,7 +111,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   private boolean closed;
 
   /** {@code directory} is empty while the node is not listed. {@code opened} is called when a replica is usable. */
-  public DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, Certainty certainty, Runnable opened) {
+  public DataGroup(Self self, Supplier<Optional<Replica<Directory>>> directory, SplitBrainGuard certainty,
+                   Runnable opened) {
     this.self = self;
     this.host = self.host();
     this.directory = directory;
@@ -120,7 +121,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     this.durable = self.durable();
     this.group = new Group<>(NAME, self, durable, this);
     this.reaper = new Reaper(self, dead -> Future.succeededFuture());
-    this.handover = new Handover(self, group, directory);
+    this.handover = new SharedDataHandover(self, group, directory);
     this.mark = ClusterId.newOrigin(host);
     this.nextResume = host.env().now();
     this.startsUntil = nextResume + self.options().getJoinTimeout();
@@ -131,9 +132,9 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   /** Also while the replica is reading the folder, or others would conclude that there is no data. */
-  public Optional<Seat> seat() {
+  public Optional<ReplicaInfo> seat() {
     return group.seat()
-      .or(() -> stored.map(origin -> Seat.reserved(NAME, ClusterId.parse(origin))));
+      .or(() -> stored.map(origin -> ReplicaInfo.reserved(NAME, ClusterId.parse(origin))));
   }
 
   /** Reads the data folder, if there is one. */
@@ -157,7 +158,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     if (!plan.open()) {
       return plan.equals(DataPlan.NONE) ? State.UNUSED : State.FORMING;
     }
-    return access.filter(DataAccess::usable).isPresent() && isInUse() ? State.SERVING : State.WAITING;
+    return access.filter(SharedDataSession::usable).isPresent() && isInUse() ? State.SERVING : State.WAITING;
   }
 
   /** True if the data in memory has no value. Locks count only where they could stay with their holders. */
@@ -233,16 +234,16 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** For how many more milliseconds no lock may be granted. */
   public long locksBarredFor() {
-    return access.map(DataAccess::locksBarredFor).orElse(0L);
+    return access.map(SharedDataSession::locksBarredFor).orElse(0L);
   }
 
   private Optional<RaftSharedData> usable() {
-    return access.filter(open -> state() == State.SERVING).map(DataAccess::data);
+    return access.filter(open -> state() == State.SERVING).map(SharedDataSession::data);
   }
 
   public ClusterException unavailable() {
     return switch (state()) {
-      case CLOSED -> Failures.left();
+      case CLOSED -> CommonFailures.left();
       case SET_ASIDE -> setAside();
       default -> new ClusterException(Reason.NO_MAJORITY, trouble()
         + (group.note().isEmpty() ? "" : " (" + group.note() + ")"));
@@ -269,7 +270,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     }
     if (group.replica().isEmpty()) {
       return !obstacle.isEmpty() ? obstacle
-        : certainty.doubt().filter(why -> !durable).orElse(UNAVAILABLE + Failures.noMajority().getMessage());
+        : certainty.doubt().filter(why -> !durable).orElse(UNAVAILABLE + CommonFailures.noMajority().getMessage());
     }
     Replica<SharedStateMachine> own = group.replica().get();
     Configuration members = own.configuration();
@@ -284,7 +285,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   public void tick() {
     // No plan can be opened during an outage, so that time does not count.
     plannedAt = directory.get().isEmpty() ? host.env().now() : plannedAt;
-    access.ifPresent(DataAccess::tick);
+    access.ifPresent(SharedDataSession::tick);
     changed();
     // A node without a replica may bring data, which should be in service before the first write to this.
     if (isEmpty(true) && addresses().size() > group.replica().orElseThrow().configuration().members().size()) {
@@ -328,7 +329,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       access = Optional.empty();
     }
     access = access.or(() -> own.filter(first -> first.established() && accepts(first.cluster()) && !aside)
-      .map(first -> new DataAccess(self, first, opened)));
+      .map(first -> new SharedDataSession(self, first, opened)));
   }
 
   private void follow(Replica<Directory> nodes) {
@@ -458,10 +459,10 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
 
   /** Data that is set aside returns to service when every node that may hold the competing data is gone. */
   private void lookForCompetingData(RollCall roll) {
-    elder = roll.seats(NAME).filter(seat -> !durable && !self.continues() && seat.hasLeader()).map(Seat::cluster)
+    elder = roll.seats(NAME).filter(seat -> !durable && !self.continues() && seat.hasLeader()).map(ReplicaInfo::cluster)
       .filter(other -> group.holder().filter(own -> other.precedes(own.cluster())).isPresent()).findFirst()
       .or(() -> elder);
-    boolean unseen = asksAll() && roll.seats(NAME).map(Seat::cluster).noneMatch(other -> otherData().isPresent()
+    boolean unseen = asksAll() && roll.seats(NAME).map(ReplicaInfo::cluster).noneMatch(other -> otherData().isPresent()
       ? other.origin().equals(plan.origin()) : elder.equals(Optional.of(other)));
     obstacle = unseen ? certainty.doubt().or(() -> self.fates().doubt(roll, true)).orElse("")
       : group.vacant() ? obstacle : "";

@@ -1,6 +1,6 @@
 package io.rafty.vertx.cluster.internal.shared;
 
-import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.CommonFailures;
 import io.rafty.vertx.cluster.internal.group.Host;
 import io.rafty.vertx.cluster.internal.group.WrappedLock;
 import io.rafty.vertx.node.Env;
@@ -37,7 +37,7 @@ public final class NodeLocks {
     return request(name, timeoutMillis).compose(lock -> {
       if (closing) {
         lock.release();
-        return Future.failedFuture(Failures.left());
+        return Future.failedFuture(CommonFailures.left());
       }
       return Future.succeededFuture(hold(name, lock));
     }, failure -> Future.failedFuture(inTheWordsOfVertx(name, failure)));

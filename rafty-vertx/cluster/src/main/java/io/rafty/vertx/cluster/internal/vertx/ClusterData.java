@@ -2,9 +2,9 @@ package io.rafty.vertx.cluster.internal.vertx;
 
 import io.rafty.vertx.Codec;
 import io.rafty.vertx.cluster.internal.ClusterNode;
-import io.rafty.vertx.cluster.internal.group.Failures;
+import io.rafty.vertx.cluster.internal.group.CommonFailures;
 import io.rafty.vertx.cluster.internal.group.WrappedLock;
-import io.rafty.vertx.cluster.internal.vertx.Intake.Weight;
+import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.CallSize;
 import io.rafty.vertx.node.Env;
 import io.rafty.vertx.options.HeapShare;
 import io.rafty.vertx.shared.FencedLock;
@@ -35,13 +35,13 @@ public final class ClusterData {
     Math.min(HeapShare.AMPLE, Math.min(HeapShare.CLUSTER_CALLS.bytes(), HeapShare.CLUSTER_ANSWERS.bytes()));
 
   private final Vertx application;
-  private final Intake intake;
+  private final SharedDataThrottle intake;
   private final ClusterNode node;
 
   /** Asks the node at each call, on Raft's thread, since the replica may be replaced. */
   public ClusterData(Vertx application, Env env, ClusterNode node) {
     this.application = application;
-    this.intake = new Intake(env, WAITING_BYTES);
+    this.intake = new SharedDataThrottle(env, WAITING_BYTES);
     this.node = node;
   }
 
@@ -56,19 +56,21 @@ public final class ClusterData {
   /** The result is a {@link FencedLock}. It belongs to this node, not to the verticle that has asked. */
   public Future<Lock> lock(String name, long timeoutMillis) {
     Promise<Void> lost = Env.of(application).promise();
-    return onRaft(Intake.Kind.LOCK, Weight.NONE, () -> node.lock(name, timeoutMillis).map(held -> {
+    return onRaft(SharedDataThrottle.Kind.LOCK, CallSize.NONE, () -> node.lock(name, timeoutMillis).map(held -> {
       held.lost().onComplete(result -> deliver(lost, result));
-      return new WrappedLock(held, lost.future(), () -> onRaft(Intake.Kind.RELEASE, Weight.NONE, held::unlock),
-        () -> intake.submit(Intake.Kind.RELEASE, Weight.NONE, held::unlock, (done, failure) -> { }));
+      return new WrappedLock(held, lost.future(),
+        () -> onRaft(SharedDataThrottle.Kind.RELEASE, CallSize.NONE, held::unlock),
+        () -> intake.submit(SharedDataThrottle.Kind.RELEASE, CallSize.NONE, held::unlock, (done, failure) -> { }));
     }), Lock::release);
   }
 
-  private <T> Future<T> onRaft(Intake.Kind kind, Weight weight, Supplier<Future<T>> work) {
+  private <T> Future<T> onRaft(SharedDataThrottle.Kind kind, CallSize weight, Supplier<Future<T>> work) {
     return onRaft(kind, weight, work, result -> { });
   }
 
   /** Passes a result to {@code unclaimed} if the caller's context has ended in the meantime. */
-  private <T> Future<T> onRaft(Intake.Kind kind, Weight weight, Supplier<Future<T>> work, Consumer<T> unclaimed) {
+  private <T> Future<T> onRaft(SharedDataThrottle.Kind kind, CallSize weight, Supplier<Future<T>> work,
+    Consumer<T> unclaimed) {
     try {
       Promise<T> promise = Env.of(application).promise();
       intake.submit(kind, weight, work, (result, failure) -> {
@@ -81,7 +83,7 @@ public final class ClusterData {
       // a context that has ended cannot pass a refusal on
       return promise.future().failed() ? Future.failedFuture(promise.future().cause()) : promise.future();
     } catch (RejectedExecutionException left) {
-      return Future.failedFuture(Failures.left());
+      return Future.failedFuture(CommonFailures.left());
     }
   }
 
@@ -96,14 +98,14 @@ public final class ClusterData {
 
   /** Runs work on a map of bytes, on Raft's thread. The result completes on the caller's context. */
   <T> Future<T> onMap(String name, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
-    return onRaft(Intake.Kind.DATA, Weight.NONE, () -> bytesMap(name).compose(work));
+    return onRaft(SharedDataThrottle.Kind.DATA, CallSize.NONE, () -> bytesMap(name).compose(work));
   }
 
   /** The same for work on one key, which holds values of so many bytes. */
   <T> Future<T> onKey(String name, Buffer key, long valueBytes, Function<RaftMap<Buffer, Buffer>, Future<T>> work) {
-    Weight weight = new Weight(key.length() + valueBytes, () -> node.valueBytes(name, key));
+    CallSize weight = new CallSize(key.length() + valueBytes, () -> node.valueBytes(name, key));
     Consumer<T> arrived = answer -> intake.unread(-bytes(answer));
-    return onRaft(Intake.Kind.DATA, weight,
+    return onRaft(SharedDataThrottle.Kind.DATA, weight,
       () -> bytesMap(name).compose(work).onSuccess(answer -> intake.unread(bytes(answer))), arrived)
       .onSuccess(arrived::accept);
   }
@@ -117,14 +119,14 @@ public final class ClusterData {
   }
 
   /** Decodes pages on the context of the present caller. */
-  <T> PageRelay<T> relay(Consumer<T> decode) {
-    return new PageRelay<>(Env.of(application)::execute, decode);
+  <T> MapPageRelay<T> relay(Consumer<T> decode) {
+    return new MapPageRelay<>(Env.of(application)::execute, decode);
   }
 
   private record ClusterCounter(ClusterData data, String name) implements Counter {
 
     private <T> Future<T> call(Function<Counter, Future<T>> work) {
-      return data.onRaft(Intake.Kind.DATA, Weight.NONE,
+      return data.onRaft(SharedDataThrottle.Kind.DATA, CallSize.NONE,
         () -> data.node.sharedData().compose(shared -> shared.getCounter(name)).compose(work));
     }
 

@@ -128,7 +128,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   @Override
   public Future<Set<K>> keys() {
     Set<K> keys = new HashSet<>();
-    PageRelay<Buffer> relay = data.relay(key -> keys.add(Serialization.decode(key)));
+    MapPageRelay<Buffer> relay = data.relay(key -> keys.add(Serialization.decode(key)));
     return data.onMap(name, map -> map.scanKeys(relay::pass)).compose(read -> relay.finish()).map(keys);
   }
 
@@ -146,7 +146,7 @@ final class ClusterMap<K, V> implements AsyncMap<K, V> {
   }
 
   private Future<Void> scan(Consumer<Map.Entry<Buffer, Buffer>> decode) {
-    PageRelay<Map.Entry<Buffer, Buffer>> relay = data.relay(decode);
+    MapPageRelay<Map.Entry<Buffer, Buffer>> relay = data.relay(decode);
     return data.onMap(name, map -> map.scan(relay::pass)).compose(read -> relay.finish());
   }
 }

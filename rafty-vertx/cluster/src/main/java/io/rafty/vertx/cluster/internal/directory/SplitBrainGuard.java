@@ -1,0 +1,124 @@
+package io.rafty.vertx.cluster.internal.directory;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.cluster.RaftClusterOptions;
+import io.rafty.vertx.cluster.internal.group.ClusterId;
+import io.rafty.vertx.cluster.internal.group.Replica;
+import io.rafty.vertx.cluster.internal.group.RollCall;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse;
+import io.rafty.vertx.cluster.internal.group.RollCallResponse.LastCertainCluster;
+import io.rafty.vertx.cluster.internal.group.Self;
+import io.rafty.vertx.quorum.Quorum;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Knows whether this cluster is the only one of its application. A directory that was founded or continued beside
+ * silent addresses is in doubt: its event bus works, but it begins no shared data and runs no HA verticle. The doubt
+ * ends for good with an entry in the directory, which any member writes that has seen the proof.
+ */
+public final class SplitBrainGuard {
+
+  private static final String MAP = "__rafty.certain";
+  private static final String KEY = "cluster";
+  private static final String UNSETTLED = "shared data and HA verticles wait until all nodes are in one cluster";
+
+  private final Self self;
+  private final Enrollment enrollment;
+  private Optional<Replica<Directory>> replica = Optional.empty();
+  /** The members of the last cluster of this node that was not in doubt. They may go on without it. */
+  private Configuration former = Configuration.NONE;
+  private boolean accounted;
+  private boolean endsInTime;
+  /** The cluster in doubt that only waits for nodes which answer to join it. */
+  private Optional<ClusterId> gathering = Optional.empty();
+  private String reason = UNSETTLED;
+
+  public SplitBrainGuard(Self self, Enrollment enrollment) {
+    this.self = self;
+    this.enrollment = enrollment;
+  }
+
+  /** Called whenever the replica may have changed. */
+  public void follow(Optional<Replica<Directory>> current) {
+    replica = current;
+    current.filter(Replica::inDoubt)
+      .filter(own -> own.cluster().text().equals(own.machine().maps().getOrDefault(MAP, Map.of()).get(KEY)))
+      .ifPresent(Replica::endDoubt);
+    current.filter(own -> !own.inDoubt() && own.counts()).ifPresent(own -> {
+      former = own.configuration();
+      accounted = false;
+      reason = UNSETTLED;
+    });
+  }
+
+  /** A closing node votes and admits others until it is removed. A first start waits for no node that it removed. */
+  public void noteRemovals(Replica<Directory> own) {
+    Set<String> removed = new HashSet<>(own.nodesEver());
+    own.configuration().everybody().forEach(member -> removed.remove(Replica.nodeId(member.id())));
+    own.machine().closedNodes().filter(removed::contains).forEach(id -> self.fates().learn(id, ""));
+    removed.stream().filter(id -> former.members().isEmpty() && own.weight() == 0).forEach(self.fates()::forget);
+  }
+
+  /** Why another cluster may be running, with advice; empty if none can. */
+  public Optional<String> doubt() {
+    return replica.filter(Replica::inDoubt).map(own -> reason);
+  }
+
+  /** True if the options end the doubt within half of the join timeout. */
+  public boolean endsInTime() {
+    return doubt().isPresent() && (endsInTime || reason.equals(UNSETTLED));
+  }
+
+  /** True if nothing but nodes that answer, and are in another cluster, keeps this one in doubt. */
+  public boolean isGathering() {
+    return gathering.isPresent() && gathering.equals(replica.map(Replica::cluster));
+  }
+
+  public LastCertainCluster lastCertain() {
+    if (doubt().isEmpty() || former.members().isEmpty()) {
+      return LastCertainCluster.NEW;
+    }
+    List<String> here = replica.orElseThrow().nodesWithAddress();
+    return Quorum.of(former, id -> here.contains(Replica.nodeId(id))) ? LastCertainCluster.MAJORITY
+      : accounted ? LastCertainCluster.ACCOUNTED : LastCertainCluster.MINORITY;
+  }
+
+  /** Ends the doubt, if this roll call allows it. */
+  public void called(RollCall roll) {
+    replica.filter(Replica::inDoubt).ifPresent(own -> obstacle(own, roll).ifPresentOrElse(why -> reason = why,
+      () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text())))));
+  }
+
+  private Optional<String> obstacle(Replica<Directory> own, RollCall roll) {
+    accounted = self.fates().missing(roll).isEmpty();
+    List<RollCallResponse> alike = roll.answers().values().stream().filter(there -> there.durable() == self.durable())
+      .toList();
+    Set<LastCertainCluster> standings = EnumSet.of(lastCertain());
+    alike.stream().filter(there -> !there.nodeId().equals(self.id()))
+      .forEach(there -> standings.add(there.lastCertain()));
+    // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
+    boolean outvoted = standings.contains(LastCertainCluster.MAJORITY)
+      && !standings.contains(LastCertainCluster.ACCOUNTED);
+    Set<String> silent = self.fates().awaited(roll, false);
+    RaftClusterOptions options = self.options();
+    endsInTime = !standings.contains(LastCertainCluster.MINORITY) && !silent.isEmpty()
+      && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
+    boolean waived = outvoted || (endsInTime && self.fates().silentFor(silent, options.getJoinTimeout() / 2));
+    Optional<String> hidden = self.fates().doubt(roll, false);
+    gathering = Optional.of(own.cluster())
+      .filter(cluster -> !standings.contains(LastCertainCluster.MINORITY) && (waived || hidden.isEmpty()));
+    // A node that brings shared data must offer it first, or the cluster would begin other data.
+    DataPlan plan = own.machine().dataPlan();
+    boolean settled = !standings.contains(LastCertainCluster.MINORITY) && own.hasMajority()
+      && own.nodesWithAddress().stream().allMatch(id -> id.equals(self.id()) || roll.present().contains(id))
+      && alike.stream().flatMap(there -> there.replicas().stream())
+        .allMatch(replica -> replica.group().equals(Directory.GROUP)
+      ? replica.cluster().equals(own.cluster()) : plan.open() || replica.cluster().origin().equals(plan.origin()));
+    return settled ? hidden.filter(why -> !waived) : hidden.or(() -> Optional.of(UNSETTLED));
+  }
+}

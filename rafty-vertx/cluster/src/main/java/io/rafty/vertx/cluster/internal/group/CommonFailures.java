@@ -1,0 +1,20 @@
+package io.rafty.vertx.cluster.internal.group;
+
+import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.ClusterException.Reason;
+
+/** The failures that all parts of a node share. */
+public final class CommonFailures {
+
+  private CommonFailures() {
+  }
+
+  public static ClusterException noMajority() {
+    return new ClusterException(Reason.NO_MAJORITY, "this node does not reach a majority of the cluster's voters:"
+      + " retry later, and check the network and the other nodes");
+  }
+
+  public static ClusterException left() {
+    return new ClusterException(Reason.LEFT, "this node has left the cluster");
+  }
+}

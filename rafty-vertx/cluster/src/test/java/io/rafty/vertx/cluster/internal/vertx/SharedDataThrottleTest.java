@@ -1,0 +1,163 @@
+package io.rafty.vertx.cluster.internal.vertx;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.cluster.ClusterException;
+import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.CallSize;
+import io.rafty.vertx.cluster.internal.vertx.SharedDataThrottle.Kind;
+import io.rafty.vertx.node.PassingTime;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A burst of calls waits beside Raft's thread, not on it. */
+class SharedDataThrottleTest {
+
+  private static final int ROOM_FOR_CALLS = 10_000;
+
+  private final List<Runnable> whenOver = new ArrayList<>();
+  private final PassingTime time = new PassingTime() {
+    @Override
+    public Timer whenOver(Runnable task) {
+      whenOver.add(task);
+      return () -> { };
+    }
+  };
+  private final SharedDataThrottle throttle =
+    new SharedDataThrottle(time, (long) ROOM_FOR_CALLS * SharedDataThrottle.CALL_BYTES);
+  /** The calls that have reached Raft, in that order. */
+  private final List<Promise<Integer>> begun = new ArrayList<>();
+
+  private List<Future<Integer>> burst(Kind kind, int calls, int bytes) {
+    return burst(kind, calls, new CallSize(bytes, () -> 0));
+  }
+
+  private List<Future<Integer>> burst(Kind kind, int calls, CallSize size) {
+    return IntStream.range(0, calls).mapToObj(number -> Future.<Integer>future(result ->
+      throttle.submit(kind, size, () -> Future.future(begun::add), result))).toList();
+  }
+
+  private void answerAll() {
+    for (int i = 0; i < begun.size(); i++) {
+      begun.get(i).tryComplete(i);
+      time.pass(i == begun.size() - 1 ? 10 : 0);
+    }
+  }
+
+  private static void assertOverloaded(Future<?> call) {
+    assertEquals(RejectedException.Reason.OVERLOADED, assertInstanceOf(RejectedException.class, call.cause()).reason());
+  }
+
+  @Test
+  void aBurstReachesRaftInOrderAndOnlyAsFastAsItIsAnswered() {
+    List<Future<Integer>> calls = burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    time.pass(0);
+    assertTrue(begun.size() < SharedDataThrottle.OPEN_CALLS, "sockets and timers have their turn");
+    time.pass(100);
+    assertEquals(SharedDataThrottle.OPEN_CALLS, begun.size());
+
+    answerAll();
+
+    assertEquals(IntStream.range(0, ROOM_FOR_CALLS).boxed().toList(), calls.stream().map(Future::result).toList());
+  }
+
+  @Test
+  void fewerLargeCallsAreOpenAtATime() {
+    burst(Kind.DATA, 4, SharedDataThrottle.OPEN_BYTES / 4);
+    time.pass(100);
+    burst(Kind.DATA, 1, 0);
+    time.pass(100);
+
+    assertEquals(4, begun.size());
+  }
+
+  @Test
+  void fewerCallsWithLargeAnswersAreOpenAtATime() {
+    burst(Kind.DATA, 100, new CallSize(0, () -> SharedDataThrottle.OPEN_BYTES / 4));
+    time.pass(100);
+
+    assertEquals(4, begun.size());
+  }
+
+  @Test
+  void largeAnswersAreRefusedWhileCallersDoNotTakeThem() {
+    CallSize large = new CallSize(0, () -> SharedDataThrottle.SMALL_ANSWER + 1);
+    throttle.unread(Integer.MAX_VALUE);
+    Future<Integer> refused = burst(Kind.DATA, 1, large).get(0);
+    burst(Kind.DATA, 1, new CallSize(0, () -> SharedDataThrottle.SMALL_ANSWER));
+    time.pass(100);
+    assertOverloaded(refused);
+
+    throttle.unread(-Integer.MAX_VALUE);
+    burst(Kind.DATA, 1, large);
+    time.pass(100);
+
+    assertEquals(2, begun.size());
+  }
+
+  @Test
+  void callsWithoutRoomAreRefusedAtOnceButNotARelease() {
+    burst(Kind.DATA, ROOM_FOR_CALLS, 0);
+    assertOverloaded(burst(Kind.DATA, 1, 0).get(0));
+    assertOverloaded(burst(Kind.LOCK, 1, 0).get(0));
+    Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
+
+    time.pass(100);
+    answerAll();
+
+    assertEquals(ROOM_FOR_CALLS, release.result());
+  }
+
+  @Test
+  void requestsThatWaitForALockDoNotHoldUpOtherCalls() {
+    burst(Kind.LOCK, 2 * SharedDataThrottle.OPEN_CALLS, 0);
+    burst(Kind.DATA, 1, 0);
+    time.pass(100);
+
+    assertEquals(2 * SharedDataThrottle.OPEN_CALLS + 1, begun.size());
+  }
+
+  @Test
+  void aBurstWaitsForAsLongAsTheClusterWorksThroughIt() {
+    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.OPEN_CALLS + 10, 0);
+    for (int i = 0; i < 10; i++) {
+      time.pass(SharedDataThrottle.PATIENCE_MILLIS / 2);
+      begun.get(i).complete(i);
+    }
+
+    answerAll();
+
+    assertTrue(calls.stream().allMatch(Future::succeeded));
+  }
+
+  @Test
+  void aCallThatHasWaitedTooLongWhileNoneSucceedsIsRefused() {
+    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.OPEN_CALLS + 1, 0);
+    Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
+    time.pass(SharedDataThrottle.PATIENCE_MILLIS + 1);
+
+    List.copyOf(begun).forEach(open -> open.fail("no answer"));
+    time.pass(10);
+    answerAll();
+
+    assertOverloaded(calls.get(SharedDataThrottle.OPEN_CALLS));
+    assertEquals(SharedDataThrottle.OPEN_CALLS, release.result());
+  }
+
+  @Test
+  void waitingAndLaterCallsFailWhenTheNodeHasLeft() {
+    Future<Integer> waiting = burst(Kind.DATA, SharedDataThrottle.OPEN_CALLS + 1, 0).get(SharedDataThrottle.OPEN_CALLS);
+    time.pass(100);
+
+    whenOver.forEach(Runnable::run);
+
+    assertInstanceOf(ClusterException.class, waiting.cause());
+    assertInstanceOf(ClusterException.class, burst(Kind.LOCK, 1, 0).get(0).cause());
+  }
+}

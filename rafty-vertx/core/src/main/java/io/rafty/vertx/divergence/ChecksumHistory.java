@@ -1,0 +1,70 @@
+package io.rafty.vertx.divergence;
+
+import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
+import java.util.OptionalLong;
+
+/**
+ * The {@link RunningChecksum} after some entries, in their order: the first is its origin, the last is the latest. Each
+ * busy group compares hundreds of them every second, so they stay in one array.
+ */
+public final class ChecksumHistory {
+
+  /** An entry, then the sum after it. */
+  private final long[] pairs;
+
+  /** Keeps the array, which must have at least one pair. */
+  ChecksumHistory(long[] pairs) {
+    this.pairs = pairs;
+  }
+
+  /** Reads what {@link #toBytes} has written, and throws {@link IllegalArgumentException} for anything else. */
+  static ChecksumHistory read(byte[] bytes) {
+    if (bytes.length == 0 || bytes.length % (2 * Long.BYTES) != 0) {
+      throw new IllegalArgumentException(bytes.length + " bytes are no pairs of an entry and a sum");
+    }
+    LongBuffer numbers = ByteBuffer.wrap(bytes).asLongBuffer();
+    long[] pairs = new long[numbers.remaining()];
+    numbers.get(pairs);
+    for (int at = 2; at < pairs.length; at += 2) {
+      if (pairs[at] <= pairs[at - 2]) {
+        throw new IllegalArgumentException("entry " + pairs[at] + " follows entry " + pairs[at - 2]);
+      }
+    }
+    return new ChecksumHistory(pairs);
+  }
+
+  byte[] toBytes() {
+    ByteBuffer bytes = ByteBuffer.allocate(pairs.length * Long.BYTES);
+    bytes.asLongBuffer().put(pairs);
+    return bytes.array();
+  }
+
+  long origin() {
+    return pairs[0];
+  }
+
+  long latest() {
+    return pairs[pairs.length - 2];
+  }
+
+  /** The first entry up to which the sums have grown differently, of those that both have. */
+  OptionalLong differAt(ChecksumHistory other) {
+    OptionalLong offset = OptionalLong.empty();
+    int theirs = 0;
+    for (int at = 0; at < pairs.length; at += 2) {
+      while (theirs < other.pairs.length && other.pairs[theirs] < pairs[at]) {
+        theirs += 2;
+      }
+      if (theirs < other.pairs.length && other.pairs[theirs] == pairs[at]) {
+        long difference = pairs[at + 1] - other.pairs[theirs + 1];
+        if (offset.isEmpty()) {
+          offset = OptionalLong.of(difference);
+        } else if (offset.getAsLong() != difference) {
+          return OptionalLong.of(pairs[at]);
+        }
+      }
+    }
+    return OptionalLong.empty();
+  }
+}

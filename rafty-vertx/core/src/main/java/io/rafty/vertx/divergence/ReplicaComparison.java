@@ -1,0 +1,78 @@
+package io.rafty.vertx.divergence;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.quorum.Quorum;
+import java.util.Collections;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Names the servers whose state differs. The leader is no judge, since it may be the one that is wrong: a server is
+ * named if at least half of all replicas differ from it. While too few have answered for that, each server is named
+ * that differs from any other.
+ */
+public final class ReplicaComparison {
+
+  private final SortedMap<String, StateFingerprint> fingerprints;
+  private final int replicas;
+  /** For each server that differs from any: those others, each with the first entry known to differ. */
+  private final SortedMap<String, Map<String, Long>> differences = new TreeMap<>();
+
+  private ReplicaComparison(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
+    this.fingerprints = new TreeMap<>(fingerprints);
+    this.fingerprints.keySet().removeIf(id -> configuration.member(id).isEmpty());
+    this.replicas = (int) configuration.everybody().stream().filter(member -> !member.role().witnesses()).count();
+    this.fingerprints.forEach((id, mine) -> this.fingerprints.headMap(id).forEach((other, theirs) ->
+      mine.differsAt(theirs).ifPresent(index -> {
+        differences.computeIfAbsent(id, first -> new TreeMap<>()).put(other, index);
+        differences.computeIfAbsent(other, first -> new TreeMap<>()).put(id, index);
+      })));
+  }
+
+  /** Compares the fingerprints of members, by their ids. */
+  public static ReplicaComparison of(Map<String, StateFingerprint> fingerprints, Configuration configuration) {
+    return new ReplicaComparison(fingerprints, configuration);
+  }
+
+  /** The servers that differ, each with the first entry after which this is known. */
+  public SortedMap<String, Long> diverged() {
+    boolean decided = differences.keySet().stream().anyMatch(this::outvoted);
+    SortedMap<String, Long> named = new TreeMap<>();
+    differences.forEach((id, others) -> {
+      if (!decided || outvoted(id)) {
+        named.put(id, Collections.min(others.values()));
+      }
+    });
+    return named;
+  }
+
+  /** True if the servers that are not named are a majority, so that their state is the one to keep. */
+  public boolean hasMajority() {
+    return differences.keySet().stream().anyMatch(this::outvoted)
+      && replicas - diverged().size() >= Quorum.majority(replicas);
+  }
+
+  private boolean outvoted(String id) {
+    return replicas - differences.getOrDefault(id, Map.of()).size() < Quorum.majority(replicas);
+  }
+
+  /** The entry for a new {@link DivergenceLabel}, if the server differs and its label does not tell so yet. */
+  public OptionalLong needsBranch(String id) {
+    StateFingerprint mine = fingerprints.get(id);
+    if (mine == null || !outvoted(id)) {
+      return OptionalLong.empty();
+    }
+    Map<String, Long> others = differences.getOrDefault(id, Map.of());
+    return fingerprints.entrySet().stream().filter(other -> other.getValue().label().equals(mine.label()))
+      .mapToLong(other -> others.getOrDefault(other.getKey(), 0L)).filter(index -> index > 0).min();
+  }
+
+  /** An entry that the server has refused as unreadable, although another server could decode it. */
+  public OptionalLong needsNewerVersion(String id) {
+    StateFingerprint mine = fingerprints.get(id);
+    return mine == null || mine.refused().unreadable().isEmpty() ? OptionalLong.empty()
+      : fingerprints.values().stream().flatMapToLong(other -> mine.outdatedAt(other).stream()).min();
+  }
+}

@@ -1,0 +1,120 @@
+package io.rafty.vertx.divergence;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+
+/**
+ * What one server tells of its state, for a {@link ReplicaComparison}.
+ *
+ * @param digests  recent digests of its state machines
+ * @param versions stands for the versions of all of them; 0 if none has one. Other versions may give other results
+ */
+public record StateFingerprint(ChecksumHistory checksums, RefusedCommands refused, DivergenceLabel label,
+                               Map<DigestKey, Long> digests, long versions) {
+
+  /** The field of a report that has the fingerprint. */
+  public static final String FIELD = "fingerprint";
+
+  private static final String VERSIONS = "versions";
+
+  /** Two digests must be equal if their keys are. Another version may compute its digest in another way. */
+  public record DigestKey(long index, String machine, int version) {
+  }
+
+  /**
+   * All commands that the server has refused after an entry.
+   *
+   * @param unreadable some of the commands that it could not decode, which may precede that entry
+   */
+  public record RefusedCommands(long after, List<Long> entries, List<Long> unreadable) {
+  }
+
+  /** The fingerprint in a server's report; empty if there is none, as in that of an earlier release or a witness. */
+  public static Optional<StateFingerprint> in(JsonObject report) {
+    return report.getValue(FIELD) instanceof JsonObject json ? read(json) : Optional.empty();
+  }
+
+  /** Reads what {@link #toJson} has written; empty for anything else, which a faulty server may send. */
+  public static Optional<StateFingerprint> read(JsonObject json) {
+    try {
+      Map<DigestKey, Long> digests = new LinkedHashMap<>();
+      json.getJsonArray("digests").stream().map(JsonObject.class::cast).forEach(digest -> digests.put(
+        new DigestKey(digest.getLong("index"), digest.getString("machine"), digest.getInteger("version")),
+        Long.parseUnsignedLong(digest.getString("digest"), 16)));
+      DivergenceLabel label = new DivergenceLabel(json.getLong("branchIndex"),
+        Long.parseUnsignedLong(json.getString("branch"), 16));
+      RefusedCommands refused = new RefusedCommands(json.getLong("refusedAfter"), entries(json.getJsonArray("refused")),
+        entries(json.getJsonArray("unreadable")));
+      long versions = Long.parseUnsignedLong(json.getString(VERSIONS, "0"), 16);
+      ChecksumHistory checksums = ChecksumHistory.read(json.getBinary(sumsField(versions)));
+      return Optional.of(new StateFingerprint(checksums, refused, label, digests, versions));
+    } catch (RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** A release that would compare the sums of different versions does not find them, and leaves this server out. */
+  private static String sumsField(long versions) {
+    return versions == 0 ? "sums" : "sumsOfVersions";
+  }
+
+  private static List<Long> entries(JsonArray json) {
+    return json.stream().map(entry -> ((Number) entry).longValue()).toList();
+  }
+
+  /** The fingerprint as JSON. Hashes are text, because JavaScript would round them. */
+  public JsonObject toJson() {
+    JsonArray recent = new JsonArray();
+    digests.forEach((key, digest) -> recent.add(new JsonObject().put("index", key.index())
+      .put("machine", key.machine()).put("version", key.version()).put("digest", Long.toHexString(digest))));
+    JsonObject json = versions == 0 ? new JsonObject() : new JsonObject().put(VERSIONS, Long.toHexString(versions));
+    return json.put(sumsField(versions), checksums.toBytes()).put("refusedAfter", refused.after())
+      .put("refused", new JsonArray(refused.entries())).put("unreadable", new JsonArray(refused.unreadable()))
+      .put("branchIndex", label.index()).put("branch", Long.toHexString(label.id())).put("digests", recent);
+  }
+
+  /** The last entry that the fingerprint covers. */
+  public long index() {
+    return checksums.latest();
+  }
+
+  /** The first entry after which the two states are known to differ; empty if nothing shows a difference. */
+  OptionalLong differsAt(StateFingerprint other) {
+    boolean comparable = versions == other.versions;
+    LongStream outcomes = comparable ? checksums.differAt(other.checksums).stream()
+      : LongStream.concat(outdatedAt(other).stream(), other.outdatedAt(this).stream());
+    OptionalLong found = LongStream.concat(outcomes, digestsDifferAt(other)).min();
+    long labelled = Math.max(label.index(), other.label.index());
+    if (label.equals(other.label) || labelled > Math.min(index(), other.index())) {
+      return found;
+    }
+    // Sums with one origin say more than labels: one server may have lost its label by replaying its log correctly.
+    boolean cleared = comparable && found.isEmpty() && checksums.origin() == other.checksums.origin();
+    return cleared ? found : OptionalLong.of(labelled);
+  }
+
+  private LongStream digestsDifferAt(StateFingerprint other) {
+    return digests.entrySet().stream()
+      .filter(mine -> !other.digests.getOrDefault(mine.getKey(), mine.getValue()).equals(mine.getValue()))
+      .mapToLong(mine -> mine.getKey().index());
+  }
+
+  /**
+   * The first command that this server could not decode, and to which the other one has given a result, although their
+   * states were not known to differ before it.
+   */
+  OptionalLong outdatedAt(StateFingerprint other) {
+    long agreed = versions == other.versions ? checksums.differAt(other.checksums).orElse(0)
+      : Math.min(index(), other.index());
+    long last = label.equals(other.label) ? agreed : 0;
+    return refused.unreadable().stream().mapToLong(Long::longValue)
+      .filter(entry -> other.refused.after() < entry && entry <= last && !other.refused.entries().contains(entry))
+      .min();
+  }
+}

@@ -1,0 +1,153 @@
+package io.rafty.vertx.groups;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.groups.RegistryMessages.Request;
+import io.rafty.vertx.groups.RegistryMessages.Response;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.http.GroupName;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandResponse;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
+import io.rafty.vertx.spi.Peer;
+import io.rafty.vertx.spi.PeersProvider;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The other servers, each of which is asked one question for all groups. Runs on the context of the server. */
+final class NeighbourPoller {
+
+  /** What the answers mean. */
+  interface Listener {
+
+    /**
+     * A server has answered, after so many milliseconds.
+     *
+     * @param inContact true if this server already had all earlier facts of all others, and none of them is away
+     */
+    void answered(String server, Response answer, long millis, boolean inContact);
+
+    /** A question has failed or is overdue, or a server is asked no more. */
+    void silent(String server);
+
+    /** By which factor timeouts are stretched now. */
+    int patience();
+
+    /** A server answers again, after it has not for a while. */
+    void isBack(String server);
+  }
+
+  private static final class Neighbour {
+    private final Peer peer;
+    private long process;
+    private int next;
+    private Future<?> open = Future.succeededFuture();
+    private boolean away;
+    /** True if its last answer had all its facts. */
+    private boolean complete;
+
+    private Neighbour(Peer peer) {
+      this.peer = peer;
+    }
+  }
+
+  private final Env env;
+  private final RaftOptions options;
+  private final PeersProvider provider;
+  private final Listener listener;
+  private final Map<String, Neighbour> known = new HashMap<>();
+
+  NeighbourPoller(Env env, RaftOptions options, PeersProvider provider, Listener listener) {
+    this.env = env;
+    this.options = options;
+    this.provider = provider;
+    this.listener = listener;
+  }
+
+  /** Asks these servers, and no longer any other. Each Future succeeds once all facts of its server have come. */
+  List<Future<?>> ask(Set<String> servers) {
+    known.entrySet().removeIf(each -> {
+      boolean unused = !servers.contains(each.getKey()) && each.getValue().open.isComplete();
+      if (unused) {
+        each.getValue().peer.close();
+        listener.silent(each.getKey());
+      }
+      return unused;
+    });
+    return servers.stream().<Future<?>>map(server -> {
+      Neighbour neighbour = at(server);
+      if (neighbour.open.isComplete()) {
+        neighbour.open = ask(server, neighbour, List.of(), "");
+      }
+      return neighbour.open;
+    }).toList();
+  }
+
+  /** True if the last question to that server has failed, or is overdue. */
+  boolean isAway(String server) {
+    Neighbour neighbour = known.get(server);
+    return neighbour != null && neighbour.away;
+  }
+
+  /** Succeeds when the server has carried out these deletions. */
+  Future<?> order(String server, List<RegistryEntry> deletions) {
+    return askNow(server, deletions, "");
+  }
+
+  /** Succeeds when the server has told all that it knows now of that group. */
+  Future<?> inquire(String server, String group) {
+    return askNow(server, List.of(), group);
+  }
+
+  private Future<?> askNow(String server, List<RegistryEntry> order, String about) {
+    Neighbour neighbour = at(server);
+    neighbour.open = ask(server, neighbour, order, about);
+    return neighbour.open;
+  }
+
+  private Neighbour at(String server) {
+    return known.computeIfAbsent(server,
+      first -> new Neighbour(provider.connect(server + GroupName.path(GroupName.SERVER))));
+  }
+
+  private Future<?> ask(String server, Neighbour neighbour, List<RegistryEntry> order, String about) {
+    long began = env.now();
+    Promise<Response> answered = Promise.promise();
+    Env.Timer patience = env.schedule(listener.patience() * ElectionTimeoutMultiple.UNCALLABLE.millis(options),
+      () -> answered.tryFail("no answer in time"));
+    Request question = new Request(neighbour.process, neighbour.next, order, about);
+    CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);
+    Guard.call(() -> neighbour.peer.command(request)).compose(CommandResponse::toFuture).map(Response::of)
+      .onComplete(end -> env.execute(() -> {
+        patience.cancel();
+        // a late answer counts too, or a server that is always slow would never be heard
+        if (end.succeeded()) {
+          heard(server, neighbour, end.result(), env.now() - began);
+          answered.tryComplete(end.result());
+        } else {
+          answered.tryFail(end.cause());
+        }
+      }));
+    return answered.future().onFailure(silent -> {
+      neighbour.away = true;
+      listener.silent(server);
+    }).compose(answer -> answer.more() ? ask(server, neighbour, List.of(), "").mapEmpty() : Future.succeededFuture());
+  }
+
+  private void heard(String server, Neighbour neighbour, Response answer, long millis) {
+    boolean restarted = neighbour.process != answer.process();
+    boolean inContact = !restarted && known.values().stream().allMatch(each -> each.complete && !each.away);
+    neighbour.complete = !answer.more();
+    neighbour.process = answer.process();
+    neighbour.next = answer.next();
+    if (restarted || neighbour.away) {
+      neighbour.away = false;
+      listener.isBack(server);
+    }
+    listener.answered(server, answer, millis, inContact);
+  }
+}

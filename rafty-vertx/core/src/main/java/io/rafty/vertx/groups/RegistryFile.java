@@ -1,0 +1,110 @@
+package io.rafty.vertx.groups;
+
+import io.rafty.vertx.log.Disk;
+import io.vertx.core.json.JsonArray;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * The file of a {@link GroupRegistry}: for each fact a line with its CRC and its JSON. A damaged line is left out, and
+ * the other servers tell its fact again. All methods block.
+ */
+final class RegistryFile {
+
+  /** The folder in the data folder of a server. */
+  static final String FOLDER = "register";
+
+  /** The number is that of the format. */
+  static final String NAME = "groups-1";
+
+  private static final int CRC_DIGITS = 8;
+
+  private final Disk disk;
+
+  RegistryFile(Disk disk) {
+    this.disk = disk;
+  }
+
+  /** Locks the folder, and reads the facts. After damage, no server counts as heard until it is heard again. */
+  List<RegistryEntry> open() throws IOException {
+    disk.lock();
+    List<RegistryEntry> entries = new ArrayList<>();
+    if (!disk.list().contains(NAME)) {
+      return entries;
+    }
+    String content = read();
+    boolean damaged = !content.isEmpty() && !content.endsWith("\n");
+    for (String line : content.lines().toList()) {
+      Optional<RegistryEntry> fact = parse(line);
+      fact.ifPresent(entries::add);
+      damaged |= fact.isEmpty();
+    }
+    if (damaged) {
+      entries.removeIf(entry -> entry.kind().isOfServer());
+      rewrite(entries);
+    }
+    return entries;
+  }
+
+  /** Closes the file again, because Windows forbids a rename over an open file. */
+  private String read() throws IOException {
+    try (Disk.DiskFile file = disk.open(NAME)) {
+      ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(0, content);
+      return new String(content.array(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static Optional<RegistryEntry> parse(String line) {
+    try {
+      RegistryEntry entry = RegistryEntry.of(new JsonArray(line.substring(CRC_DIGITS + 1)));
+      return Optional.of(entry).filter(read -> line(read).equals(line + "\n"));
+    } catch (RuntimeException damage) {
+      return Optional.empty();
+    }
+  }
+
+  private static String line(RegistryEntry entry) {
+    String json = entry.toJson().encode();
+    CRC32C crc = new CRC32C();
+    crc.update(json.getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().toHexDigits((int) crc.getValue()) + " " + json + "\n";
+  }
+
+  private void rewrite(List<RegistryEntry> entries) throws IOException {
+    try (Disk.DiskFile file = disk.open(NAME + ".part")) {
+      file.truncate(0);
+      write(file, entries);
+    }
+    disk.rename(NAME + ".part", NAME);
+    disk.syncFolder();
+  }
+
+  /** Returns when the facts are durable. */
+  void append(List<RegistryEntry> entries) throws IOException {
+    try (Disk.DiskFile file = disk.open(NAME)) {
+      boolean first = file.size() == 0;
+      write(file, entries);
+      if (first) {
+        disk.syncFolder();
+      }
+    }
+  }
+
+  private static void write(Disk.DiskFile file, List<RegistryEntry> entries) throws IOException {
+    StringBuilder lines = new StringBuilder();
+    entries.forEach(entry -> lines.append(line(entry)));
+    file.write(file.size(), ByteBuffer.wrap(lines.toString().getBytes(StandardCharsets.UTF_8)));
+    file.force();
+  }
+
+  void close() {
+    disk.close();
+  }
+}

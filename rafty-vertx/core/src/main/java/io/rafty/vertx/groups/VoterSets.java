@@ -1,0 +1,65 @@
+package io.rafty.vertx.groups;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.quorum.Quorum;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The servers whose word counts for a group: a majority of each of these sets. There are two while members change.
+ *
+ * @param sets the addresses of servers, or {@link #SELF} or {@link #NOWHERE}
+ */
+record VoterSets(List<List<String>> sets) {
+
+  /** This server, which may get another address. */
+  static final String SELF = "self";
+
+  /** A voter without an address, which counts but cannot be asked. */
+  private static final String NOWHERE = "nowhere";
+
+  private static final String AND = " & ";
+
+  static VoterSets of(String group, Configuration members, String selfId) {
+    return new VoterSets(Stream.of(members.members(), members.outgoing())
+      .map(set -> set.stream().filter(member -> member.role().votes()).map(each -> place(group, each, selfId)).toList())
+      .filter(set -> !set.isEmpty()).toList());
+  }
+
+  private static String place(String group, Member voter, String selfId) {
+    return voter.id().equals(selfId) ? SELF : DeployedGroup.serverOf(group, voter).orElse(NOWHERE);
+  }
+
+  /** For a group whose voters are unknown: no majority of it can be without one of these. */
+  static VoterSets everyOneOf(Collection<String> servers) {
+    return new VoterSets(servers.stream().map(List::of).toList());
+  }
+
+  /** Reads {@link #toText()}. */
+  static VoterSets parse(String text) {
+    return new VoterSets(Stream.of(text.split(AND, -1)).map(set -> List.of(set.split(" ", -1))).toList());
+  }
+
+  /** This is stored. */
+  String toText() {
+    return sets.stream().map(set -> String.join(" ", set)).collect(Collectors.joining(AND));
+  }
+
+  /** The servers to ask. */
+  Set<String> others() {
+    return sets.stream().flatMap(List::stream).filter(server -> !server.equals(SELF) && !server.equals(NOWHERE))
+      .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** True if this server and those that agree are enough. */
+  boolean areMetBy(Predicate<String> agrees) {
+    return sets.stream().allMatch(set -> set.stream().filter(server -> server.equals(SELF) || agrees.test(server))
+      .count() >= Quorum.majority(set.size()));
+  }
+}

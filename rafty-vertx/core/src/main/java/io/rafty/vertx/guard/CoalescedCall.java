@@ -1,0 +1,28 @@
+package io.rafty.vertx.guard;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/** A call that concurrent callers share, so that they cannot flood whoever answers it. For any thread. */
+public final class CoalescedCall<T> {
+
+  private final Supplier<Future<T>> call;
+  private final AtomicReference<Future<T>> latest = new AtomicReference<>(Future.succeededFuture());
+
+  public CoalescedCall(Supplier<Future<T>> call) {
+    this.call = call;
+  }
+
+  /** The answer of the call that is in flight, or else of a new one. */
+  @SuppressWarnings("ReferenceEquality")
+  public Future<T> get() {
+    Promise<T> fresh = Promise.promise();
+    Future<T> shared = latest.updateAndGet(last -> last.isComplete() ? fresh.future() : last);
+    if (shared == fresh.future()) {
+      Guard.call(call).onComplete(fresh);
+    }
+    return shared;
+  }
+}

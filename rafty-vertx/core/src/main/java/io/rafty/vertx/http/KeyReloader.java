@@ -1,0 +1,112 @@
+package io.rafty.vertx.http;
+
+import io.rafty.vertx.RaftNode;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.LogLines;
+import io.rafty.vertx.node.loop.LocalNode;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Reloads the keys and secrets of a {@link Security}, and reports their problems as conditions of the nodes that use
+ * them. Its timers belong to the context on which the files were loaded. May be called from any thread.
+ */
+final class KeyReloader {
+
+  private final Vertx vertx;
+  private final Security security;
+  private final CertificateWatch certificates;
+  private final Set<LocalNode> nodes = ConcurrentHashMap.newKeySet();
+  private final AtomicReference<Future<?>> reloading = new AtomicReference<>(Future.succeededFuture());
+  /** The id in log lines; empty until there are routes. */
+  private final AtomicReference<String> serverId = new AtomicReference<>("");
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private volatile String failure = "";
+  private volatile long timer = -1;
+
+  KeyReloader(Vertx vertx, Security security) {
+    this.vertx = vertx;
+    this.security = security;
+    this.certificates = new CertificateWatch(vertx.getOrCreateContext(), Env.of(vertx)::wallClock,
+      status -> nodes.forEach(node -> tell(node, status)));
+  }
+
+  /** The files are loaded. */
+  Future<?> begin() {
+    long interval = security.options().getReloadInterval();
+    if (interval > 0) {
+      timer = vertx.setPeriodic(interval, tick -> {
+        if (Objects.requireNonNull(reloading.get()).isComplete()) {
+          reload();
+        }
+      });
+    }
+    return watchCertificates();
+  }
+
+  private Future<?> watchCertificates() {
+    return security.server(false).<Future<?>>map(certificates::use).orElse(Future.succeededFuture());
+  }
+
+  private static void tell(LocalNode node, CertificateWatch.ExpiryStatus status) {
+    node.certificate(status.expiry().getEpochSecond(), status.expired(), status.warning());
+  }
+
+  /** Routes were created for a server. The first call logs what is wrong with the files. */
+  void serves(String id) {
+    if (serverId.compareAndSet("", id)) {
+      security.objection().ifPresent(this::warnOnce);
+      security.exposed().onSuccess(files -> {
+        if (!files.isEmpty()) {
+          warnOnce("other users of this machine can read secrets: run chmod 600 " + String.join(" ", files));
+        }
+      });
+    }
+  }
+
+  /** Until its end, the node reports problems with the keys and secrets. */
+  void register(RaftNode served) {
+    if (served instanceof LocalNode node && nodes.add(node)) {
+      node.hasRoutes();
+      certificates.repeat(status -> tell(node, status));
+      if (!failure.isEmpty()) {
+        node.keysFailing(failure);
+      }
+      node.ended().onComplete(end -> nodes.remove(node));
+    }
+  }
+
+  void warnOnce(String what) {
+    String id = Objects.requireNonNull(serverId.get());
+    if (!id.isEmpty() && !warned.contains(what) && warned.add(what)) {
+      LogLines.advise(Env.of(vertx), id, what);
+    }
+  }
+
+  /** One reload after the other, or files that were read earlier could replace newer files. */
+  Future<Boolean> reload() {
+    Promise<Boolean> done = Promise.promise();
+    Future<?> before = reloading.getAndSet(done.future());
+    return before.isComplete() ? reloadNow().onComplete(done)
+      : before.transform(over -> reloadNow()).onComplete(done);
+  }
+
+  private Future<Boolean> reloadNow() {
+    return security.readAgain()
+      .compose(changed -> changed ? watchCertificates().map(true) : Future.succeededFuture(false)).onComplete(end -> {
+        String why = end.failed() ? String.valueOf(end.cause().getMessage()) : "";
+        failure = why;
+        nodes.forEach(node -> node.keysFailing(why));
+      });
+  }
+
+  void close() {
+    vertx.cancelTimer(timer);
+    certificates.close();
+  }
+}

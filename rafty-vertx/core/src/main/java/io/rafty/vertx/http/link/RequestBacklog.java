@@ -1,0 +1,76 @@
+package io.rafty.vertx.http.link;
+
+import io.rafty.vertx.http.exchange.RaftCall;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.InstallSnapshot;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The unanswered requests of a link, and which others may overtake them. All state belongs to the link's context. */
+public final class RequestBacklog {
+
+  /** More bytes than these hold other messages up noticeably, if the link is slow. */
+  static final int BULK = 64 << 10;
+
+  private static final int LIGHT = 4 * RaftCall.SMALL;
+
+  /** For each group, the newest open request with entries or with a chunk of a snapshot. */
+  private final Map<String, PendingCall<?, ?>> data = new HashMap<>();
+  /** Likewise with a command. */
+  private final Map<String, PendingCall<?, ?>> commands = new HashMap<>();
+  private long bytes;
+
+  public void begin(PendingCall<?, ?> call) {
+    bytes += call.weight() - RaftCall.SMALL;
+    if (isCommand(call)) {
+      commands.put(call.group(), call);
+    } else if (isData(call)) {
+      data.put(call.group(), call);
+    }
+  }
+
+  public void end(PendingCall<?, ?> call) {
+    bytes -= call.weight() - RaftCall.SMALL;
+    Map<String, PendingCall<?, ?>> newest = isCommand(call) ? commands : data;
+    PendingCall<?, ?> found = newest.get(call.group());
+    if (found != null && found.promise() == call.promise()) {
+      newest.remove(call.group());
+    }
+  }
+
+  public boolean isCongested() {
+    return bytes > BULK;
+  }
+
+  /** True if a request is small, and makes sense even if it arrives before all open ones. */
+  public boolean mayOvertake(PendingCall<?, ?> call) {
+    if (isCommand(call)) {
+      return call.weight() <= LIGHT && !commands.containsKey(call.group());
+    }
+    return call.weight() <= LIGHT && !isData(call) && predecessor(call).isEmpty();
+  }
+
+  /** The open request without which a follower would refuse this one. */
+  Optional<PendingCall<?, ?>> predecessor(PendingCall<?, ?> call) {
+    return Optional.<PendingCall<?, ?>>ofNullable(data.get(call.group()))
+      .filter(open -> continues(open.request(), call.request()));
+  }
+
+  private static boolean continues(Object earlier, Object later) {
+    if (earlier instanceof AppendEntries first && later instanceof AppendEntries second) {
+      return first.term() == second.term() && first.prevLogIndex() + first.entries().size() == second.prevLogIndex();
+    }
+    return earlier instanceof InstallSnapshot && later instanceof InstallSnapshot;
+  }
+
+  static boolean isCommand(PendingCall<?, ?> call) {
+    return call.request() instanceof CommandRequest request && request.kind() == CommandRequest.Kind.COMMAND;
+  }
+
+  private static boolean isData(PendingCall<?, ?> call) {
+    return call.request() instanceof InstallSnapshot
+      || (call.request() instanceof AppendEntries append && !append.entries().isEmpty());
+  }
+}

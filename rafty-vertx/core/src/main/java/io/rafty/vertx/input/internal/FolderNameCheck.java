@@ -1,0 +1,74 @@
+package io.rafty.vertx.input.internal;
+
+import io.rafty.vertx.Printable;
+import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.options.ShellSyntaxCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Names of folders. A name that differs from the intended one leads to an empty folder, and so to a new server. */
+public final class FolderNameCheck {
+
+  private FolderNameCheck() {
+  }
+
+  /** As {@link Path#of}, but an {@link IllegalArgumentException} names the option and the cause. Does not block. */
+  public static Path of(String option, String written) {
+    try {
+      return Path.of(written);
+    } catch (InvalidPathException e) {
+      String what = option + " '" + Printable.of(written) + "'";
+      throw new IllegalArgumentException(written.chars().allMatch(letter -> letter < 0x80)
+        ? what + " is not a path: " + e.getReason() : WrittenText.notInLocale(what), e);
+    }
+  }
+
+  /**
+   * Why a folder that is about to be created is probably not the intended one. Folders that exist are accepted as they
+   * are named, since they may hold data. Blocks.
+   */
+  public static Optional<String> mistake(String option, Path written) {
+    if (Files.exists(written)) {
+      return Optional.empty();
+    }
+    if (!written.isAbsolute() && WrittenText.isGarbled(System.getProperty("user.dir", ""))) {
+      return Optional.of(WrittenText.notInLocale(option + " '" + written + "' is in the working folder, whose name"));
+    }
+    for (Path path = written; path != null && !Files.exists(path); path = path.getParent()) {
+      String name = String.valueOf(path.getFileName());
+      if (WrittenText.isGarbled(name)) {
+        return Optional.of(WrittenText.notInLocale(option + " '" + written + "'"));
+      } else if (InvisibleCharacters.isIn(name)) {
+        return Optional.of(InvisibleCharacters.refusal("in " + option + " '" + Printable.of(written.toString())
+          + "', the name", name));
+      } else if (isForAShell(name, path.getParent() == null)) {
+        return Optional.of(option + " '" + written + "' has '" + name + "', which only a shell would replace: write the"
+          + " path in full, without quotes. To use that very name, create the folder first");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Refuses a folder that exists under another case of its name, as on macOS and Windows: it belongs to another group.
+   * Blocks.
+   */
+  public static Path inItsOwnCase(String option, String written) throws IOException {
+    Path folder = of(option, written);
+    String name = String.valueOf(folder.getFileName());
+    String real = Files.exists(folder) ? String.valueOf(folder.toRealPath().getFileName()) : name;
+    if (!real.equals(name) && real.equalsIgnoreCase(name)) {
+      throw new IllegalArgumentException(option + " '" + written + "' is that of '" + real + "', since this file system"
+        + " ignores case: write the name as '" + real + "', or choose one that differs in more than case");
+    }
+    return folder;
+  }
+
+  /** True if a name has what a shell would have removed or replaced; {@code first} is true where a path begins. */
+  public static boolean isForAShell(String name, boolean first) {
+    return (first && name.matches("[~\"'].*")) || ShellSyntaxCheck.isIn(name);
+  }
+}

@@ -1,0 +1,80 @@
+package io.rafty.vertx.log.segments;
+
+import io.rafty.vertx.UnknownFormatException;
+import io.rafty.vertx.log.Disk;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Recognizes the files of release af37554, which only {@code rafty migrate} reads. They have the same format numbers as
+ * later files, so their layout must tell them apart.
+ */
+public final class LegacyFormatDetector {
+
+  /** The format of the record that stands in for the hard state while {@code rafty migrate} exchanges the files. */
+  static final int MIGRATING = 0xff;
+
+  private static final int RECORDS = 4;
+  private static final int EMPTY_SESSIONS = 25;
+
+  private LegacyFormatDetector() {
+  }
+
+  /** Refuses a hard state that is one file of four records. */
+  static void refuseLog(Disk disk, List<String> hardStateFiles) throws IOException {
+    if (!hardStateFiles.equals(List.of(HardStateFile.NAME))) {
+      return;
+    }
+    try (Disk.DiskFile file = disk.open(HardStateFile.NAME)) {
+      if (file.size() == (long) RECORDS * StateRecord.SIZE) {
+        throw new UnknownFormatException("The log in " + disk.describe() + " was written by release af37554, and needs"
+          + " a migration. Keep it as it is: stop all servers, and run 'rafty migrate' on the data folder of each");
+      }
+    }
+  }
+
+  /**
+   * Refuses a snapshot whose members have no incarnations, and whose data begins with the length of its sessions.
+   *
+   * @param dataAt where the data of the first block begins
+   */
+  public static void refuseSnapshot(Disk disk, String name, Disk.DiskFile file, Buffer members, long dataAt)
+    throws IOException {
+    if (members.toString().contains("\"incarnation\":")) {
+      return;
+    }
+    ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + 1);
+    file.read(dataAt, head);
+    int length = head.getInt(0);
+    if (length >= EMPTY_SESSIONS && length < file.size() - dataAt && head.get(Integer.BYTES) == 1) {
+      throw new UnknownFormatException("The file " + name + " in " + disk.describe() + " was written by release"
+        + " af37554, and needs a migration. Keep it as it is: run 'rafty migrate' on it if it is a backup, and"
+        + " otherwise on the data folder, with --snapshots if the snapshots are elsewhere");
+    }
+  }
+
+  /**
+   * Refuses migrated files if af37554 has gone on with the original: the two logs have different entries under the same
+   * indexes and terms. The migration leaves a copy of the original's hard state, which every new term changes.
+   */
+  public static void refuseAbandoned(Path folder) throws IOException {
+    Path atMigration = folder.resolve("hard-state-af37554");
+    Path original = folder.resolve("af37554");
+    Path now = original.resolve(HardStateFile.NAME);
+    if (Files.exists(atMigration) && Files.exists(now) && Files.mismatch(atMigration, now) >= 0) {
+      throw new UnknownFormatException("The folder " + folder + " was migrated, but a server has run on the original"
+        + " in " + original + " since. Decide alike for all servers: to go on with the original, move the other files"
+        + " aside, put it in their place, and run 'rafty migrate'. To go on with the migrated data, move the original"
+        + " aside");
+    }
+  }
+
+  static UnknownFormatException interrupted(String file) {
+    return new UnknownFormatException(file + " shows that a migration was interrupted. Nothing is lost: leave the"
+      + " files as they are, and run 'rafty migrate' on the data folder again");
+  }
+}

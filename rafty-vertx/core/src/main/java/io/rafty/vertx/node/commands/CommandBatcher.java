@@ -1,0 +1,95 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.vertx.core.Completable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Collects a leader's commands, so that they enter the log together: as one run, one write, and one message for each
+ * follower. They wait for the next turn, and briefly for the end of a write in progress, for which their answers
+ * would have to wait anyway. If many groups of the server are busy, they even wait until the earlier entries are
+ * committed: load that is spread over many groups otherwise gives each command its own messages and turns, which cost
+ * several times as much as the command. To the protocol, a held command is one that arrives later.
+ */
+final class CommandBatcher {
+
+  /** With fewer leaders at work, it is faster not to wait for a commit. */
+  private static final int CROWD = 16;
+
+  /** Behind a longer write, commands go ahead: the followers then store them meanwhile. */
+  private static final int WRITE_MILLIS = 2;
+
+  /** So many commands, or bytes, are worth their own messages in a crowd. */
+  private static final int ENOUGH_COMMANDS = 64;
+  private static final int ENOUGH_BYTES = 64 << 10;
+
+  /** A command that is held. */
+  record Command(Envelope envelope, int hops, Completable<Answer> handler) {
+  }
+
+  private final AtomicInteger busyLeaders;
+  private final RaftOptions options;
+  private List<Command> held = new ArrayList<>();
+  private long bytes;
+  private long since;
+  private boolean busy;
+
+  /** {@code busyLeaders} counts the nodes of the server that wait for a commit. */
+  CommandBatcher(AtomicInteger busyLeaders, RaftOptions options) {
+    this.busyLeaders = busyLeaders;
+    this.options = options;
+  }
+
+  int size() {
+    return held.size();
+  }
+
+  /** Adds a command. It never overtakes another one. */
+  void hold(long now, Command command) {
+    since = held.isEmpty() ? now : since;
+    held.add(command);
+    bytes += command.envelope.length();
+  }
+
+  /** True if there are commands that should enter the log. */
+  boolean isDue(long now, boolean writing) {
+    if (held.isEmpty() || now - since >= options.getHeartbeatInterval()) {
+      return !held.isEmpty();
+    }
+    if (isCrowded()) {
+      return held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES;
+    }
+    return !writing || now - since >= WRITE_MILLIS || held.size() >= options.getMaxEntriesPerAppend()
+      || bytes >= options.getMaxBytesPerAppend();
+  }
+
+  /** For how many more milliseconds the commands wait for a write. */
+  long untilOverdue(long now) {
+    return since + WRITE_MILLIS - now;
+  }
+
+  /** True if commands wait for the commit. That causes a turn, and so does the next heartbeat, which ends the wait. */
+  boolean isCrowded() {
+    return busy && busyLeaders.get() >= CROWD;
+  }
+
+  /** Sets whether this leader waits for a commit. */
+  void busy(boolean now) {
+    if (busy != now) {
+      busy = now;
+      busyLeaders.addAndGet(now ? 1 : -1);
+    }
+  }
+
+  /** Returns all commands. One that a caller makes again meanwhile is held for a later turn. */
+  List<Command> release() {
+    List<Command> all = held;
+    held = new ArrayList<>();
+    bytes = 0;
+    return all;
+  }
+}

@@ -1,0 +1,366 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.RejectedException.Reason;
+import io.rafty.vertx.StateMachines;
+import io.rafty.vertx.message.CommandRequest;
+import io.rafty.vertx.message.CommandRequest.Kind;
+import io.rafty.vertx.node.ApplyStopwatch;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.PendingReplies;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.node.RequestLimits.Priority;
+import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.options.HeapShare;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.ClusterTime;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.SessionMachine;
+import io.vertx.core.Completable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Commands, from their caller to the protocol and back to their answer. The {@link RequestTable} of a state machine
+ * numbers and retries them; this class routes each attempt to the protocol if this server is the leader, and otherwise
+ * to the leader. In the leader's log, a command waits among the {@link Proposals} until it is applied. The requests of
+ * operators, and those for the read index, take the same way.
+ */
+public final class CommandRouter implements Feature, RequestTable.Performer {
+
+  private final NodeContext context;
+  private final RaftOptions options;
+  private final SessionMachine machine;
+  private final RaftCore core;
+  private final RequestLimits limits;
+  private final PendingReplies replies;
+  private final Peers peers;
+  private final OverloadGuard overloadGuard;
+  private final CommandBatcher batcher;
+  private final Proposals proposals;
+  private final EntryBatch batch;
+  private final TransactionQueue transactions;
+  private final ClusterTime clusterTime = new ClusterTime();
+  private final Map<String, RequestTable> tables = new HashMap<>();
+  /** Requests of operators. They can take long, and a session remembers all commands after its oldest open request. */
+  private final RequestTable operations;
+  /** Requests for the read index. A table takes memory for all requests after its oldest, so they have their own. */
+  private final RequestTable readIndexes;
+  private long termOfLeader;
+  private boolean armed;
+
+  /** {@code busyLeaders} counts the nodes of this server that wait for a commit. */
+  public CommandRouter(NodeContext context, RaftCore core, RequestLimits limits, ApplyStopwatch stopwatch,
+                       PendingReplies replies, Peers peers, AtomicInteger busyLeaders,
+                       HandlerFailureReporter failures) {
+    this.context = context;
+    this.options = context.options();
+    this.machine = context.machine();
+    this.core = core;
+    this.limits = limits;
+    this.replies = replies;
+    this.peers = peers;
+    this.proposals =
+      new Proposals(Math.max(options.getMaxCommandBytes(), HeapShare.largestMessage(context.env().heap())));
+    this.overloadGuard = new OverloadGuard(options, stopwatch, machine::isUrgent);
+    this.batcher = new CommandBatcher(busyLeaders, options);
+    this.batch = new EntryBatch(context, core, limits, overloadGuard, proposals);
+    this.transactions = new TransactionQueue(context, core, failures);
+    this.operations = new RequestTable(StateMachines.UNNAMED, context, limits, this);
+    this.readIndexes = new RequestTable(StateMachines.UNNAMED, context, limits, this);
+  }
+
+  /** Rejects a command for the state machine {@code name}, or returns the table that will take it to the leader. */
+  public RequestTable admit(String name, Buffer command) {
+    refuseIfRetired();
+    refuseWithoutMachine(name);
+    limits.admit(name, command);
+    RequestTable known = tables.get(name);
+    return known != null ? known
+      : tables.computeIfAbsent(name, added -> new RequestTable(name, context, limits, this));
+  }
+
+  /** Rejects a command or a read that needs the cluster, if this server serves no more. */
+  public void refuseIfRetired() {
+    if (!core.retirement().isEmpty()) {
+      throw new RejectedException(Reason.STOPPED, core.retirement());
+    }
+  }
+
+  /** Rejects a request if its state machine is missing or has failed. */
+  public void refuseWithoutMachine(String name) {
+    if (!context.machines().has(name)) {
+      throw unknownMachine(name);
+    }
+    if (core.appliedState().failedAt() > 0) {
+      throw core.appliedState().refusal();
+    }
+    if (core.appliedState().awaitsState()) {
+      throw new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' is being repaired, and waits"
+        + " for the leader's state: ask another server", core.leaderId());
+    }
+  }
+
+  private RejectedException unknownMachine(String name) {
+    return new RejectedException(Reason.NO_SUCH_MACHINE, "server '" + options.getNodeId() + "' has no state machine '"
+      + name + "': check the name, and that all servers run a version that has it", core.leaderId());
+  }
+
+  /** A request of an operator. */
+  public Future<Buffer> operate(Kind kind, Buffer body) {
+    limits.admit(Priority.OPERATOR, body);
+    return operations.request(kind, body);
+  }
+
+  /** The table that takes this server's requests for the read index to the leader. */
+  public RequestTable readIndexes() {
+    return readIndexes;
+  }
+
+  /** A request forwarded by another server. */
+  public Future<Buffer> forwarded(CommandRequest request) {
+    Promise<Buffer> outcome = context.env().promise();
+    Buffer body = request.body();
+    if (request.kind() == Kind.COMMAND) {
+      Envelope envelope = Envelope.read(body).orElseThrow(() -> new RejectedException(Reason.MALFORMED,
+        "a forwarded command cannot be read: run the same version on all servers of the cluster", core.leaderId()));
+      if (!context.machines().canApply(envelope.machine())) {
+        throw unknownMachine(envelope.machine());
+      }
+      limits.admit(envelope, body);
+      gather(context.now(), envelope, request.hops(),
+        (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
+    } else {
+      limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
+      operate(context.now(), request.kind(), body, request.hops(), outcome);
+    }
+    int readIndex = request.kind() == Kind.READ_INDEX ? 1 : 0;
+    limits.enter(body);
+    limits.countReadIndexes(readIndex);
+    return outcome.future().onComplete(over -> {
+      limits.leave(body);
+      limits.countReadIndexes(-readIndex);
+    });
+  }
+
+  @Override
+  public void perform(long now, Envelope command, Completable<Answer> outcome) {
+    gather(now, command, 0, outcome);
+  }
+
+  /**
+   * Carries out a command here or on the leader. Does not throw: {@code handler} receives rejections, too. It is called
+   * once, on the node's thread. To return a Future instead would cost several objects for each command.
+   */
+  private void gather(long now, Envelope command, int hops, Completable<Answer> handler) {
+    if (!core.isLeader() && batcher.size() == 0 && transactions.size() == 0) {
+      forward(command, hops, handler);
+      return;
+    }
+    batcher.hold(now, new CommandBatcher.Command(command, hops, handler));
+    wakeWhenDue(now);
+  }
+
+  /** Sees to a turn for the gathered commands. The end of a write causes one, but a slow disk must not hold them up. */
+  private void wakeWhenDue(long now) {
+    if (!core.isLeader() || batcher.isDue(now, core.isWriting())) {
+      context.wakeForEntries();
+    } else if (!armed && !batcher.isCrowded()) {
+      armed = true;
+      context.after(batcher.untilOverdue(now), () -> {
+        armed = false;
+        if (batcher.size() > 0) {
+          wakeWhenDue(context.now());
+        }
+      });
+    }
+  }
+
+  private void forward(Envelope command, int hops, Completable<Answer> handler) {
+    try {
+      peers.forward(Kind.COMMAND, command.toBuffer(), hops).map(Answer::read).onComplete(handler);
+    } catch (RejectedException e) {
+      handler.fail(e);
+    }
+  }
+
+  /** Puts the gathered commands into the log, unless they are rejected or this server leads no more. */
+  private void release(long now) {
+    List<CommandBatcher.Command> commands = batcher.release();
+    if (transactions.isUsed()) {
+      transactions.hold(now, commands);
+      commands = core.isLeader() ? List.of() : transactions.removeAll();
+    }
+    if (!core.isLeader()) {
+      commands.forEach(command -> forward(command.envelope(), command.hops(), command.handler()));
+      return;
+    }
+    batch.begin(now, timeForEntries(now), commands.size());
+    for (CommandBatcher.Command command : commands) {
+      if (batch.admits(command)) {
+        batch.add(command.envelope(), command.handler());
+      }
+    }
+    transactions.release(now, batch);
+    batch.propose();
+  }
+
+  /** The cluster time that this leader gives to a command now. */
+  public long timeForEntries(long now) {
+    long clock = now + context.env().skipped();
+    if (!clusterTime.leads(core.term())) {
+      clusterTime.follow(clock, true, machine.commands(), machine.time());
+      clusterTime.lead(core.term(), clock, core.appliedState().hasCommandsToApply());
+    }
+    return clusterTime.of(clock, machine.time());
+  }
+
+  /** The cluster time for a query on this server. */
+  public long timeForQueries() {
+    return clusterTime.estimate(context.now() + context.env().skipped(), machine.commands(), machine.time());
+  }
+
+  /** Sets when this leader cannot take commands yet, because a new cluster does not know its versions. */
+  public void postponeWhile(BooleanSupplier starting) {
+    batch.postponeWhile(starting);
+  }
+
+  /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
+  private void operate(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
+    if (kind == Kind.TRANSFER) {
+      // a leader that hands over accepts no more commands
+      release(now);
+      context.wake();
+    }
+    try {
+      Future<Buffer> outcome = !core.isLeader() ? peers.forward(kind, body, hops) : switch (kind) {
+        case READ_INDEX -> replies.readIndex().map(index -> Buffer.buffer().appendLong(index));
+        case TRANSFER, CHANGE -> replies.operation(kind, body);
+        case INSPECT, COMMAND -> throw new RejectedException(Reason.MALFORMED,
+          "a request of kind " + kind + " cannot be forwarded");
+      };
+      outcome.onComplete(handler);
+    } catch (RejectedException e) {
+      handler.fail(e);
+    }
+  }
+
+  @Override
+  public void perform(long now, Kind kind, Buffer body, Completable<Buffer> outcome) {
+    operate(now, kind, body, 0, outcome);
+  }
+
+  @Override
+  public boolean isLeader() {
+    return core.isLeader();
+  }
+
+  @Override
+  public long lastApplied() {
+    return core.lastApplied();
+  }
+
+  @Override
+  public boolean hasAppliedAllCommitted() {
+    return core.lastApplied() >= core.appliedState().commitIndex();
+  }
+
+  /** Gives a result of this server's state machine to the request that waits for it, if there is one. */
+  Optional<RequestTable.LocalResult> appliedHere(Envelope command, Answer answer) {
+    return List.copyOf(tables.values()).stream().flatMap(table -> table.appliedHere(command, answer).stream())
+      .findFirst();
+  }
+
+  /** True if this follower has commands that wait for the leader's response. */
+  boolean hasForwarded() {
+    return !core.isLeader() && limits.open() > 0;
+  }
+
+  /** The commands that are gathered, or wait in the log. */
+  public int open() {
+    return batcher.size() + transactions.size() + proposals.size();
+  }
+
+  /** The commands that wait for their entries to be applied. */
+  public Proposals proposals() {
+    return proposals;
+  }
+
+  @Override
+  public void beforeTurn() {
+    overloadGuard.committed(context.env(), core.appliedState().commitIndex());
+    batcher.busy(core.uncommittedBytes() > 0);
+    if (batcher.size() > 0 || transactions.size() > 0) {
+      long now = context.now();
+      if (!core.isLeader() || batcher.isDue(now, core.isWriting()) || transactions.isDue(now)) {
+        release(now);
+        batcher.busy(core.uncommittedBytes() > 0);
+      }
+    }
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    if (limits.areEntriesTight()) {
+      core.releaseEntries();
+    }
+    limits.countEntries(core.entryBytes());
+    if (batcher.size() > 0) {
+      // they may have come while this turn began, or its end may have changed the role
+      wakeWhenDue(context.now());
+    }
+    if (transactions.size() > 0 && transactions.isDue(context.now())) {
+      context.wakeForEntries();
+    }
+    boolean hasLeader = !core.leaderId().isEmpty();
+    if (clusterTime.isBehind(hasLeader, machine.commands())) {
+      clusterTime.follow(context.now() + context.env().skipped(), hasLeader, machine.commands(), machine.time());
+    }
+    if (core.knowsLeaderAfter(termOfLeader)) {
+      termOfLeader = core.term();
+      allTables().forEach(RequestTable::leaderFound);
+    }
+  }
+
+  @Override
+  public long deadline() {
+    return Math.min(proposals.deadline(), transactions.deadline());
+  }
+
+  @Override
+  public void tick(long now) {
+    proposals.expire(now);
+    transactions.tick(now);
+  }
+
+  @Override
+  public void abandon(String why) {
+    allTables().forEach(table -> table.abandon(why));
+    batcher.busy(false);
+    Stream.concat(transactions.removeAll().stream(), batcher.release().stream())
+      .forEach(held -> held.handler().fail(new RejectedException(Reason.STOPPED, why)));
+    proposals.abandon(why);
+    limits.countEntries(0);
+  }
+
+  /** A copy, since a caller that gets its answer may make the first command for another state machine. */
+  private List<RequestTable> allTables() {
+    List<RequestTable> all = new ArrayList<>(tables.values());
+    all.add(operations);
+    all.add(readIndexes);
+    return all;
+  }
+}

@@ -1,0 +1,70 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Instrumentation;
+import io.rafty.vertx.transaction.Evaluation;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Tells operators about the exceptions of handlers, once their entries are committed: in the log, and by a meter. */
+public final class HandlerFailureReporter {
+
+  /** A bug in a frequent command must not flood the log. The meter counts all failures. */
+  private static final int STACK_TRACES_PER_SECOND = 10;
+  private static final long SECOND = 1000;
+  private static final long TIMER_CONDITION_MILLIS = 15 * 60_000;
+
+  private final NodeContext context;
+  private final Instrumentation instrumentation;
+  private final Conditions conditions;
+  private final Map<String, Long> lastTimerFailures = new HashMap<>();
+  private long secondEnds = Long.MIN_VALUE;
+  private int stackTraces;
+
+  public HandlerFailureReporter(NodeContext context, Instrumentation instrumentation, Conditions conditions) {
+    this.context = context;
+    this.instrumentation = instrumentation;
+    this.conditions = conditions;
+  }
+
+  void commandFailed(Evaluation.Bug bug) {
+    instrumentation.handlerFailed();
+    long now = context.now();
+    if (now >= secondEnds) {
+      secondEnds = now + SECOND;
+      stackTraces = 0;
+    }
+    if (stackTraces++ < STACK_TRACES_PER_SECOND) {
+      context.lines().trouble(describe(bug), bug.cause());
+    }
+  }
+
+  /** No caller learns that a timer has failed, so that is also a condition. */
+  void failed(String machine, Evaluation.Bug bug) {
+    commandFailed(bug);
+    if (!bug.ofTimer()) {
+      return;
+    }
+    lastTimerFailures.put(machine, context.now());
+    conditions.set(ConditionKind.TIMER_FAILED, machine, describe(bug) + " (" + bug.cause().getClass().getName()
+      + "), and its timer is gone: the log of this server has the exception");
+    context.wake();
+  }
+
+  private static String describe(Evaluation.Bug bug) {
+    return "the handler of " + bug.command() + " has failed";
+  }
+
+  void tick(long now) {
+    if (lastTimerFailures.isEmpty()) {
+      return;
+    }
+    for (String machine : conditions.subjects(ConditionKind.TIMER_FAILED)) {
+      if (now - lastTimerFailures.getOrDefault(machine, now) > TIMER_CONDITION_MILLIS) {
+        conditions.clear(ConditionKind.TIMER_FAILED, machine);
+      }
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.rafty.vertx.node.commands;
+
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.node.ApplyStopwatch;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.session.Envelope;
+import java.util.function.Predicate;
+
+/**
+ * Keeps commands out of a leader's log that would be answered too late: they would cost their time, and answer nobody.
+ * A command waits in two queues: to be committed, and to be applied. A burst may use nearly the whole timeout in
+ * either. Once that is not enough, the load is no burst, and a long queue would only add delay. So that queue is kept
+ * short for as long as commands have to be rejected.
+ */
+final class OverloadGuard {
+
+  /** This part of the timeout is left for the other queue, and for errors of the estimate. */
+  private static final int SPARE = 10;
+  /** The state machine must not run dry, however slow it is. */
+  private static final int ALWAYS = 2;
+  private static final long SHORT_QUEUE_MILLIS = 500;
+  /** An overload is over when nothing was rejected for so long. */
+  private static final long CALM_MILLIS = 1000;
+
+  private final String nodeId;
+  private final ApplyStopwatch stopwatch;
+  private final Predicate<Envelope> urgent;
+  private final long timeout;
+  private final long shortQueue;
+  private long term;
+  /** The command that is being timed; 0 if none is. */
+  private long index;
+  private long since;
+  private long bytes;
+  private long behind;
+  private boolean alone;
+  /** The same of the last one that was committed. */
+  private long took;
+  private long carried;
+  /** How long a commit takes without any queue. */
+  private long unqueued;
+  private long committed;
+  private boolean moved;
+  private long movedAt;
+  private long commitsFullAt = Long.MIN_VALUE / 2;
+  private long machineFullAt = Long.MIN_VALUE / 2;
+
+  OverloadGuard(RaftOptions options, ApplyStopwatch stopwatch, Predicate<Envelope> urgent) {
+    this.stopwatch = stopwatch;
+    this.urgent = urgent;
+    this.nodeId = options.getNodeId();
+    this.timeout = options.getRequestTimeout();
+    this.shortQueue = Math.min(SHORT_QUEUE_MILLIS, timeout / SPARE);
+  }
+
+  /**
+   * Rejects a command that would wait too long behind so many entries that are not applied yet, unless it is urgent.
+   *
+   * @param oldestDeadline when the oldest command in the log times out
+   */
+  void admitToMachine(long now, long backlog, long oldestDeadline, Envelope command) {
+    long wait = stopwatch.waitBehind(backlog);
+    if (backlog < ALWAYS || wait <= shortQueue) {
+      return;
+    }
+    long spare = timeout / SPARE;
+    long worst = stopwatch.worstWaitBehind(backlog);
+    // if even the worst estimate was too low, the oldest command is about to time out
+    boolean full = worst > timeout - spare || oldestDeadline - now < spare / 2;
+    if ((full || now - machineFullAt < CALM_MILLIS) && !urgent.test(command)) {
+      machineFullAt = now;
+      throw new RejectedException(RejectedException.Reason.OVERLOADED, "the state machine is overloaded: " + backlog
+        + " entries wait to be applied, which takes about " + wait + " ms"
+        + (worst > 2 * wait ? ", or " + worst + " ms if costly ones are among them" : "") + ". Retry a little later",
+        nodeId);
+    }
+  }
+
+  /**
+   * Rejects a command that would wait too long behind so many uncommitted bytes, unless it is urgent. One command at a
+   * time is timed, with the bytes that were in front of it.
+   *
+   * <p>A long wait alone proves no overload: the way may be long, or a disk may have paused. So it takes a slow commit,
+   * a slower one after it while the queue moves and grows, and more bytes than its speed would carry within the
+   * timeout. Or it takes a command that has waited in the queue for nearly its whole timeout.
+   */
+  void admitToCommit(long now, long inTerm, long waiting, Envelope command) {
+    movedAt = moved ? now : movedAt;
+    moved = false;
+    // a small command that has not waited says nothing about the speed for large ones
+    boolean queued = Math.max(took, index == 0 ? 0 : now - since) - unqueued > shortQueue / 4;
+    boolean overloaded = queued && (now - commitsFullAt < CALM_MILLIS || took > timeout - timeout / SPARE);
+    boolean slowing = took > shortQueue && index != 0 && now - since > Math.max(took, timeout / 4)
+      && now - movedAt < timeout / 5 && waiting > bytes;
+    if (inTerm != term || carried == 0 || !(overloaded || slowing)) {
+      return;
+    }
+    long wait = overloaded ? waiting * took / carried : waiting * (now - since) / Math.max(1, bytes + behind - waiting);
+    long most = overloaded ? Math.min(Math.max(shortQueue, 2 * unqueued), timeout / 2) : timeout - timeout / SPARE;
+    if (wait > most && !urgent.test(command)) {
+      commitsFullAt = now;
+      throw new RejectedException(RejectedException.Reason.OVERLOADED, "the links or disks are overloaded: " + waiting
+        + " bytes wait to be committed, which takes about " + wait + " ms. Retry a little later", nodeId);
+    }
+  }
+
+  /** A command has become the entry at {@code at}, and has raised the uncommitted bytes. */
+  void appended(long now, long inTerm, long at, long before, long after) {
+    if (inTerm != term) {
+      term = inTerm;
+      index = 0;
+      carried = 0;
+    }
+    if (index == 0) {
+      index = at;
+      since = now;
+      bytes = after;
+      behind = 0;
+      alone = before == 0;
+    } else {
+      behind += after - before;
+    }
+  }
+
+  /** Called at each turn. */
+  void committed(Env env, long upTo) {
+    moved |= upTo > committed;
+    committed = upTo;
+    if (index != 0 && upTo >= index) {
+      index = 0;
+      took = Math.max(1, env.now() - since);
+      carried = bytes;
+      unqueued = alone ? took : Math.min(unqueued, took);
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.rafty.vertx.node.events;
+
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.NodeVitals;
+import io.rafty.vertx.RaftEvent.SnapshotStored;
+import io.rafty.vertx.RaftEvent.StateMachineFailed;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.message.AppendEntries;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.RequestLimits;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import java.util.List;
+import java.util.Map;
+
+/** What a running node tells about itself: it publishes its state and its conditions after each turn. */
+public final class NodeEventPublisher implements Feature {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Announcer announcer;
+  private final Conditions conditions;
+  private final CatchUpTracker catchUp;
+  private final String id;
+  /** How long an election may take. */
+  private final long timeout;
+  private long isolatedFrom = Long.MAX_VALUE;
+
+  public NodeEventPublisher(NodeContext context, RaftCore core, Announcer announcer) {
+    this.context = context;
+    this.core = core;
+    this.announcer = announcer;
+    this.conditions = announcer.conditions();
+    this.id = context.options().getNodeId();
+    this.timeout = context.options().getMaxElectionTimeout();
+    this.catchUp = new CatchUpTracker(context.now(), timeout);
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    publish();
+    contact(announcer.latest());
+  }
+
+  /** Publishes the state of the protocol, with what else an operator should know. */
+  public void publish() {
+    core.describe(conditions);
+    announcer.publish(core.state(conditions.note(!core.leaderId().isEmpty())));
+  }
+
+  /** True if the node has no condition, and nothing but its indexes has changed since it was last published. */
+  public boolean isSteady() {
+    return conditions.all().isEmpty() && announcer.latest().note().isEmpty() && core.isAsIn(announcer.latest());
+  }
+
+  /** The share of a turn while the node is steady. A condition that begins is noticed at the next heartbeat or tick. */
+  public void publishIndexes(Ready ready) {
+    NodeState state = core.withIndexes(announcer.latest());
+    assert context.isEventful() || !state.running() || state.equals(core.state()) : "a steady node has changed";
+    announcer.publishIndexes(state);
+  }
+
+  /** Tells whether the node is removed, or has known no leader for too long. */
+  private void contact(NodeState state) {
+    if (conditions.has(ConditionKind.REMOVED) || !state.running()) {
+      return;
+    }
+    boolean leaderless = state.leaderId().isEmpty() && !state.configuration().members().isEmpty();
+    isolatedFrom = leaderless ? Math.min(isolatedFrom, context.now() + timeout) : Long.MAX_VALUE;
+    if (core.members().removed()) {
+      conditions.set(ConditionKind.REMOVED, "this server is no longer a member");
+    } else {
+      conditions.set(ConditionKind.ISOLATED,
+        context.now() >= isolatedFrom ? "this server has lost contact with the majority" : "");
+    }
+    announcer.publishConditions();
+  }
+
+  @Override
+  public long deadline() {
+    return conditions.has(ConditionKind.REMOVED) || conditions.has(ConditionKind.ISOLATED) ? Long.MAX_VALUE
+      : isolatedFrom;
+  }
+
+  @Override
+  public void tick(long now) {
+    conditions.set(ConditionKind.CALL_OVERDUE, context.overdue(now));
+    core.describeFollowers(conditions);
+    catchUp.see(now, core.state());
+  }
+
+  /** The protocol has handled a leader's message. */
+  public void heard(AppendEntries request) {
+    if (request.clusterId().equals(core.clusterId()) && request.term() == core.term()
+      && request.leaderId().name().equals(core.leaderId())) {
+      catchUp.heard(request.leaderCommit());
+    }
+  }
+
+  /** The health of the node, with the figures of the other features. */
+  public NodeVitals vitals(RequestLimits requests, long appliedEntries, List<NodeVitals.SnapshotTransfer> transfers) {
+    NodeState state = announcer.latest();
+    long now = context.now();
+    catchUp.see(now, state);
+    return new NodeVitals(state, catchUp.leaderlessMillis(now, state), timeout, catchUp.caughtUp(),
+      catchUp.leaderCommit(state), conditions.has(ConditionKind.DISK_STALLED), core.appliedState().failedAt(),
+      conditions.detail(ConditionKind.SNAPSHOTS_FAILING, ""), requests.open(),
+      requests.bytes(), core.uncommittedBytes(), core.refused(), appliedEntries, core.followers(), transfers,
+      context.options().getMaxVoters());
+  }
+
+  /** A snapshot is durable. */
+  public void snapshotStored(long lastIncludedIndex, boolean fromLeader) {
+    announcer.report(new SnapshotStored(id, lastIncludedIndex, fromLeader));
+    snapshotsFail("");
+  }
+
+  /** Why snapshots cannot be stored, in one sentence for the operator; empty if they can. */
+  public void snapshotsFail(String why) {
+    conditions.set(ConditionKind.SNAPSHOTS_FAILING, why);
+    context.wake();
+  }
+
+  /** The log may be durable, and the snapshots are not. */
+  public void snapshotsNotDurable() {
+    conditions.set(ConditionKind.SNAPSHOTS_NOT_DURABLE, "the snapshots are in memory, but the log may be durable, so"
+      + " the log grows without limit, and this server cannot restart once it has received a leader's snapshot: use a"
+      + " durable SnapshotStore such as FileSnapshots. If the log is also in memory only, override Log.inMemory() to"
+      + " return true");
+  }
+
+  /** The members whose state differs, each with the first entry after which that is known. */
+  public void diverged(Map<String, Long> members) {
+    conditions.subjects(ConditionKind.DIVERGED).stream().filter(other -> !members.containsKey(other))
+      .forEach(other -> conditions.clear(ConditionKind.DIVERGED, other));
+    members.forEach((other, index) ->
+      conditions.set(ConditionKind.DIVERGED, other, "its state differs from others", index));
+    announcer.publishConditions();
+  }
+
+  /** The state machine has failed at an entry. */
+  public void machineFailed(long index, Throwable cause) {
+    announcer.report(new StateMachineFailed(id, index, cause));
+  }
+}

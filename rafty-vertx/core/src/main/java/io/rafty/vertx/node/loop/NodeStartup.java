@@ -1,0 +1,218 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.input.WrittenText;
+import io.rafty.vertx.input.internal.FolderNameCheck;
+import io.rafty.vertx.input.internal.InvisibleCharacters;
+import io.rafty.vertx.input.internal.SnapshotLogMatch;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.checks.CheckedLog;
+import io.rafty.vertx.node.peers.ClusterCheck;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.repair.ApprovedRepair;
+import io.rafty.vertx.node.repair.StartupRepair;
+import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.spi.AppliedMark;
+import io.rafty.vertx.spi.PeersProvider;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.TermRun;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The steps from a closed log to a running node. A refused start must change nothing. So the checks come before the
+ * snapshot is restored, perhaps into a database, and a newer snapshot replaces the log only after it has been read.
+ */
+final class NodeStartup {
+
+  /** What a node begins with. */
+  record InitialState(RecoveredLog recovered, Optional<SnapshotMeta> snapshot, long lastApplied,
+                      Optional<AppliedMark> appliedMark, StartupRepair repair) {
+  }
+
+  private final NodeContext context;
+  private final PeersProvider provider;
+  private final PeerCache peerCache;
+  private final Conditions conditions;
+  private final StartupRepair repair;
+  private final ServiceStartupSteps services;
+  /** Whether the state machine may have been given commands or a snapshot. */
+  private boolean hasState;
+
+  NodeStartup(NodeContext context, PeersProvider provider, PeerCache peerCache, Conditions conditions,
+              StartupRepair repair) {
+    this.context = context;
+    this.provider = provider;
+    this.peerCache = peerCache;
+    this.conditions = conditions;
+    this.repair = repair;
+    this.services = new ServiceStartupSteps(context);
+  }
+
+  /** The first start of a node. */
+  Future<InitialState> first() {
+    return watched(open()
+      .recover(cause -> repair.cure(cause, hasState, this::discover).compose(cured -> open())));
+  }
+
+  /** The start of a node whose last life has ended with that failure. */
+  Future<InitialState> after(Throwable failure) {
+    return watched(repair.cure(failure, true, this::discover).compose(cured -> open()));
+  }
+
+  /** The start of a node whose last life has got the permit to set its data aside. */
+  Future<InitialState> with(ApprovedRepair permit) {
+    return watched(repair.setAside(permit, this::discover).compose(cured -> open())
+      .recover(cause -> Future.failedFuture(new NodeFailedException("this server could not be repaired, and must be"
+        + " restarted: " + cause.getMessage(), cause))));
+  }
+
+  private Future<InitialState> watched(Future<InitialState> steps) {
+    tellIfOverdue(steps);
+    return steps;
+  }
+
+  private Future<InitialState> open() {
+    return openLog().compose(recovered -> CheckedLog.verify(context.log(), recovered).map(recovered))
+      .compose(recovered -> repair.readStage().map(recovered))
+      .compose(recovered -> repair.intactSnapshot(recovered,
+        () -> step("SnapshotStore.open()", context.store()::open)).compose(snapshot -> {
+          checkTogether(recovered, snapshot);
+          services.allowConversion(recovered, snapshot);
+          return services.checkKinds(recovered).compose(sameKinds -> checkCluster(recovered, snapshot))
+            .compose(own -> restore(recovered, snapshot))
+            .compose(begin -> services.storeConverted(snapshot).map(begin));
+        }))
+      .compose(begin -> repair.sound().map(begin));
+  }
+
+  private void tellIfOverdue(Future<?> steps) {
+    Env.Timer timer = context.after(context.callTimeout(), () -> {
+      conditions.set(ConditionKind.CALL_OVERDUE, context.overdue(context.now()));
+      tellIfOverdue(steps);
+    });
+    steps.onComplete(over -> {
+      timer.cancel();
+      conditions.clear(ConditionKind.CALL_OVERDUE, "");
+    });
+  }
+
+  private <T> Future<T> step(String method, Supplier<Future<T>> work) {
+    return context.step(() -> context.watch(method, Guard.call(method, work)));
+  }
+
+  private Future<RecoveredLog> openLog() {
+    return step("Log.open()", () -> {
+      Optional<Throwable> refusal = Guard.run(() -> provider.check(context.options().getAddress()));
+      refusal.filter(thrown -> !(thrown instanceof IllegalArgumentException))
+        .ifPresent(thrown -> context.lines().trouble("PeersProvider.check() has failed", thrown));
+      return refusal.isPresent() ? Future.failedFuture(refusal.get()) : context.log().open();
+    }).compose(this::ifOwn,
+      cause -> Future.failedFuture(cause instanceof LogUnavailableException ? mistakeInId().orElse(cause) : cause));
+  }
+
+  private Future<RecoveredLog> ifOwn(RecoveredLog recovered) {
+    String owner = recovered.hardState().server().name();
+    String id = context.options().getNodeId();
+    if (owner.equals(id) || (owner.isEmpty() && mistakeInId().isEmpty())) {
+      return Future.succeededFuture(recovered);
+    }
+    return Future.failedFuture(mistakeInId().orElseGet(() -> new LogUnavailableException("the log belongs to server '"
+      + owner + "', not to '" + id + "': start this server with its own data folder")));
+  }
+
+  /** A server that has such an id already keeps it. The name of its folder is often made of it, too. */
+  private Optional<Throwable> mistakeInId() {
+    String id = context.options().getNodeId();
+    if (InvisibleCharacters.isIn(id)) {
+      return Optional.of(new IllegalArgumentException(InvisibleCharacters.refusal("the nodeId", id)));
+    }
+    if (FolderNameCheck.isForAShell(id, true)) {
+      return Optional.of(new IllegalArgumentException("the nodeId '" + id + "' has quotes or a variable, which only a"
+        + " shell would replace: write the id itself"));
+    }
+    return WrittenText.isGarbled(id)
+      ? Optional.of(new IllegalArgumentException(WrittenText.notInLocale("the nodeId '" + id + "'")))
+      : Optional.empty();
+  }
+
+  private void checkTogether(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
+    SnapshotLogMatch.otherCluster(snapshot, recovered.hardState())
+      .or(() -> SnapshotLogMatch.gap(snapshot, recovered.baseIndex())).ifPresent(found -> {
+        throw misfit(found.what(), found.remedy());
+      });
+  }
+
+  /** Parts of the data that do not belong together are a bad copy, like damage. */
+  private static LogUnavailableException misfit(String what, String remedy) {
+    return new LogUnavailableException(what + ": " + remedy + ". Or " + SnapshotLogMatch.REJOIN,
+      new CorruptLogException(what));
+  }
+
+  private Future<Void> checkCluster(RecoveredLog recovered, Optional<SnapshotMeta> snapshot) {
+    if (recovered.hardState().fresh() || (snapshot.isEmpty()
+      && (recovered.lastIndex() == 0 || !ClusterCheck.applies(context.options(), recovered.lastIndex())))) {
+      return Future.succeededFuture();
+    }
+    return discover()
+      .compose(known -> context.step(() -> ClusterCheck.run(context, peerCache, recovered.hardState(),
+        members(recovered, snapshot), known)));
+  }
+
+  private Future<List<String>> discover() {
+    Promise<List<String>> addresses = context.env().promise();
+    Env.Timer patience = context.env().schedule(context.callTimeout(), () -> addresses.tryComplete(List.of()));
+    context.ask(() -> provider.addresses().map(List::copyOf), addresses::tryComplete,
+      unknown -> addresses.tryComplete(List.of()));
+    return context.step(() -> addresses.future().onComplete(known -> patience.cancel()));
+  }
+
+  /** The latest members on the disk. */
+  private static Configuration members(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
+    long known = snapshot.map(SnapshotMeta::configurationIndex).orElse(0L);
+    return log.configurations().stream().filter(entry -> entry.index() > known).reduce((earlier, later) -> later)
+      .map(entry -> Configuration.fromBuffer(entry.data())).or(() -> snapshot.map(SnapshotMeta::configuration))
+      .orElse(Configuration.NONE);
+  }
+
+  /** The log after the snapshot has replaced it. */
+  private static RecoveredLog replaced(SnapshotMeta meta, RecoveredLog log) {
+    return new RecoveredLog(log.hardState(), meta.lastIncludedIndex(), meta.lastIncludedTerm(),
+      meta.lastIncludedIndex(), List.of(), List.of());
+  }
+
+  private Future<InitialState> restore(RecoveredLog found, Optional<SnapshotMeta> snapshot) {
+    Optional<SnapshotMeta> newer = snapshot.filter(meta -> SnapshotLogMatch.replacesLog(meta, found.baseIndex(),
+      found.lastIndex(), index -> TermRun.termAt(index, found.termRuns(), found.baseTerm())));
+    RecoveredLog recovered = newer.map(meta -> replaced(meta, found)).orElse(found);
+    Supplier<Future<Void>> replaceLog = () -> newer.isEmpty() ? Future.succeededFuture()
+      : context.log().compact(recovered.baseIndex(), recovered.baseTerm());
+    return step("open() or lastApplied() of the state machine", context.machine()::lastApplied).compose(lastApplied -> {
+      if (!repair.resumes(recovered, snapshot, lastApplied)
+        && (lastApplied < 0 || lastApplied > recovered.lastIndex())) {
+        String what = "the state machine reports that it has applied entry " + lastApplied + ", but the log ends with"
+          + " entry " + recovered.lastIndex();
+        throw lastApplied < 0 ? new LogUnavailableException(what + ": it must report 0 for an empty state")
+          : misfit(what, "they do not belong together. Put back the data folder of this database, or, after"
+            + " 'rafty restore', move the database aside");
+      }
+      return snapshot.isEmpty() ? Future.succeededFuture(0L) : repair.beforeRestore().compose(intact -> {
+        hasState = true;
+        return Future.<Long>future(restored -> Restore.run(context, restored::succeed, restored::fail));
+      });
+    }).compose(index -> step("Log.compact()", replaceLog)
+      .compose(replaced -> step("Log.readAppliedMark()", context.log()::readAppliedMark).otherwise(Optional.empty()))
+      .map(mark -> new InitialState(recovered, snapshot, index, mark, repair)));
+  }
+}

@@ -1,0 +1,84 @@
+package io.rafty.vertx.node.loop;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.spi.TermRun;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps of a start that keep the data of {@code Service.of} and of {@code Service.create} apart. */
+final class ServiceStartupSteps {
+
+  /** A service that none of so many leaders has had is left to the check of its first entry. */
+  private static final int MAX_TERMS = 100;
+
+  private final NodeContext context;
+
+  ServiceStartupSteps(NodeContext context) {
+    this.context = context;
+  }
+
+  /** Fails if the last leader that had a service has had the other kind. A snapshot names its kind itself. */
+  Future<Void> checkKinds(RecoveredLog log) {
+    List<TermRun> runs = log.termRuns();
+    return checkKinds(context.machine().kinds().services(), runs.subList(Math.max(0, runs.size() - MAX_TERMS),
+      runs.size()));
+  }
+
+  private Future<Void> checkKinds(List<String> names, List<TermRun> runs) {
+    if (names.isEmpty() || runs.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    // a damaged entry is found and repaired later, like any other
+    return context.step(() -> context.log().read(runs.get(runs.size() - 1).firstIndex(), 1, 1).otherwise(List.of()))
+      .compose(first -> checkKinds(first.isEmpty() ? names : context.machine().kinds().check(names, first.get(0)),
+        runs.subList(0, runs.size() - 1)));
+  }
+
+  /** Only a restored server that has never led may convert: nobody else has, or will write, data of the old kind. */
+  void allowConversion(RecoveredLog log, Optional<SnapshotMeta> snapshot) {
+    HardState state = log.hardState();
+    boolean allowed = state.clusterId().contains(HardState.successorSuffix(""))
+      && state.votedFor().equals(ServerId.NONE) && snapshot.filter(meta -> log.lastIndex() <= meta.lastIncludedIndex()
+        && meta.configuration().everybody().size() == 1).isPresent();
+    context.machines().transactional().values().forEach(machine -> machine.allowConversion(allowed));
+  }
+
+  /** Replaces a converted snapshot before the node runs, so that no member and no later start gets the old one. */
+  Future<Void> storeConverted(Optional<SnapshotMeta> snapshot) {
+    Collection<TransactionalMachine> machines = context.machines().transactional().values();
+    machines.forEach(machine -> machine.allowConversion(false));
+    if (snapshot.isEmpty() || machines.stream().noneMatch(TransactionalMachine::hasConverted)) {
+      return Future.succeededFuture();
+    }
+    SnapshotMeta meta = snapshot.get();
+    return context.step(() -> context.machine().snapshot(meta.lastIncludedIndex(), true)).compose(taken -> {
+      ChunkSource chunks = taken.orElseThrow(() -> new IllegalStateException("the backup of Service.of cannot be"
+        + " converted, because another state machine of this server takes no snapshots"));
+      return context.step(() -> context.store().replace(meta))
+        .compose(writer -> Future.<Void>future(done -> copy(chunks, writer, done))
+          .recover(cause -> context.step(writer::abort).transform(aborted -> Future.failedFuture(cause))))
+        .andThen(ended -> chunks.close());
+    }).onSuccess(stored -> context.lines().advise("the backup of Service.of has been converted for Service.create"));
+  }
+
+  private void copy(ChunkSource chunks, SnapshotStore.Writer writer, Promise<Void> done) {
+    context.step(chunks::next).onComplete(chunk -> {
+      if (chunk.isEmpty()) {
+        context.step(writer::commit).onComplete(done);
+      } else {
+        context.step(() -> writer.write(chunk.get()))
+          .onComplete(written -> context.later(() -> copy(chunks, writer, done)), done::fail);
+      }
+    }, done::fail);
+  }
+}

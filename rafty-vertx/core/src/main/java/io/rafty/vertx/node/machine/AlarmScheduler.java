@@ -1,0 +1,135 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.Alarm;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.commands.CommandRouter;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.session.Answer;
+import io.rafty.vertx.session.Envelope;
+import io.rafty.vertx.session.MigratedCommand;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Brings the cluster time to state machines that have named an {@link Alarm}. A leader asks for alarms only once it has
+ * applied all that it inherits, so it does not repeat the command that an earlier leader has sent.
+ */
+final class AlarmScheduler {
+
+  /**
+   * The time since the last entry is only in memory. While an alarm is set, it is stored so often, or restarts could
+   * keep the alarm of a quiet cluster from ever ringing.
+   */
+  private static final long STORED_EACH = 60_000;
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final CommandRouter commands;
+  private final MachineAlarm[] bells;
+  /** The term in which this server, as the leader, has last asked for the alarms. */
+  private long term;
+
+  AlarmScheduler(NodeContext context, RaftCore core, CommandRouter commands) {
+    this.context = context;
+    this.core = core;
+    this.commands = commands;
+    this.bells = context.machines().names().stream().map(MachineAlarm::new).toArray(MachineAlarm[]::new);
+  }
+
+  /** Called between two commands, after entries were applied. */
+  void look() {
+    if (core.isLeader() && context.machine().commandCheck().hasOpened(core.term())) {
+      boolean first = term != core.term();
+      term = core.term();
+      for (MachineAlarm machineAlarm : bells) {
+        machineAlarm.look(first);
+      }
+    }
+  }
+
+  /** When {@link #tick} must be called next. */
+  long deadline() {
+    long deadline = Long.MAX_VALUE;
+    for (MachineAlarm machineAlarm : bells) {
+      if (machineAlarm.isSet()) {
+        deadline = Math.min(deadline, machineAlarm.due(context.now()));
+      }
+    }
+    return deadline;
+  }
+
+  void tick(long now) {
+    for (MachineAlarm machineAlarm : bells) {
+      if (machineAlarm.isSet() && machineAlarm.due(now) <= now) {
+        machineAlarm.ring(now);
+      }
+    }
+  }
+
+  /** The alarm of one state machine. */
+  private final class MachineAlarm {
+
+    private final Envelope.Writer writer;
+    private final Runnable ask;
+    private Optional<Alarm> alarm = Optional.empty();
+    private boolean underway;
+    private boolean warned;
+    /** The time of the alarm that was last sent, and when it may be sent again. */
+    private long sentFor;
+    private long againAt = Long.MIN_VALUE;
+
+    private MachineAlarm(String name) {
+      StateMachine machine = context.machines().named(name);
+      this.writer = new Envelope.Writer(name);
+      this.ask = () -> alarm = Objects.requireNonNull(machine.nextAlarm(), "it has returned null");
+    }
+
+    private void look(boolean first) {
+      long before = alarm.isEmpty() || first ? Long.MAX_VALUE : alarm.get().clusterMillis();
+      alarm = Optional.empty();
+      Optional<Throwable> thrown = Guard.run(ask);
+      if (thrown.isPresent() && !warned) {
+        warned = true;
+        context.lines().trouble("nextAlarm() has failed, so only other commands bring the time", thrown.get());
+      }
+      if (alarm.isPresent() && alarm.get().clusterMillis() < before) {
+        context.wake();
+      }
+    }
+
+    private boolean isSet() {
+      return alarm.isPresent() && !underway && core.isLeader() && term == core.term()
+        && core.appliedState().failedAt() == 0;
+    }
+
+    /** An alarm that its command has not moved, or whose command was rejected, must not flood the log. */
+    private long due(long now) {
+      long wanted = wanted();
+      long due = now + Math.max(0, wanted) - commands.timeForEntries(now);
+      return wanted == sentFor ? Math.max(due, againAt) : due;
+    }
+
+    /** The cluster time of the next entry. */
+    private long wanted() {
+      return Math.min(alarm.orElseThrow().clusterMillis(), context.machine().time() + STORED_EACH);
+    }
+
+    private void ring(long now) {
+      underway = true;
+      sentFor = wanted();
+      Envelope entry = alarm.orElseThrow().clusterMillis() <= commands.timeForEntries(now)
+        ? writer.plain(alarm.orElseThrow().command()) : MigratedCommand.onlyTime();
+      commands.perform(now, entry, (answer, failure) -> {
+        underway = false;
+        againAt = context.now() + context.options().getHeartbeatInterval();
+        if (failure == null && answer.kind() == Answer.Kind.RESULT) {
+          // the state machine is asked again at the end of this batch
+          alarm = Optional.empty();
+        }
+        context.wake();
+      });
+    }
+  }
+}

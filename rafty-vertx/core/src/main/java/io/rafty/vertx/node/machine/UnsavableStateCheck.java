@@ -1,0 +1,44 @@
+package io.rafty.vertx.node.machine;
+
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.rafty.vertx.transaction.ReplayingService;
+import java.util.List;
+
+/**
+ * Finds a state of {@code Service.of} that cannot be saved long before its first snapshot is due. A sample raises the
+ * suspicion, and one real snapshot confirms and reports it. Also logs the warnings about its definition.
+ */
+final class UnsavableStateCheck {
+
+  private static final long INTERVAL_MILLIS = 2000;
+
+  private final NodeContext context;
+  private final Snapshots snapshots;
+  private List<ReplayingService> services;
+  private long checkedCommands;
+  private long nextCheck = Long.MIN_VALUE;
+
+  UnsavableStateCheck(NodeContext context, Snapshots snapshots) {
+    this.context = context;
+    this.snapshots = snapshots;
+    this.services = context.machines().names().stream().map(context.machines()::named)
+      .filter(ReplayingService.class::isInstance).map(ReplayingService.class::cast).toList();
+    services.forEach(service -> service.warnings().forEach(context.lines()::advise));
+  }
+
+  /** Called at each tick of the node at which no command is being applied. */
+  void tick(long now) {
+    if (services.isEmpty() || now < nextCheck || checkedCommands == context.machine().commands()) {
+      return;
+    }
+    nextCheck = now + INTERVAL_MILLIS;
+    checkedCommands = context.machine().commands();
+    if (snapshots.isAble() && services.stream().anyMatch(ReplayingService::mayBeUnsavable)) {
+      // a false alarm must not cause a snapshot again and again
+      services = List.of();
+      snapshots.request().onSuccess(SnapshotStore.Reader::close);
+    }
+  }
+}

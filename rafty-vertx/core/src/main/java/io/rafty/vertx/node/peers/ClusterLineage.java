@@ -1,0 +1,34 @@
+package io.rafty.vertx.node.peers;
+
+import io.rafty.vertx.spi.HardState;
+
+/** What another cluster is to this one, by the ids that a restore or a recovery gives. It proves no authority. */
+enum ClusterLineage {
+  /** This cluster was made from the other. */
+  PREDECESSOR,
+  /** The other cluster was made from this one. */
+  SUCCESSOR,
+  /** Both were made from the same cluster. */
+  SIBLING,
+  /** The ids show no relation. */
+  UNRELATED;
+
+  private static final String MARK = HardState.successorSuffix("");
+
+  /** The relation of two different clusters. */
+  static ClusterLineage of(String other, String own) {
+    if (other.isEmpty() || own.isEmpty()) {
+      return UNRELATED;
+    } else if (own.endsWith(HardState.successorSuffix(other))) {
+      return PREDECESSOR;
+    } else if (other.endsWith(HardState.successorSuffix(own))) {
+      return SUCCESSOR;
+    }
+    return isRestored(own) && other.endsWith(own.substring(own.indexOf(MARK))) ? SIBLING : UNRELATED;
+  }
+
+  /** True if a restore or a recovery has made the cluster. */
+  static boolean isRestored(String clusterId) {
+    return clusterId.contains(MARK);
+  }
+}

@@ -1,0 +1,229 @@
+package io.rafty.vertx.node.peers;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeState;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.conditions.Conditions;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.raft.Beat;
+import io.rafty.vertx.spi.EntryType;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Notices other clusters that were meant to be one with this, for as long as a node runs: {@link ClusterCheck} sees
+ * only those that answer at the start. A {@link RestoredServer} may have to stop serving. Any other server only reports
+ * them. Members are called anyway, so the watch asks only the peers that are none.
+ */
+final class RivalClusterDetector {
+
+  private static final int MOST_RIVALS = 16;
+  /** A log without commands grows by an entry or two with each start. */
+  private static final int FEW_ENTRIES = 256;
+
+  private record Rival(String clusterId, boolean led) {
+  }
+
+  private final NodeContext context;
+  private final RaftOptions options;
+  private final RaftCore core;
+  private final Conditions conditions;
+  private final boolean on;
+  private final Map<String, Rival> rivals = new TreeMap<>();
+  /** Peers that are members under another address. */
+  private final Map<String, ServerId> aliases = new TreeMap<>();
+  private List<String> peers = List.of();
+  private boolean gaveWay;
+  /** This server as it was when it gave way. */
+  private Optional<RestoredServer> former = Optional.empty();
+
+  /** {@code on} is false if the node's owner decides what happens when two clusters meet. */
+  RivalClusterDetector(NodeContext context, RaftCore core, Conditions conditions, boolean on) {
+    this.context = context;
+    this.options = context.options();
+    this.core = core;
+    this.conditions = conditions;
+    this.on = on;
+  }
+
+  /** A restored server listens before it leads, so that it acknowledges nothing beside a majority that it can hear. */
+  void begin() {
+    if (restored().isPresent()) {
+      core.campaignNotBefore(context.now() + MemberManager.calledWithin(options));
+    }
+  }
+
+  private Optional<RestoredServer> restored() {
+    if (!on || gaveWay || !ClusterLineage.isRestored(core.clusterId())) {
+      return Optional.empty();
+    }
+    NodeState state = core.state();
+    return RestoredServer.of(state.id(), options.getAddress(), state.configuration(),
+      state.isLeader() ? RestoredServer.Stage.LEADING : RestoredServer.Stage.LISTENING, state.votedFor().isPresent());
+  }
+
+  /** True if the peers should be asked once an election timeout, instead of seldom. */
+  boolean isAlert() {
+    return !gaveWay && (!rivals.isEmpty() || restored().isPresent());
+  }
+
+  /** Discovery has returned these addresses. */
+  void discovered(List<String> addresses) {
+    peers = addresses;
+    if (!on || gaveWay || core.clusterId().isEmpty()) {
+      return;
+    }
+    Configuration own = core.state().configuration();
+    if (own.member(options.getNodeId()).isPresent()) {
+      aliases.entrySet().removeIf(alias -> !addresses.contains(alias.getKey())
+        || own.member(alias.getValue()).isEmpty());
+      List.copyOf(rivals.keySet()).forEach(this::ask);
+      for (String address : addresses) {
+        if (!isAt(own.members(), address) && !aliases.containsKey(address) && !rivals.containsKey(address)
+          && !MemberManager.samePlace(address, options.getAddress())) {
+          ask(address);
+        }
+      }
+    }
+  }
+
+  private static boolean isAt(List<Member> members, String address) {
+    for (Member member : members) {
+      if (member.address().equals(address)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void ask(String address) {
+    core.members().askForCluster(address, false);
+  }
+
+  /** A leader of that other cluster has sent entries, or a heartbeat. */
+  void calledByLeaderOf(String clusterId) {
+    restored().flatMap(self -> self.givesWayToLeaderOf(clusterId)).ifPresent(this::giveWay);
+  }
+
+  /**
+   * A server introduces itself. One that has given way tells other clusters nothing of its own: their servers must
+   * start as if it were down, also those of a release that yields to any successor.
+   */
+  void introduced(JoinRequest request) {
+    if (request.fresh() || request.clusterId().equals(core.clusterId())) {
+      return;
+    }
+    if (gaveWay) {
+      throw new RejectedException(RejectedException.Reason.STOPPED, core.retirement());
+    }
+    // a question is returned only to a server that would not be asked anyway, or two would ask each other for ever
+    boolean news = MemberManager.isOfStranger(request)
+      ? restored().isPresent() && peers.stream().noneMatch(peer -> MemberManager.samePlace(peer, request.address()))
+      : on && ClusterLineage.isRestored(core.clusterId());
+    if (news) {
+      core.members().askForCluster(request.address(), true);
+    }
+  }
+
+  /**
+   * A leader introduces itself to a member that answers for another cluster. If this server has stopped serving, and
+   * has acknowledged nothing that the leader lacks, nobody needs to choose between the two.
+   */
+  void invited(JoinRequest request, Consumer<SecondClusterException> join) {
+    String theirs = request.clusterId();
+    if (MemberManager.isOfStranger(request) || request.fresh() || theirs.equals(core.clusterId())) {
+      return;
+    }
+    long last = core.lastIndex();
+    if (former.filter(self -> self.losesNothingTo(theirs)).isPresent()) {
+      join.accept(new SecondClusterException(theirs, request.address(), true));
+    } else if (on && isOnlyFounded(options, last) && !ClusterLineage.isRestored(core.clusterId())
+      && peers.stream().anyMatch(peer -> MemberManager.samePlace(peer, request.address()))) {
+      join.accept(new SecondClusterException(theirs, request.address(), false));
+    } else if (conditions.all().stream().anyMatch(ConditionKind.FOUNDED_SECOND_CLUSTER::is)
+      && core.snapshots().baseIndex() == 0 && last <= FEW_ENTRIES) {
+      context.ask(() -> context.log().read(1, FEW_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
+        if (entries.size() == last && entries.stream().noneMatch(entry -> entry.type() == EntryType.COMMAND)) {
+          join.accept(new SecondClusterException(theirs, request.address(), false));
+        }
+      }, unreadable -> { });
+    }
+  }
+
+  /** Two majorities may each begin to found a group. Only one gets a leader, and the other has nothing to lose. */
+  static boolean isOnlyFounded(RaftOptions options, long lastIndex) {
+    return lastIndex == 1 && Beat.of(options).shared();
+  }
+
+  /** The server at that address has answered a question or an introduction. */
+  void answered(String address, JoinResponse answer) {
+    String theirs = answer.configuration().clusterId();
+    if (!on || theirs.isEmpty() || core.clusterId().isEmpty()) {
+      silent(address);
+    } else if (theirs.equals(core.clusterId())) {
+      silent(address);
+      if (peers.contains(address)) {
+        aliases.put(address, answer.server());
+      }
+    } else {
+      restored().flatMap(self -> self.givesWayTo(address, answer)).ifPresent(this::giveWay);
+      met(address, answer);
+    }
+  }
+
+  /** The server at that address has not answered. */
+  void silent(String address) {
+    rivals.remove(address);
+    conditions.clear(ConditionKind.OTHER_CLUSTER, address);
+  }
+
+  /** Among strangers, one wrong address is no reason for an alarm: both must name each other. */
+  private void met(String address, JoinResponse answer) {
+    Configuration theirs = answer.configuration();
+    boolean named = names(peers, core.state().configuration(), address);
+    boolean naming = names(answer.peers(), theirs, options.getAddress());
+    boolean related = ClusterLineage.of(theirs.clusterId(), core.clusterId()) != ClusterLineage.UNRELATED;
+    if (gaveWay || !(related ? named || naming : named && naming)) {
+      silent(address);
+    } else if (rivals.size() < MOST_RIVALS || rivals.containsKey(address)) {
+      rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
+      conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
+        + ", but " + address + " to cluster " + theirs.clusterId()
+        + ": keep all data folders, and see what 'rafty status' says at each of the two");
+    }
+  }
+
+  private static boolean names(List<String> peers, Configuration members, String address) {
+    return Stream.concat(peers.stream(), members.everybody().stream().map(Member::address))
+      .anyMatch(known -> MemberManager.samePlace(known, address));
+  }
+
+  private void giveWay(String why) {
+    former = restored();
+    gaveWay = true;
+    core.members().retire(ConditionKind.GAVE_WAY, why);
+    context.wake();
+  }
+
+  /** The other clusters, for the report of this server. */
+  JsonArray toJson() {
+    JsonArray json = new JsonArray();
+    rivals.forEach((address, rival) -> json.add(new JsonObject().put("address", address)
+      .put("clusterId", rival.clusterId()).put("led", rival.led())));
+    return json;
+  }
+}

@@ -1,0 +1,104 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.repair.DataFolder.QuarantineFolder;
+import io.rafty.vertx.node.repair.DataFolder.Stage;
+import io.rafty.vertx.node.repair.StartupRepair.Rejoin;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * The one cure for a bad copy: with a leader's permit, a server that does not run sets its data aside. It then joins
+ * again as a new incarnation, as one with an empty disk does. Nothing is deleted.
+ */
+final class DataQuarantine {
+
+  private final NodeContext context;
+  private final DataFolder folder;
+  private final RecentRepairs repairs;
+  /** Closes what is open, the latest first. */
+  private final Deque<Supplier<Future<?>>> open = new ArrayDeque<>();
+  private Future<?> closed = Future.succeededFuture();
+
+  DataQuarantine(NodeContext context, DataFolder folder, RecentRepairs repairs) {
+    this.repairs = repairs;
+    this.context = context;
+    this.folder = folder;
+  }
+
+  static List<String> addresses(Configuration members) {
+    return members.everybody().stream().map(Member::address).toList();
+  }
+
+  /**
+   * Moves the files, and gives the context the log and the store of the empty folder. The old ones must be closed.
+   *
+   * @param again asks for the permit once more, after a copy that may have taken long
+   */
+  Future<Rejoin> run(ApprovedRepair permit, Supplier<Future<?>> again) {
+    Future<QuarantineFolder> locked = folder.aside();
+    open.push(() -> locked.compose(QuarantineFolder::close));
+    return context.step(() -> locked).compose(quarantine -> keepState(quarantine, permit, again)
+      .map(stored -> !context.options().isWitness() && (stored || permit.bad().hasState()))
+      .compose(awaitsState -> move(quarantine, awaitsState).map(moved -> {
+        context.lines().advise("this server has set its data aside, in " + quarantine.describe() + ", and joins again: "
+          + permit.bad().what() + ". It does not use that folder any more");
+        repairs.add(permit.bad().cause(), "this server was repaired, and its old data is in " + quarantine.describe()
+          + ": " + permit.bad().what());
+        return new Rejoin(addresses(permit.members()), awaitsState);
+      }))).transform(end -> context.step(this::close).compose(unlocked -> {
+        if (end.failed()) {
+          return Future.failedFuture(end.cause());
+        }
+        context.replace(folder.log(), folder.snapshots());
+        return Future.succeededFuture(end.result());
+      }));
+  }
+
+  /** Also for a node that stops in the middle, and whose further steps never run. */
+  Future<?> close() {
+    while (!open.isEmpty()) {
+      Supplier<Future<?>> next = open.pop();
+      closed = closed.transform(before -> Guard.call(() -> next.get().mapEmpty()).otherwiseEmpty());
+    }
+    return closed;
+  }
+
+  /** Work that must end before the folder is unlocked. */
+  private <T> Future<T> step(Supplier<Future<T>> work) {
+    Future<T> begun = Guard.call(work);
+    open.push(() -> begun);
+    return context.step(() -> begun);
+  }
+
+  private Future<Void> move(QuarantineFolder quarantine, boolean awaitsState) {
+    return step(folder::reserveRoom).compose(reserved -> step(folder::stage))
+      .compose(was -> step(() -> folder.stage(was == Stage.COPYING ? was : Stage.MOVING))
+        .compose(noted -> step(quarantine::move))
+        .compose(moved -> step(() -> folder.stage(awaitsState || was == Stage.COPYING ? Stage.COPYING : Stage.DONE))));
+  }
+
+  /** The leader's snapshot will replace a database, which may be the only copy of something. True if there is one. */
+  private Future<Boolean> keepState(QuarantineFolder quarantine, ApprovedRepair permit, Supplier<Future<?>> again) {
+    return context.step(context::whenCallsHaveEnded).compose(idle -> context.step(context.machine()::stored))
+      .compose(stored -> stored == 0 || permit.stateIsKept() ? Future.succeededFuture(stored > 0)
+        : copy(quarantine.database(), new SnapshotMeta(stored, 1, permit.members(), 1))
+          .recover(cause -> Future.failedFuture("its database cannot be copied: " + cause.getMessage() + ". To repair"
+            + " it by hand, " + StartupRepair.BY_HAND))
+          .compose(kept -> again.get()).map(true));
+  }
+
+  private Future<Void> copy(SnapshotStore store, SnapshotMeta meta) {
+    DatabaseCopy copy = new DatabaseCopy(context, folder, store);
+    open.push(copy::close);
+    return copy.run(meta);
+  }
+}

@@ -1,0 +1,283 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.NodeFailedException;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.Feature;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Announcer;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.repair.DataFolder.Stage;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides what a running server does about damage on its disk, whoever has met it. Its state is still right, so it
+ * takes a new snapshot, and removes the damaged entries from its log. It votes all the while. If that takes long or is
+ * not possible, a leader hands over to a server that can send what a follower needs. A witness has no state, and a
+ * second cluster or an outdated copy has no use: they set their data aside, if a leader permits that.
+ */
+public final class DiskDamageRepair implements Feature {
+
+  private static final String LOG = "log";
+  private static final String SNAPSHOT = "snapshot";
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Snapshots snapshots;
+  private final Announcer announcer;
+  private final DiskScrubber check;
+  private final RepairPermitIssuer permitIssuer;
+  private final ManualRepair order;
+  private final StartupRepair start;
+  private final Optional<DataFolder> folder;
+  private Stage stage;
+  /** The log is intact again when it is compacted up to this entry; 0 if it is intact. */
+  private long damagedUpTo;
+  /** When the next snapshot is requested; never while the disk is intact, or while one is being taken. */
+  private long nextAttempt = Long.MAX_VALUE;
+  private boolean repairing;
+  private boolean asking;
+  private String lastRefusal = "";
+  private boolean holdsRoom;
+  private long nextRequestAsOutdated = Long.MIN_VALUE;
+
+  public DiskDamageRepair(NodeContext context, RaftCore core, Snapshots snapshots, Reads reads, Announcer announcer,
+                          StartupRepair start) {
+    this.context = context;
+    this.core = core;
+    this.snapshots = snapshots;
+    this.announcer = announcer;
+    this.check = new DiskScrubber(context, core, this);
+    this.permitIssuer = new RepairPermitIssuer(context, core, reads, snapshots);
+    this.start = start;
+    this.folder = start.folder();
+    this.stage = start.stage();
+    this.holdsRoom = start.rejoin().isPresent();
+    this.order = new ManualRepair(context, core, snapshots, permitIssuer, start);
+    snapshots.afterRestore(() -> stage != Stage.COPYING ? Future.succeededFuture()
+      : context.step(context.machine()::sync).compose(durable -> advance(Stage.COPYING, Stage.DONE)));
+    snapshots.onUnreadable((meta, cause) -> {
+      snapshotFailed(meta, cause);
+      core.snapshots().unreadable(snapshots.isDamaged());
+    });
+  }
+
+  private Future<Void> advance(Stage from, Stage to) {
+    if (stage != from || folder.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    stage = to;
+    return folder.get().stage(to);
+  }
+
+  /** The check has read everything. If it has found nothing, the next damage is not the second in a row. */
+  void checked() {
+    if (!repairing && core.lastIndex() > 0) {
+      context.ask(() -> advance(stage == Stage.MOVING ? stage : Stage.DONE, Stage.NONE), noted -> { }, unnoted -> { });
+    }
+  }
+
+  /** Answers the question of another server; empty if it is not about a repair. */
+  public Optional<Future<JsonObject>> answer(JsonObject question) {
+    if (question.containsKey(ManualRepairRequest.ORDER)) {
+      return Optional.of(order.answer(question).map(RepairPermit::toJson));
+    }
+    return question.containsKey(RepairPermit.REQUEST)
+      ? Optional.of(permitIssuer.answer(RepairPermit.Request.of(question)).map(RepairPermit::toJson))
+      : Optional.empty();
+  }
+
+  /** Ends this life to set the data aside, if a leader permits that. Otherwise the server goes on as it is. */
+  public void giveUp(RuntimeException why) {
+    giveUp(RepairReason.of(why, true).orElseThrow());
+  }
+
+  private void giveUp(RepairReason bad) {
+    if (!asking && stage == Stage.NONE && StartupRepair.isOn(context, folder)) {
+      asking = true;
+      context.back(start.permit(bad, core.state().configuration()), start::endLife, refused -> {
+        asking = false;
+        if (!lastRefusal.equals(refused.getMessage())) {
+          lastRefusal = String.valueOf(refused.getMessage());
+          context.lines().advise("this server does not repair itself (" + bad.what() + "): " + lastRefusal);
+        }
+      });
+    }
+  }
+
+  private void giveUpIfOutdated(long now) {
+    if (core.members().isOutdatedCopy() && now >= nextRequestAsOutdated) {
+      nextRequestAsOutdated = now + context.callTimeout();
+      giveUp(new RepairReason(RepairReason.Cause.OUTDATED_COPY,
+        "its data is outdated, because it has run with another folder",
+        core.clusterId(), List.of(), core.applicable() > 0 || context.machines().furthest() > 0));
+    }
+  }
+
+  /** The entries for a follower cannot be read. */
+  public void fetchFailed(Ready.Fetch fetch, Throwable cause) {
+    logFailed(cause);
+    core.snapshots().unreadable(true);
+    context.after(context.options().getMinElectionTimeout(), () -> {
+      core.fetched(context.now(), fetch, List.of());
+      context.wake();
+    });
+  }
+
+  /** The check has failed at a piece of the log. The log may have written the damaged part again by itself. */
+  void checkFailed(long fromIndex, Throwable cause) {
+    report(LOG, cause);
+    context.ask("Log.check()", () -> context.log().check(fromIndex, DiskScrubber.PIECE_BYTES), next -> {
+      if (damagedUpTo == 0) {
+        healed(LOG);
+      }
+    }, this::logFailed);
+  }
+
+  /** The damaged file may reach up to the last entry. It takes no further ones. */
+  private void logFailed(Throwable cause) {
+    report(LOG, cause);
+    damagedUpTo = core.lastIndex();
+    begin();
+  }
+
+  void snapshotFailed(SnapshotMeta meta, Throwable cause) {
+    requireDamage(SNAPSHOT, cause);
+    snapshots.damaged(meta);
+    if (snapshots.isDamaged()) {
+      report(SNAPSHOT, cause);
+      begin();
+    }
+  }
+
+  /** The same reader, for a backup: damage that it meets is repaired, so that the next backup succeeds. */
+  public SnapshotStore.Reader watched(SnapshotStore.Reader reader) {
+    return new SnapshotStore.Reader() {
+      @Override
+      public SnapshotMeta meta() {
+        return reader.meta();
+      }
+
+      @Override
+      public long size() {
+        return reader.size();
+      }
+
+      @Override
+      public Future<Buffer> read(long offset, int maxBytes) {
+        return reader.read(offset, maxBytes).onFailure(cause -> {
+          if (cause instanceof CorruptLogException) {
+            Guard.run(() -> context.later(() -> snapshotFailed(reader.meta(), cause)));
+          }
+        });
+      }
+
+      @Override
+      public Future<Void> close() {
+        return reader.close();
+      }
+    };
+  }
+
+  /** A failure that does not come from the disk is a bug, and no snapshot would help. */
+  private static void requireDamage(String part, Throwable cause) {
+    if (!(cause instanceof CorruptLogException) && !SnapshotStore.mayWorkLater(cause)) {
+      throw new NodeFailedException("the " + part + " cannot be read: " + cause.getMessage(), cause);
+    }
+  }
+
+  private void report(String part, Throwable cause) {
+    requireDamage(part, cause);
+    if (announcer.conditions().detail(ConditionKind.DAMAGED, part).isEmpty()) {
+      announcer.conditions().set(ConditionKind.DAMAGED, part, "the " + part + " of this server is damaged ("
+        + RepairReason.what(cause) + "): keep the server running, so that it can replace the file, and check its disk");
+      // the repair may be over before the next turn, and meters must see it
+      announcer.publishConditions();
+    }
+  }
+
+  private void healed(String part) {
+    announcer.conditions().clear(ConditionKind.DAMAGED, part);
+    context.wake();
+  }
+
+  private void begin() {
+    if (!repairing) {
+      repairing = true;
+      // under load, the last entries are applied a moment later, and one snapshot can cover them all
+      nextAttempt = context.now() + context.options().getHeartbeatInterval();
+    }
+    context.wake();
+  }
+
+  @Override
+  public void turn(Ready ready) {
+    if (!repairing) {
+      return;
+    }
+    // a leader may have replaced the last entries, or the whole log
+    damagedUpTo = Math.min(damagedUpTo, core.lastIndex());
+    if (damagedUpTo > 0 && damagedUpTo <= core.snapshots().baseIndex()) {
+      damagedUpTo = 0;
+      healed(LOG);
+    }
+    if (!snapshots.isDamaged() && !announcer.conditions().detail(ConditionKind.DAMAGED, SNAPSHOT).isEmpty()) {
+      healed(SNAPSHOT);
+    }
+    if (damagedUpTo == 0 && !snapshots.isDamaged()) {
+      repairing = false;
+      nextAttempt = Long.MAX_VALUE;
+      core.snapshots().unreadable(false);
+    }
+  }
+
+  @Override
+  public long deadline() {
+    return Math.min(nextAttempt, check.deadline());
+  }
+
+  @Override
+  public void tick(long now) {
+    check.tick(now);
+    permitIssuer.tick();
+    giveUpIfOutdated(now);
+    if (holdsRoom && core.lastApplied() > 0 && hasVote()) {
+      holdsRoom = false;
+      folder.ifPresent(DataFolder::releaseRoom);
+    }
+    if (now >= nextAttempt && context.options().isWitness()) {
+      giveUp(new CorruptLogException("the log or the snapshot of this witness is damaged"));
+      retryAfter(context.callTimeout());
+    } else if (now >= nextAttempt) {
+      nextAttempt = Long.MAX_VALUE;
+      context.back(snapshots.request(), reader -> {
+        reader.close();
+        if (damagedUpTo > 0) {
+          snapshots.compactTo(reader.meta());
+        }
+        retryAfter(context.options().getMaxElectionTimeout());
+      }, failed -> retryAfter(context.callTimeout()));
+    }
+  }
+
+  /** A leader gives the new incarnation its vote when it has caught up. */
+  private boolean hasVote() {
+    return core.state().configuration().member(context.options().getNodeId())
+      .filter(member -> member.role().votes()).isPresent() && core.lastApplied() == core.lastIndex();
+  }
+
+  private void retryAfter(long millis) {
+    nextAttempt = repairing ? context.now() + millis : Long.MAX_VALUE;
+    context.wake();
+  }
+}

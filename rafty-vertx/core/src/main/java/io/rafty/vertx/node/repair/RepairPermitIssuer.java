@@ -1,0 +1,118 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.NodeVitals.Follower;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.reads.Reads;
+import io.rafty.vertx.node.snapshots.Snapshots;
+import io.rafty.vertx.protocol.RaftCore;
+import io.rafty.vertx.protocol.members.MemberManager;
+import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
+import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.Future;
+import java.util.Optional;
+
+/**
+ * A leader's answer to a server that wants to set its data aside. The cluster must have all that is committed without
+ * that server, and go on committing. Only one server is repaired at a time.
+ */
+final class RepairPermitIssuer {
+
+  private final NodeContext context;
+  private final RaftCore core;
+  private final Reads reads;
+  private final Snapshots snapshots;
+  /** The server that has the permit, as it was then. */
+  private ServerId permitted = ServerId.NONE;
+  private long permittedAt;
+  private Future<?> first = Future.succeededFuture();
+
+  RepairPermitIssuer(NodeContext context, RaftCore core, Reads reads, Snapshots snapshots) {
+    this.context = context;
+    this.core = core;
+    this.reads = reads;
+    this.snapshots = snapshots;
+  }
+
+  /** A deposed leader would judge by members and entries that are out of date, so a majority confirms it first. */
+  Future<RepairPermit> answer(RepairPermit.Request request) {
+    return !core.isLeader() ? Future.succeededFuture(RepairPermit.later("the server that was asked leads no more"))
+      : reads.barrier(() -> { }).map(confirmed -> decide(request));
+  }
+
+  private RepairPermit decide(RepairPermit.Request request) {
+    Configuration members = core.state().configuration();
+    // a server that has lost its hard state is known by its address: the cluster manager keeps the id only there
+    Optional<Member> member = request.address().isEmpty() ? members.member(request.id()) : members.everybody().stream()
+      .filter(each -> MemberManager.samePlace(each.address(), request.address())).findFirst();
+    if (member.isEmpty()) {
+      return RepairPermit.never("cluster " + core.clusterId() + " has no member "
+        + (request.address().isEmpty() ? "'" + request.id() + "'" : "at " + request.address())
+        + ". Check this server's id and peers. To let it join as a new member, " + StartupRepair.BY_HAND);
+    }
+    String id = member.get().id();
+    if (request.needsState() && !snapshots.isAble()) {
+      return RepairPermit.never("the leader takes no snapshots, so it cannot replace a state. Restart server '" + id
+        + "' instead. If its state machine stores its state itself, " + StartupRepair.BY_HAND);
+    }
+    if (core.isLeader() && !permitted.name().equals(id) && isUnderRepair()) {
+      return RepairPermit.busy("server '" + permitted.name() + "' is being repaired");
+    }
+    if (!core.isLeader() || !Quorum.of(members, other -> !other.equals(id) && counts(other, request))) {
+      return RepairPermit.later("the other servers do not commit without '" + id + "'");
+    }
+    if (!request.running() && follower(id).filter(Follower::alive).isPresent()) {
+      return RepairPermit.later("the leader still hears from a server '" + id + "'");
+    }
+    if (request.needsState() && !snapshots.exist()) {
+      // only an attempt shows whether a state machine takes snapshots
+      if (first.isComplete()) {
+        first = snapshots.request().compose(SnapshotStore.Reader::close);
+      }
+      return RepairPermit.busy("the leader is taking its first snapshot. If this lasts, see its note");
+    }
+    permitted = member.get().serverId();
+    permittedAt = context.now();
+    return RepairPermit.GRANTED;
+  }
+
+  private Optional<Follower> follower(String id) {
+    return core.followers().stream().filter(each -> each.id().equals(id)).findFirst();
+  }
+
+  /** While the server still runs, it may be the faster one, so the others need only keep up. */
+  private boolean counts(String id, RepairPermit.Request request) {
+    return hasAllCommitted(id) || (request.running() && !core.lagging().contains(id) && !core.setBack().contains(id)
+      && (id.equals(context.options().getNodeId())
+        || follower(id).filter(each -> each.alive() && each.matchIndex() > 0).isPresent()));
+  }
+
+  private boolean hasAllCommitted(String id) {
+    long committed = core.appliedState().commitIndex();
+    return id.equals(context.options().getNodeId()) ? core.state().durableIndex() >= committed
+      : follower(id).filter(each -> each.alive() && each.matchIndex() >= committed).isPresent();
+  }
+
+  /** A server that has caught up once may lag again later, which is no repair. */
+  void tick() {
+    if (!permitted.equals(ServerId.NONE) && !isUnderRepair()) {
+      permitted = ServerId.NONE;
+    }
+  }
+
+  /** A repair ends when the server has caught up in its new life, is gone, or goes on in its old life. */
+  private boolean isUnderRepair() {
+    long since = context.now() - permittedAt;
+    return follower(permitted.name()).filter(server -> {
+      if (!server.alive()) {
+        return since < ElectionTimeoutMultiple.GONE.millis(context.options());
+      } else if (core.state().configuration().member(permitted).isPresent()) {
+        return since < ElectionTimeoutMultiple.REPAIR_ORDER.millis(context.options());
+      }
+      return server.matchIndex() == 0 || core.lagging().contains(server.id());
+    }).isPresent();
+  }
+}

@@ -1,0 +1,218 @@
+package io.rafty.vertx.node.repair;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.events.Inspection;
+import io.rafty.vertx.node.peers.PeerCache;
+import io.rafty.vertx.node.repair.DataFolder.SalvagedState;
+import io.rafty.vertx.node.repair.DataFolder.Stage;
+import io.rafty.vertx.node.snapshots.Restore;
+import io.rafty.vertx.spi.HardState;
+import io.rafty.vertx.spi.RecoveredLog;
+import io.rafty.vertx.spi.SnapshotMeta;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Decides what a server that is starting does about a bad copy, and finishes a repair that a crash has interrupted. */
+public final class StartupRepair {
+
+  /**
+   * What a server begins with that has set its data aside, and has no other yet.
+   *
+   * @param members     the addresses of the other members, as far as they are known
+   * @param awaitsState true if the state machine has an old state, which the leader's snapshot must replace
+   */
+  public record Rejoin(List<String> members, boolean awaitsState) {
+  }
+
+  static final String BY_HAND = "only if 'rafty status' shows that the other servers have a leader, stop it, move its"
+    + " data folder and any database aside, and start it with them as its peers";
+
+  private final NodeContext context;
+  private final Optional<DataFolder> folder;
+  private final PeerCache peers;
+  private final Inspection inspection;
+  private final RecentRepairs repairs;
+  private final Consumer<ApprovedRepair> endLife;
+  private final Optional<DataQuarantine> steps;
+  private Stage stage = Stage.NONE;
+  private Optional<Rejoin> rejoin = Optional.empty();
+
+  /**
+   * Prepares one start.
+   *
+   * @param folder  empty if the application has a log or a snapshot store of its own
+   * @param endLife ends the life that this start begins, and starts the next one with a permit
+   */
+  public StartupRepair(NodeContext context, Optional<DataFolder> folder, PeerCache peers, Inspection inspection,
+                       RecentRepairs repairs, Consumer<ApprovedRepair> endLife) {
+    this.repairs = repairs;
+    this.context = context;
+    this.folder = folder;
+    this.peers = peers;
+    this.inspection = inspection;
+    this.endLife = endLife;
+    this.steps = folder.map(own -> new DataQuarantine(context, own, repairs));
+  }
+
+  /** Whether a server with these options and this folder sets a bad copy aside by itself. */
+  public static boolean isOn(NodeContext context, Optional<DataFolder> folder) {
+    return folder.isPresent() && context.options().isSelfRepair();
+  }
+
+  /** Reads how far the last repair has got. */
+  public Future<Stage> readStage() {
+    return folder.map(own -> context.step(own::stage)).orElse(Future.succeededFuture(stage))
+      .map(found -> stage = found);
+  }
+
+  Stage stage() {
+    return stage;
+  }
+
+  Optional<DataFolder> folder() {
+    return folder;
+  }
+
+  /** Present if the server must join its cluster again, and so must found none. */
+  public Optional<Rejoin> rejoin() {
+    return rejoin;
+  }
+
+  /**
+   * Does without a damaged snapshot if an older one or the log has all. The log can only be applied to a state machine
+   * that has got no part of the snapshot, so that is verified first.
+   */
+  public Future<Optional<SnapshotMeta>> intactSnapshot(RecoveredLog log,
+                                                       Supplier<Future<Optional<SnapshotMeta>>> open) {
+    if (!isOn(context, folder) || log.lastIndex() == 0) {
+      return open.get();
+    }
+    return open.get().compose(found -> found.isEmpty() || log.baseIndex() > 0 ? Future.succeededFuture(found)
+      : context.step(() -> Restore.verify(context).map(found))).recover(cause -> !(cause instanceof CorruptLogException)
+      ? Future.failedFuture(cause) : context.step(context.store()::close)
+        .compose(closed -> context.step(() -> folder.orElseThrow().withoutNewestSnapshot(log.baseIndex())))
+        .compose(place -> {
+          if (place.isEmpty()) {
+            return Future.failedFuture(cause);
+          }
+          context.lines().advise("this server starts without its newest snapshot, which is now " + place.get() + ": "
+            + RepairReason.what(cause) + ". Check its disk");
+          repairs.add(RepairReason.Cause.DAMAGE, "this server has started without its newest snapshot, which is now "
+            + place.get() + ": " + RepairReason.what(cause));
+          context.replace(context.log(), folder.orElseThrow().snapshots());
+          return intactSnapshot(log, open);
+        }));
+  }
+
+  /**
+   * Log, store and state machine are open. True if the state is about to be replaced, wherever it ends. Entries without
+   * a snapshot have not come from a leader since the repair began: somebody has put the old files back.
+   */
+  public boolean resumes(RecoveredLog log, Optional<SnapshotMeta> snapshot, long lastApplied) {
+    boolean empty = log.lastIndex() == 0 && snapshot.isEmpty();
+    if (rejoin.isEmpty() && stage != Stage.NONE && empty) {
+      rejoin = Optional.of(new Rejoin(List.of(), stage == Stage.COPYING && lastApplied > 0));
+      stage = stage == Stage.COPYING && lastApplied == 0 ? Stage.DONE : stage;
+    }
+    boolean replaces = stage == Stage.COPYING && (empty || snapshot.isPresent());
+    if (replaces) {
+      context.machine().forget();
+    }
+    return replaces;
+  }
+
+  /** A database whose restore has failed could not be copied any more, so the snapshot for one is read first. */
+  public Future<Void> beforeRestore() {
+    return isOn(context, folder) && context.machine().outlivesRestarts() ? context.step(() -> Restore.verify(context))
+      : Future.succeededFuture();
+  }
+
+  /** The state is restored. After a start with sound data, the next damage is not the second in a row. */
+  public Future<?> sound() {
+    if (stage == Stage.NONE) {
+      return Future.succeededFuture();
+    }
+    Future<?> durable = stage == Stage.COPYING && rejoin.isEmpty() ? context.step(context.machine()::sync)
+      : Future.succeededFuture();
+    stage = rejoin.isEmpty() ? Stage.NONE : stage;
+    return durable.compose(synced -> context.step(() -> folder.orElseThrow().stage(stage)));
+  }
+
+  /** Sets the data aside if that cures the failure. Otherwise fails with it, and logs why a bad copy stays. */
+  public Future<?> cure(Throwable failure, boolean hasState, Supplier<Future<List<String>>> discover) {
+    return RepairReason.of(failure, hasState).map(bad -> readStage().compose(read -> closeIfRepairable())
+      .compose(closed -> context.step(() -> folder.orElseThrow().requireRoom(0)))
+      .compose(enough -> search(bad, discover))
+      .compose(members -> move(new ApprovedRepair(bad, members, false), discover)).recover(why -> {
+        context.lines().advise("this server does not repair itself: " + why.getMessage());
+        return Future.failedFuture(failure);
+      })).orElseGet(() -> Future.failedFuture(failure));
+  }
+
+  private Future<?> closeIfRepairable() {
+    if (!isOn(context, folder)) {
+      return Future.failedFuture((folder.isEmpty() ? "it has a log or a snapshot store of its application's own"
+        : "selfRepair is off") + ". To repair it by hand, " + BY_HAND);
+    }
+    return stage == Stage.NONE || stage == Stage.MOVING ? closeFiles() : Future.failedFuture("it has just been"
+      + " repaired, so its disk or its database does not keep what is written. Find the cause. Then, " + BY_HAND);
+  }
+
+  private Future<?> closeFiles() {
+    return context.step(() -> Future.join(Guard.call(context.log()::close), Guard.call(context.store()::close))
+      .otherwiseEmpty());
+  }
+
+  private Future<Configuration> search(RepairReason bad, Supplier<Future<List<String>>> discover) {
+    return context.step(() -> folder.orElseThrow().remains().otherwise(SalvagedState.NONE))
+      .compose(known -> discover.get()
+      .compose(found -> new RepairPermitRequester(context, peers, inspection, bad, known, false).run(found)));
+  }
+
+  /** Sets the data of the last life aside, which has got the permit for that. */
+  public Future<?> setAside(ApprovedRepair permit, Supplier<Future<List<String>>> discover) {
+    return closeFiles().compose(closed -> move(permit, discover));
+  }
+
+  private Future<Stage> move(ApprovedRepair permit, Supplier<Future<List<String>>> discover) {
+    Supplier<Future<?>> again = () -> search(permit.bad(), () -> discover.get()
+      .map(found -> Stream.concat(found.stream(), DataQuarantine.addresses(permit.members()).stream()).toList()));
+    return steps.orElseThrow().run(permit, again).compose(outcome -> {
+      rejoin = Optional.of(outcome);
+      context.machine().forget();
+      return readStage();
+    });
+  }
+
+  /** Closes what a repair has open, because the node ends. */
+  public Future<?> close() {
+    return steps.map(DataQuarantine::close).orElse(Future.succeededFuture());
+  }
+
+  /** Asks for a permit for this server, which still runs with these members. */
+  Future<ApprovedRepair> permit(RepairReason bad, Configuration members) {
+    // an outdated copy is not the member, which must be silent and have the same address
+    boolean isMember = bad.cause() != RepairReason.Cause.OUTDATED_COPY;
+    return context.step(() -> folder.orElseThrow().requireRoom(0))
+      .compose(enough -> new RepairPermitRequester(context, peers,
+      inspection, bad, new SalvagedState(HardState.EMPTY, members), isMember).run(List.of()))
+      .compose(theirs -> context.step(folder.orElseThrow()::reserveRoom).map(new ApprovedRepair(bad, theirs, false)));
+  }
+
+  Future<RepairPermit> ask(Member leader, String clusterId, RepairPermit.Request request) {
+    return inspection.ask(leader, clusterId, request.toBuffer()).map(RepairPermit::of);
+  }
+
+  /** After the present task, which may still have to answer. */
+  void endLife(ApprovedRepair permit) {
+    context.later(() -> endLife.accept(permit));
+  }
+}

@@ -1,0 +1,254 @@
+package io.rafty.vertx.node.snapshots;
+
+import io.rafty.vertx.NodeVitals.SnapshotTransfer;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.SnapshotOptions;
+import io.rafty.vertx.message.InstallSnapshotResponse;
+import io.rafty.vertx.node.Env;
+import io.rafty.vertx.node.NodeContext;
+import io.rafty.vertx.node.peers.Peers;
+import io.rafty.vertx.protocol.SnapshotProtocol;
+import io.rafty.vertx.protocol.raft.FlowControlWindow;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.spi.SnapshotStore;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+/**
+ * A snapshot on its way to one follower: a {@link FlowControlWindow} of chunks at a time, no faster than the options
+ * allow, and only while this server is the leader. An empty chunk asks how much the follower has. It is sent first,
+ * after a failure, and when chunks are overdue; only its answer leads to data being sent again.
+ */
+final class SnapshotDelivery {
+
+  static final int PATIENCE_IN_ELECTIONS = 10;
+  static final String UNREADABLE = "the snapshot cannot be read";
+
+  /** The most chunks in flight. A follower lets as many wait for its disk. */
+  static final int MOST_CHUNKS = 32;
+
+  /**
+   * Some followers drop a chunk that arrives while they store another, and some transports reorder chunks. So after one
+   * was dropped they are sent singly, with one more in flight for every so many that are taken.
+   */
+  private static final int TRUST = 16;
+
+  private record Chunk(long end, FlowControlWindow.InFlightMessage flight) {
+  }
+
+  /** A chunk, empty or not, that was sent when the follower had {@code had} bytes. */
+  private record SentChunk(long sentAt, long had, long end, int attempt) {
+  }
+
+  private final NodeContext context;
+  private final RaftOptions options;
+  private final SnapshotProtocol protocol;
+  private final Snapshots owner;
+  private final Peers peers;
+  private final Ready.Install install;
+  private final SnapshotStore.Reader reader;
+  private final Runnable installed;
+  private final Consumer<SnapshotDelivery> ended;
+  private final FlowControlWindow window;
+  private final Queue<Chunk> inFlight = new ArrayDeque<>();
+  private final long began;
+  private Env.Timer timer = () -> { };
+  private long lastProgress;
+  /** The follower has the bytes before this offset. */
+  private long stored;
+  private long next;
+  private long sent;
+  private int trust = MOST_CHUNKS * TRUST;
+  /** Counts how often the chunks in flight were given up: what has become of earlier ones is no news. */
+  private int attempt;
+  /** Whether the follower has said how much it has. Until then no data is sent, which might be in vain. */
+  private boolean agreed;
+  private boolean reading;
+  private boolean pausing;
+  private boolean over;
+
+  /**
+   * Creates a delivery; {@link #watch} begins it.
+   *
+   * @param installed called if the follower has installed the snapshot
+   * @param ended     called at the end in any case
+   */
+  SnapshotDelivery(NodeContext context, SnapshotProtocol protocol, Snapshots owner, Peers peers, Ready.Install install,
+                   SnapshotStore.Reader reader, Runnable installed, Consumer<SnapshotDelivery> ended) {
+    this.context = context;
+    this.options = context.options();
+    this.protocol = protocol;
+    this.owner = owner;
+    this.peers = peers;
+    this.install = install;
+    this.reader = reader;
+    this.installed = installed;
+    this.ended = ended;
+    this.window = new FlowControlWindow(options);
+    this.began = context.now();
+    this.lastProgress = began;
+  }
+
+  ServerId to() {
+    return install.to();
+  }
+
+  SnapshotTransfer describe() {
+    return new SnapshotTransfer(install.to().name(), reader.meta().lastIncludedIndex(), stored, reader.size());
+  }
+
+  /** Runs once in every heartbeat interval. */
+  void watch() {
+    if (over) {
+      return;
+    }
+    if (!protocol.wanted(install)) {
+      end();
+    } else if (context.now() - lastProgress > PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout()) {
+      giveUp();
+    } else {
+      timer = context.after(options.getHeartbeatInterval(), this::watch);
+      if (!agreed || window.asks(context.now()) || (next == reader.size() && inFlight.isEmpty())) {
+        send(Buffer.buffer());
+      }
+    }
+  }
+
+  private void fill() {
+    if (over || !agreed || reading || pausing || next == reader.size() || !window.hasRoom()
+      || inFlight.size() >= trust / TRUST || next - stored >= mostBytes() || !protocol.wanted(install)) {
+      return;
+    }
+    long early = began + sent * 1000 / options.getSnapshots().getMaxBytesPerSecond() - context.now();
+    if (early > 0) {
+      pausing = true;
+      context.after(early, () -> {
+        pausing = false;
+        fill();
+      });
+    } else {
+      long offset = next;
+      reading = true;
+      context.ask("SnapshotStore.Reader.read()", () -> reader.read(offset, chunkBytes()), data -> read(offset, data),
+        this::readFailed);
+    }
+  }
+
+  /** Chunks take the place of entries, in the memory of both servers. */
+  private long mostBytes() {
+    return (long) options.getMaxBytesPerAppend() * options.getMaxAppendsInFlight();
+  }
+
+  /** No more than the rate allows in an election timeout: after a longer pause, both sides would give up. */
+  private int chunkBytes() {
+    SnapshotOptions limits = options.getSnapshots();
+    double inTime = limits.getMaxBytesPerSecond() * (options.getMaxElectionTimeout() / 1000.0);
+    return (int) Math.max(1, Math.min(window.messageBytes(limits.getChunkBytes()), inTime));
+  }
+
+  private void read(long offset, Buffer data) {
+    reading = false;
+    if (over) {
+      reader.close();
+    } else if (agreed && offset == next) {
+      inFlight.add(new Chunk(offset + data.length(), window.sent(context.now(), data.length())));
+      send(data);
+    }
+    fill();
+  }
+
+  private void readFailed(Throwable cause) {
+    owner.unreadable(reader.meta(), cause);
+    reading = false;
+    if (over) {
+      reader.close();
+    } else {
+      giveUp();
+    }
+  }
+
+  private void send(Buffer data) {
+    long offset = next;
+    long end = offset + data.length();
+    SentChunk sentChunk = new SentChunk(context.now(), stored, end, attempt);
+    next = end;
+    sent += data.length();
+    peers.install(install, protocol.piece(install, reader.meta(), offset, data, agreed && end == reader.size()),
+      response -> answered(response, sentChunk), () -> {
+        if (sentChunk.attempt() == attempt && agreed) {
+          goBack();
+        }
+      });
+  }
+
+  private void answered(InstallSnapshotResponse response, SentChunk sentChunk) {
+    protocol.answered(context.now(), install, response);
+    if (over) {
+      return;
+    }
+    if (response.installed()) {
+      protocol.delivered(context.now(), install, reader.meta());
+      installed.run();
+      end();
+    } else if (response.offset() < sentChunk.had()) {
+      // The follower has lost what it had: it gets the newest snapshot, and the log can forget more.
+      giveUp();
+    } else {
+      advanceTo(Math.min(response.offset(), reader.size()));
+      if (sentChunk.attempt() == attempt && !agreed) {
+        agreed = true;
+        window.arrived(context.now(), window.sent(sentChunk.sentAt(), 0));
+      } else if (sentChunk.attempt() == attempt && stored < sentChunk.end()) {
+        dropped();
+      }
+      fill();
+    }
+  }
+
+  private void advanceTo(long offset) {
+    if (offset > stored) {
+      stored = offset;
+      next = Math.max(next, offset);
+      lastProgress = context.now();
+    }
+    while (!inFlight.isEmpty() && inFlight.element().end() <= stored) {
+      window.arrived(context.now(), inFlight.remove().flight());
+      trust = Math.min(trust + 1, MOST_CHUNKS * TRUST);
+    }
+  }
+
+  /** If the chunk was sent singly, the follower is busy with something else, and is asked only after a pause. */
+  private void dropped() {
+    boolean singly = trust < 2 * TRUST;
+    trust = TRUST;
+    goBack();
+    if (!singly) {
+      send(Buffer.buffer());
+    }
+  }
+
+  private void goBack() {
+    attempt++;
+    agreed = false;
+    next = stored;
+    inFlight.clear();
+    window.clear();
+  }
+
+  private void giveUp() {
+    protocol.undelivered(context.now(), install);
+    end();
+  }
+
+  private void end() {
+    over = true;
+    timer.cancel();
+    if (!reading) {
+      reader.close();
+    }
+    ended.accept(this);
+  }
+}

@@ -1,0 +1,272 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RaftOptions;
+import io.rafty.vertx.ServerId;
+import io.rafty.vertx.message.JoinRequest;
+import io.rafty.vertx.message.JoinResponse;
+import io.rafty.vertx.message.JoinResponse.Standing;
+import io.rafty.vertx.options.Addresses;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Ready;
+import io.rafty.vertx.protocol.raft.Replica;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Answers servers that introduce themselves, and adds new servers and new addresses to the configuration. */
+final class MemberAdmission {
+
+  /** The most new servers that are remembered. The others ask again. */
+  private static final int MOST_APPLICANTS = 256;
+
+  private record Applicant(JoinRequest request, long askedAt) {
+  }
+
+  private final Replica replica;
+  private final MembershipChangeRules rules;
+  private final CopyCheck copyCheck;
+  private final Founding founding;
+  private final AddressCheck addressCheck;
+  private final Map<String, Applicant> applicants = new TreeMap<>();
+
+  MemberAdmission(Replica replica, MembershipChangeRules rules, AddressProbes probes, CopyCheck copyCheck,
+                  Founding founding) {
+    this.founding = founding;
+    this.replica = replica;
+    this.rules = rules;
+    this.copyCheck = copyCheck;
+    this.addressCheck = new AddressCheck(replica, probes, copyCheck);
+  }
+
+  /** True if new servers wait to be added. */
+  boolean hasApplicants() {
+    return !applicants.isEmpty();
+  }
+
+  /** This server does not lead: they must ask another one. */
+  void forgetApplicants() {
+    applicants.clear();
+  }
+
+  /** A server has answered an introduction, or a question whether it is at that address. */
+  void answered(String address, JoinResponse response, Optional<Leadership> leadership) {
+    addressCheck.answered(address, response, staysElsewhere(response.server(), address, leadership)
+      || passesForLeader(address, response, leadership));
+  }
+
+  /**
+   * True if a member answers from another address while it is still at its known one. The copy of a data folder claims
+   * to be the member itself, but as long as the member answers its leader at the known address, it has not moved.
+   * Followers leave this to the leader.
+   */
+  private boolean staysElsewhere(ServerId server, String address, Optional<Leadership> leadership) {
+    String leaderId = replica.leaderId();
+    return replica.member(server).filter(member -> !replica.membership().addressOf(member).equals(address)).isPresent()
+      && leadership.map(leader -> leader.health().isAlive(server.name()))
+        .orElse(!leaderId.equals(Member.NO_ID) && !leaderId.equals(server.name()));
+  }
+
+  /** True if a server elsewhere claims to be the leader, but does not lead: commands must not go to a copy. */
+  private boolean passesForLeader(String address, JoinResponse response, Optional<Leadership> leadership) {
+    return leadership.isEmpty() && response.server().name().equals(replica.leaderId())
+      && !address.equals(replica.leaderAddress())
+      && (response.standing() == Standing.NOT_LEADER || response.term() != replica.term());
+  }
+
+  /**
+   * Answers a server that introduces itself. Only a leader that proves it still leads may add the server: the cluster
+   * may have a newer leader that this one does not know. Any server may confirm that the other one is a member already.
+   */
+  void answer(long call, JoinRequest request, List<String> peers, Optional<Leadership> leadership) {
+    Standing standing = standing(request, leadership);
+    Ready.JoinReply reply = reply(call, standing, peers);
+    switch (standing) {
+      case FRESH, FOUNDED -> replica.replyWhenDurable(replica.log().lastIndex(), reply);
+      case ACCEPTED -> leadership.ifPresentOrElse(leader -> leader.confirm(reply), () -> replica.reply(reply));
+      case FOREIGN -> leadership.filter(leader -> mayHaveJoinedSince(request))
+        .ifPresentOrElse(leader -> leader.confirm(reply), () -> replica.reply(reply));
+      case NOT_LEADER, PENDING, ID_IN_USE, ADDRESS_IN_USE, UNREACHABLE, OTHER_APPLICATION -> replica.reply(reply);
+    }
+  }
+
+  /** True if a newer leader may have added a server that this one does not know. */
+  private boolean mayHaveJoinedSince(JoinRequest request) {
+    return (request.fresh() || request.clusterId().equals(replica.clusterId()))
+      && !replica.wasRemoved(request.server());
+  }
+
+  Ready.JoinReply reply(long call, Standing standing, List<String> peers) {
+    // After a recovery, the log may still list the members of the cluster from which this one was recovered.
+    return new Ready.JoinReply(call, new JoinResponse(replica.self(), standing,
+      standing == Standing.FRESH ? founding.offer() : replica.configuration().of(replica.clusterId()), replica.term(),
+      replica.leaderAddress(), peers));
+  }
+
+  private Standing standing(JoinRequest request, Optional<Leadership> leadership) {
+    if (replica.fresh()) {
+      return Standing.FRESH;
+    }
+    if (!request.fresh()) {
+      if (!request.clusterId().equals(replica.clusterId())) {
+        return Standing.FOREIGN;
+      }
+      if (request.server().equals(replica.self())) {
+        return copyCheck.answer(request);
+      }
+      if (replica.member(request.server()).isPresent()) {
+        // All members may have moved at the same time: then no leader can write the new addresses to the log.
+        addressCheck.found(request.server(), request.address());
+      }
+    }
+    if (replica.wasRemoved(request.server())) {
+      return Standing.FOREIGN;
+    }
+    if (leadership.isEmpty()) {
+      return request.fresh() && replica.belongs() && replica.member(request.server()).isPresent() ? alreadyIn()
+        : Standing.NOT_LEADER;
+    }
+    if (!leadership.get().hasQuorum() || (request.leaving() && replica.member(request.server()).isEmpty())) {
+      return Standing.PENDING;
+    }
+    remember(request, leadership.get());
+    if (leadership.get().changePending()) {
+      return request.fresh() && replica.member(request.server()).isPresent()
+        && replica.committed().member(request.server()).isPresent() ? Standing.ACCEPTED : Standing.PENDING;
+    }
+    return letIn(request, leadership.get());
+  }
+
+  /** Checks the address of a new server even during another change, so that the next one can add all that wait. */
+  private void remember(JoinRequest request, Leadership leadership) {
+    applicants.remove(request.server().name());
+    if (isWelcome(request, leadership) && applicants.size() < MOST_APPLICANTS) {
+      applicants.put(request.server().name(), new Applicant(request, replica.now()));
+      addressCheck.found(request.server(), request.address());
+    }
+  }
+
+  private boolean isWelcome(JoinRequest request, Leadership leadership) {
+    return request.fresh() && replica.configuration().member(request.server().name()).isEmpty()
+      && !replica.configuration().removed().contains(request.server()) && reachable(request.address(), false)
+      && !inUse(request.address(), request.server().name(), leadership);
+  }
+
+  /** Adds all new servers that were found at their addresses. Learners change no quorum, so one entry is enough. */
+  void admit(Leadership leadership) {
+    applicants.values().removeIf(each -> !replica.recent(each.askedAt()) || !isWelcome(each.request(), leadership));
+    Configuration next = replica.configuration();
+    for (Applicant applicant : applicants.values()) {
+      if (addressCheck.met(applicant.request().server(), applicant.request().address())) {
+        next = next.with(newcomer(applicant.request(), replica.log().lastIndex() + 1));
+      }
+    }
+    if (!next.equals(replica.configuration())) {
+      rules.change(leadership, next);
+    }
+  }
+
+  /**
+   * The answer to a member that does not know yet that it is one, and has promised nothing. Like all founders, it can
+   * begin with the first entry, if that still lists the members. It must not wait for a leader, because its vote may be
+   * the one that is missing to elect one.
+   */
+  private Standing alreadyIn() {
+    return replica.membership().index() == 1 ? Standing.FOUNDED : Standing.ACCEPTED;
+  }
+
+  private Standing letIn(JoinRequest request, Leadership leadership) {
+    Optional<Member> known = replica.configuration().member(request.server().name());
+    Member next;
+    if (replica.member(request.server()).isPresent()) {
+      next = described(known.get(), request.address(), request.priority(), request.witness())
+        .placed(request.zone(), request.readReplica());
+    } else if (replica.configuration().removed().contains(request.server())
+      || (!request.fresh() && !request.neverVoted())) {
+      return Standing.FOREIGN;
+    } else if (leadership.health().mayBeAlive(request.server().name())) {
+      return Standing.ID_IN_USE;
+    } else {
+      next = newcomer(request, known.map(Member::since).orElse(replica.log().lastIndex() + 1));
+    }
+    if (next.equals(known.orElse(null)) || !mayBecome(next)) {
+      return Standing.ACCEPTED;
+    }
+    if (inUse(next.address(), next.id(), leadership)) {
+      return Standing.ADDRESS_IN_USE;
+    }
+    if (!reachable(next.address(), known.isPresent())) {
+      return Standing.UNREACHABLE;
+    }
+    if (!addressCheck.found(request.server(), next.address())) {
+      return addressCheck.isWrong(request.server(), next.address()) ? Standing.UNREACHABLE : Standing.PENDING;
+    }
+    if (staysElsewhere(request.server(), next.address(), Optional.of(leadership))) {
+      return Standing.ID_IN_USE;
+    }
+    rules.change(leadership, replica.configuration().with(next));
+    return Standing.PENDING;
+  }
+
+  /**
+   * A fresh server becomes a learner, even if an earlier incarnation of it was a voter. That one lost its votes and
+   * acknowledgements with its disk, so the new one must not count before it has caught up.
+   */
+  private static Member newcomer(JoinRequest request, long since) {
+    return new Member(request.server().name(), request.address(), MemberRole.of(false, request.witness()),
+      request.priority()).in(request.server().incarnation()).since(since)
+      .placed(request.zone(), request.readReplica());
+  }
+
+  /** True if others can use the address. Members that all use localhost may move away from it, but not back. */
+  private boolean reachable(String address, boolean member) {
+    boolean leaderHere = Addresses.meansHere(replica.options().getAddress());
+    return Addresses.meansHere(address) ? leaderHere : member || !leaderHere;
+  }
+
+  /**
+   * True if another member at that address may be alive. A new server need not wait for a timeout if messages to that
+   * member fail: the check of the address will show who is there.
+   */
+  private boolean inUse(String address, String id, Leadership leadership) {
+    boolean isNew = replica.configuration().member(id).isEmpty();
+    return replica.configuration().everybody().stream().anyMatch(other -> !other.id().equals(id)
+      && Addresses.same(replica.membership().addressOf(other), address) && leadership.health().mayBeAlive(other.id())
+      && !(isNew && leadership.health().isUnreachable(other.id())));
+  }
+
+  /** A member with the address, priority and part that its server reports. Whether it votes is up to the leader. */
+  private static Member described(Member member, String address, int priority, boolean witness) {
+    return new Member(member.id(), address, MemberRole.of(member.role().votes(), witness), priority,
+      member.incarnation(), member.since());
+  }
+
+  /** True unless the member would become a witness without a voter beside it: witnesses alone are useless. */
+  private boolean mayBecome(Member member) {
+    return member.role() != MemberRole.WITNESS || replica.configuration().members().stream()
+      .anyMatch(other -> other.role() == MemberRole.VOTER && !other.readReplica() && !other.id().equals(member.id()));
+  }
+
+  /** This server as a member, if its own address, priority, part or zone differs from the log; otherwise empty. */
+  static Optional<Member> moved(Replica replica) {
+    RaftOptions options = replica.options();
+    // asked in every turn of a server without a leader, so it allocates little
+    Member self = replica.member(replica.self()).orElse(null);
+    if (self == null || (self.address().equals(options.getAddress()) && self.priority() == replica.priority()
+      && self.role().witnesses() == options.isWitness() && self.zone().equals(options.getZone())
+      && self.readReplica() == options.isReadReplica())) {
+      return Optional.empty();
+    }
+    return Optional.of(described(self, options.getAddress(), replica.priority(), options.isWitness())
+      .placed(options.getZone(), options.isReadReplica()));
+  }
+
+  /** The configuration with this leader as it is now, if that differs from the log and may be recorded. */
+  Optional<Configuration> withLeaderMoved(Leadership leadership) {
+    return moved(replica).filter(this::mayBecome).filter(addressCheck::provedBy)
+      .filter(self -> !inUse(self.address(), self.id(), leadership)).map(replica.configuration()::with);
+  }
+}

@@ -1,0 +1,162 @@
+package io.rafty.vertx.protocol.members;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.Member;
+import io.rafty.vertx.MemberRole;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.protocol.raft.ElectionTimeoutMultiple;
+import io.rafty.vertx.protocol.raft.FollowerHealth;
+import io.rafty.vertx.protocol.raft.Leadership;
+import io.rafty.vertx.protocol.raft.Progress;
+import io.rafty.vertx.protocol.raft.Replica;
+import io.rafty.vertx.quorum.Quorum;
+import io.rafty.vertx.spi.EntryType;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The rules for all changes of members (dissertation, chapter 4): one at a time, only by a leader that has committed an
+ * entry of its own term, and never to voters that could not commit. Whoever proposes other voters, a roll call shows
+ * that they can, unless an operator forces the change.
+ */
+final class MembershipChangeRules {
+
+  private final Replica replica;
+  /** The roll call wants answers to messages that were sent at this time or later. */
+  private long calledAt = Progress.NEVER;
+  /** The entry that a voter must store to show that its disk works, and when it was appended. */
+  private long proof;
+  private long proofAppendedAt = Progress.NEVER;
+
+  MembershipChangeRules(Replica replica) {
+    this.replica = replica;
+  }
+
+  /**
+   * Rejects a change that would leave the cluster without a voter or, unless it is forced, without a quorum of live
+   * voters.
+   *
+   * @param expected servers that need not have been heard from yet
+   */
+  void check(List<Member> target, boolean force, Collection<String> expected, Leadership leadership) {
+    Configuration after = new Configuration(replica.clusterId(), target);
+    for (Member member : target) {
+      if (member.readReplica() && member.role().votes() && !replica.configuration().isVoter(member.id())) {
+        throw replica.invalid("server '" + member.id() + "' is a read replica, and never votes: it has joined by"
+          + " itself. To give it a vote, restart it without readReplica");
+      }
+    }
+    if (target.stream().noneMatch(member -> member.role() == MemberRole.VOTER && !member.readReplica())) {
+      throw replica.invalid("the change would remove the last voter of the cluster");
+    }
+    FollowerHealth health = leadership.health();
+    Predicate<String> alive = id -> expected.contains(id) || health.isAlive(id);
+    if (!force && !Quorum.of(after, alive)) {
+      if (Quorum.of(after, id -> alive.test(id) || health.mayBeAlive(id))) {
+        throw new RejectedException(RejectedException.Reason.CHANGE_IN_PROGRESS, "the leader is new and has not heard"
+          + " from " + after.voters().stream().filter(alive.negate()).toList() + " yet: retry a little later",
+          replica.selfId());
+      }
+      throw replica.invalid("of the voters " + after.voters() + " that would remain, "
+        + after.voters().stream().filter(alive.negate()).toList() + " have not been heard from recently, and the others"
+        + " do not form a quorum: start them, remove them too, or force the change");
+    }
+    Predicate<String> lags = id -> !expected.contains(id) && health.isBehind(id);
+    if (!force && !Quorum.of(after, alive.and(lags.negate()))) {
+      throw new RejectedException(RejectedException.Reason.CHANGE_NOT_MADE, "of the voters " + after.voters()
+        + " that would remain, " + after.voters().stream().filter(lags).toList() + " have not stored what is committed,"
+        + " and the others do not form a quorum: let them catch up, check their disks, or remove them first",
+        replica.selfId());
+    }
+  }
+
+  /**
+   * Calls the voters among these members. True once a majority has answered, and every learner that gets a vote: a
+   * server that was heard from a moment ago may have failed since. Half of the present voters must answer too. A silent
+   * majority can elect another leader, but no longer once it has received a change that makes it depend on this one.
+   * Those that will vote must also show that their disks work.
+   */
+  boolean answerRollCall(List<Member> members, Leadership leader) {
+    leader.wake();
+    if (!replica.recent(calledAt)) {
+      calledAt = replica.now();
+    }
+    List<Member> before = voters(replica.configuration().members());
+    List<Member> after = voters(members);
+    List<Member> missing = missing(after, proofFor(after.stream().map(Member::id).toList(), leader), leader);
+    return missing(before, 0, leader).size() < Quorum.majority(before.size())
+      && after.size() - missing.size() >= Quorum.majority(after.size())
+      && missing.stream().allMatch(member -> replica.configuration().isVoter(member.id()));
+  }
+
+  static List<Member> voters(List<Member> members) {
+    return members.stream().filter(member -> member.role().votes()).toList();
+  }
+
+  /**
+   * The entry that these voters must store. It is appended if need be: in a quiet cluster, a disk may have stalled long
+   * ago without anybody noticing. It is 0 if the cluster will depend on no follower's disk any more than it does.
+   */
+  private long proofFor(List<String> voters, Leadership leader) {
+    if (voters.equals(replica.configuration().voters()) || voters.equals(List.of(replica.selfId()))) {
+      return 0;
+    }
+    if (proof < leader.firstIndexOfTerm()
+      || replica.now() - proofAppendedAt > ElectionTimeoutMultiple.PROOF.millis(replica.options())) {
+      proofAppendedAt = replica.now();
+      proof = leader.appendNoOp();
+    }
+    return proof;
+  }
+
+  private List<Member> missing(List<Member> called, long stored, Leadership leader) {
+    return called.stream().filter(voter -> leader.followers().touch(voter.serverId())
+      .filter(follower -> !answers(voter, follower, leader.health()) || follower.matchIndex() < stored).isPresent())
+      .toList();
+  }
+
+  private boolean answers(Member member, Progress follower, FollowerHealth health) {
+    follower.call(calledAt);
+    return !follower.owesAnswer() && (replica.configuration().isVoter(member.id()) || health.isCaughtUp(member.id()));
+  }
+
+  /** True while answers to a roll call are awaited. */
+  boolean calling() {
+    return replica.recent(calledAt);
+  }
+
+  /** True if voters that have not answered the roll call have had a heartbeat interval for it. */
+  boolean hasWaitedForAbsentees() {
+    return replica.now() - calledAt >= replica.options().getHeartbeatInterval();
+  }
+
+  /**
+   * Nothing is proposed now, so the next proposal needs answers of its own. The proof stays: a learner lags while its
+   * slow disk stores it, and would otherwise be asked for one proof after another.
+   */
+  void suspendRollCall() {
+    calledAt = Progress.NEVER;
+  }
+
+  /** The next proposal needs answers and a proof of its own. */
+  void endRollCall() {
+    calledAt = Progress.NEVER;
+    proofAppendedAt = Progress.NEVER;
+  }
+
+  /** Takes one step if any two majorities share a server (dissertation, section 4.1), and otherwise two. */
+  long changeTo(List<Member> members, Leadership leadership) {
+    Configuration joint = replica.configuration().jointWith(members);
+    List<String> before = joint.outgoingVoters();
+    List<String> after = joint.voters();
+    boolean oneStep = before.stream().filter(id -> !after.contains(id)).count()
+      + after.stream().filter(id -> !before.contains(id)).count() <= 1;
+    return change(leadership, oneStep ? joint.afterJoint() : joint);
+  }
+
+  long change(Leadership leadership, Configuration configuration) {
+    endRollCall();
+    return leadership.append(EntryType.CONFIGURATION, configuration.after(replica.configuration()).toBuffer());
+  }
+}

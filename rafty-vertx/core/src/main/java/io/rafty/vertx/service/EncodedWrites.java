@@ -1,0 +1,137 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnstorableException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The writes of one command in the log: a JSON array of operations, or no bytes if there is none. Each operation is an
+ * array that begins with its name. {@link StateStore} has the operations on collections, and {@link LedgerEffect} most
+ * others.
+ */
+final class EncodedWrites {
+
+  private static final String LAST_ID = "lastId";
+  private static final String NEXT_COLLECTION = "nextCollection";
+
+  private EncodedWrites() {
+  }
+
+  /**
+   * Encodes the writes of the handler that began at a mark of the store.
+   *
+   * @param lastId the last id that the handler has taken; 0 if it has taken none
+   */
+  static byte[] encode(StateStore store, int mark, Shape.Rules rules, long lastId, List<LedgerEffect> effects,
+                       int maxBytes) {
+    LimitedBytes bytes = new LimitedBytes(maxBytes);
+    if (store.mark() > mark || lastId > 0 || !effects.isEmpty()) {
+      StateStore.write(bytes, out -> {
+        out.writeStartArray();
+        long nextCollection = store.nextId();
+        store.encode(out, mark, rules);
+        writeNumber(out, NEXT_COLLECTION, store.nextId() == nextCollection ? 0 : store.nextId());
+        writeNumber(out, LAST_ID, lastId);
+        for (LedgerEffect effect : effects) {
+          write(out, effect);
+        }
+        out.writeEndArray();
+      });
+    }
+    bytes.require(0);
+    return bytes.toByteArray();
+  }
+
+  private static void writeNumber(JsonGenerator out, String name, long number) throws IOException {
+    if (number > 0) {
+      out.writeStartArray();
+      out.writeString(name);
+      out.writeNumber(number);
+      out.writeEndArray();
+    }
+  }
+
+  private static void write(JsonGenerator out, LedgerEffect effect) throws IOException {
+    out.writeStartArray();
+    for (Object part : effect.operation()) {
+      if (part instanceof Number number) {
+        out.writeNumber(number.longValue());
+      } else {
+        out.writeString((String) part);
+      }
+    }
+    out.writeEndArray();
+  }
+
+  /** Applies the writes to the store and to the ids of the ledger, and returns the other effects. */
+  static List<LedgerEffect> apply(byte[] writes, StateStore store, ServiceLedger ledger) {
+    if (writes.length == 0) {
+      return List.of();
+    }
+    List<LedgerEffect> effects = new ArrayList<>(2);
+    Shape.Rules rules = AbstractServiceMachine.rules(ledger);
+    try (JsonParser in = StateStore.parser(writes)) {
+      in.nextToken();
+      while (in.nextToken() == JsonToken.START_ARRAY) {
+        String name = text(in);
+        switch (name) {
+          case LAST_ID -> ledger.reset(in.nextLongValue(0), ledger.time());
+          case NEXT_COLLECTION -> store.nextId(in.nextLongValue(0));
+          default -> {
+            Optional<LedgerEffect> effect = LedgerEffect.read(name, in);
+            if (effect.isEmpty()) {
+              store.apply(in, name, rules);
+              continue;
+            }
+            effects.add(effect.get());
+          }
+        }
+        in.nextToken();
+        Shape.expect(in, JsonToken.END_ARRAY, "the end of an operation");
+      }
+      Shape.expect(in, JsonToken.END_ARRAY, "the end of the writes");
+    } catch (IOException e) {
+      throw new IllegalArgumentException("the writes cannot be read: " + e.getMessage(), e);
+    }
+    return effects;
+  }
+
+  static String text(JsonParser in) throws IOException {
+    in.nextToken();
+    Shape.expect(in, JsonToken.VALUE_STRING, "a text");
+    return in.getText();
+  }
+
+  /** Ends the encoding at the limit, so that a huge value is never in memory as JSON. */
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // one thread uses it
+  private static final class LimitedBytes extends ByteArrayOutputStream {
+
+    private final int limit;
+
+    private LimitedBytes(int limit) {
+      super(0);
+      this.limit = limit;
+    }
+
+    private void require(int more) {
+      if ((long) size() + more > limit) {
+        throw new UnstorableException("its result, writes and events are too large for the option maxCommandBytes:"
+          + " split the command into several");
+      }
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) {
+      require(length);
+      super.write(bytes, from, length);
+    }
+  }
+}

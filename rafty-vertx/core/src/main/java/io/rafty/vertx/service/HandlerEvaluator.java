@@ -1,0 +1,248 @@
+package io.rafty.vertx.service;
+
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.RejectedException;
+import io.rafty.vertx.service.json.UnknownKindException;
+import io.rafty.vertx.service.state.StateStore;
+import io.rafty.vertx.service.state.UnstorableException;
+import io.rafty.vertx.transaction.Evaluation;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs the handlers of a leader on one state, and turns what they do into the writes of entries. Each evaluation is
+ * applied on trial for the next, until {@link #discard} undoes them all.
+ */
+final class HandlerEvaluator<S, E> {
+
+  private static final Buffer NO_RESULT = Buffer.buffer();
+
+  /** A handler may throw a {@link RejectedException} of its own, which is a bug like any other exception. */
+  private static final class RetryLater extends RuntimeException {
+
+    private RetryLater(String why) {
+      super(why, null, false, false);
+    }
+  }
+
+  private final Service<S, E> service;
+  private final StateStore store;
+  private final ServiceLedger ledger;
+  private final Consumers<E> consumers;
+  private final Migrations<S, E> migrations;
+  /** Undoes what the evaluations have done to the ledger, in reverse order. */
+  private final Deque<Runnable> ledgerUndo = new ArrayDeque<>();
+  /** The weight of the events of the evaluations, if consumers will need them. */
+  private long eventBytes;
+
+  HandlerEvaluator(Service<S, E> service, StateStore store, ServiceLedger ledger, Consumers<E> consumers,
+                   Migrations<S, E> migrations) {
+    this.service = service;
+    this.store = store;
+    this.ledger = ledger;
+    this.consumers = consumers;
+    this.migrations = migrations;
+  }
+
+  /** Called before each evaluation. */
+  void advance(long clusterMillis) {
+    if (ledgerUndo.isEmpty()) {
+      long lastId = ledger.lastId();
+      long time = ledger.time();
+      ledgerUndo.push(() -> ledger.reset(lastId, time));
+    }
+    ledger.advance(clusterMillis);
+  }
+
+  /** Evaluates a command, which the timer with that key may have held. */
+  Evaluation command(Supplier<Command<?>> decoder, Optional<String> timer, int maxBytes) {
+    int mark = store.mark();
+    long lastId = ledger.lastId();
+    String name = "a command";
+    try {
+      Command<?> command = decoder.get();
+      name = command.getClass().getSimpleName();
+      return command instanceof Consumers.Removal removal ? remove(removal.consumer()) : run(command, timer, maxBytes);
+    } catch (Throwable thrown) {
+      undo(mark, lastId);
+      if (thrown instanceof RetryLater) {
+        timer.ifPresent(ledger::postpone);
+        return Evaluation.rejected(new RejectedException(RejectedException.Reason.OVERLOADED,
+          String.valueOf(thrown.getMessage())));
+      }
+      return failed(name, timer, thrown);
+    }
+  }
+
+  private void undo(int mark, long lastId) {
+    store.undo(mark);
+    ledger.reset(lastId, ledger.time());
+  }
+
+  private Evaluation remove(String consumer) {
+    return new Evaluation(Buffer.buffer(Boolean.toString(ledger.positions().consumers().containsKey(consumer))),
+      Optional.empty(), writesOf(List.of(consumers.remove(consumer))), Optional.empty());
+  }
+
+  private Evaluation run(Command<?> command, Optional<String> timer, int maxBytes) {
+    int mark = store.mark();
+    long lastId = ledger.lastId();
+    Step<E> step = new Step<>(service, ledger, timer.isPresent());
+    timer.ifPresent(step::cancel);
+    Object state = store.state();
+    Buffer result;
+    try {
+      result = store.handle(() -> besideMigration(() -> service.apply(state, command, step), RetryLater::new));
+    } finally {
+      step.end();
+    }
+    List<LedgerEffect> effects = step.effects();
+    // a rejected timer would be lost
+    if (timer.isEmpty() && keepsEvents(effects) && consumers.rejects(command, ledger, eventBytes)) {
+      throw new RetryLater(
+        "the events that consumers have not handled have reached their memory limit: retry later. The"
+        + " condition consumer-behind of the leader names the consumer");
+    }
+    Buffer logged = timer.isPresent() ? NO_RESULT : result;
+    // encoding copies a collection that the handler has stored in a second place
+    byte[] writes = besideMigration(() -> encode(mark, lastId, effects, maxBytes - logged.length()), RetryLater::new);
+    return new Evaluation(logged, Optional.empty(), applyOnTrial(mark, writes), Optional.empty());
+  }
+
+  /** Runs a handler, and throws a rejection if it uses the collections of a migration. */
+  private <T> T besideMigration(Supplier<T> handler, Function<String, RuntimeException> rejection) {
+    int version = migrations.current(ledger);
+    return version == 0 ? handler.get() : store.locks().without(migrations.locked(store, ledger), handler,
+      () -> rejection.apply("the request uses data that is being migrated to version " + version + ": retry later"));
+  }
+
+  /** Runs a query. An index that awaits its migration is empty, so it would give a wrong answer. */
+  Buffer query(Supplier<Buffer> handler) {
+    Function<String, RuntimeException> rejection =
+      why -> new RejectedException(RejectedException.Reason.OVERLOADED, why);
+    Set<String> unfilled = ledger.version() < service.version() ? migrations.unfilled(store, ledger) : Set.of();
+    if (unfilled.isEmpty() || migrations.current(ledger) > 0) {
+      return besideMigration(handler, rejection);
+    }
+    return store.locks().without(unfilled, handler, () -> rejection.apply("the query uses data that a migration fills"
+      + " once all members are upgraded: retry later"));
+  }
+
+  private boolean keepsEvents(List<LedgerEffect> effects) {
+    return consumers.exist(ledger) && effects.stream().anyMatch(LedgerEffect.Emit.class::isInstance);
+  }
+
+  /** Encodes the writes since a mark. */
+  private byte[] encode(int mark, long lastId, List<LedgerEffect> effects, int maxBytes) {
+    return EncodedWrites.encode(store, mark, AbstractServiceMachine.rules(ledger),
+      ledger.lastId() == lastId ? 0 : ledger.lastId(), !keepsEvents(effects) ? effects
+        : Stream.concat(consumers.registrations(ledger).stream(), effects.stream()).toList(), maxBytes);
+  }
+
+  /** Replaces the writes since a mark by what every server will decode. */
+  private byte[] applyOnTrial(int mark, byte[] writes) {
+    store.undo(mark);
+    List<LedgerEffect> decoded = EncodedWrites.apply(writes, store, ledger);
+    store.endTrial(mark);
+    decoded.forEach(this::tryEffect);
+    return writes;
+  }
+
+  private byte[] writesOf(List<LedgerEffect> effects) {
+    return applyOnTrial(store.mark(), encode(store.mark(), ledger.lastId(), effects, Integer.MAX_VALUE));
+  }
+
+  /** Handlers cannot see events or consumers, so only timers and migrations are changed on trial. */
+  private void tryEffect(LedgerEffect effect) {
+    if (effect instanceof LedgerEffect.Emit emit) {
+      eventBytes += consumers.exist(ledger) ? ServiceLedger.weight(emit.event()) : 0;
+    } else if (effect instanceof LedgerEffect.Migrating || effect instanceof LedgerEffect.Migrated) {
+      TaskPositions before = ledger.positions();
+      ledgerUndo.push(() -> ledger.positions(before, service.keptBytes()));
+      effect.applyTo(ledger, service.keptBytes());
+    } else if (effect instanceof LedgerEffect.Schedule || effect instanceof LedgerEffect.Cancel) {
+      String key = effect instanceof LedgerEffect.Schedule schedule ? schedule.key() : ((LedgerEffect.Cancel) effect)
+        .key();
+      Optional<ServiceLedger.Timer> old = ledger.timer(key);
+      ledgerUndo.push(() -> old.ifPresentOrElse(timer -> ledger.schedule(key, timer.due(), timer.command()),
+        () -> ledger.cancel(key)));
+      effect.applyTo(ledger, service.keptBytes());
+    }
+  }
+
+  /** A timer is removed even if its command fails, or it would be due forever. */
+  private Evaluation failed(String name, Optional<String> timer, Throwable thrown) {
+    byte[] writes = writesOf(timer.<LedgerEffect>map(LedgerEffect.Cancel::new).stream().toList());
+    if (thrown instanceof CommandFailedException refusal) {
+      return new Evaluation(NO_RESULT, Optional.of(refusal), writes, Optional.empty());
+    }
+    if (thrown instanceof UnknownKindException tooNew && timer.isEmpty()) {
+      return new Evaluation(NO_RESULT, Optional.of(new CommandFailedException(Service.UNKNOWN_COMMAND,
+        String.valueOf(tooNew.getMessage()))), writes, Optional.empty());
+    }
+    // the text of an exception may contain anything, and the caller may be anyone
+    String why = thrown instanceof UnstorableException ? thrown.getMessage() : "the leader has logged the exception";
+    String origin = timer.map(key -> ", scheduled as '" + AbstractServiceMachine.shown(key) + "',").orElse("");
+    return new Evaluation(NO_RESULT, Optional.of(new CommandFailedException(CommandFailedException.HANDLER_FAILED,
+      "the handler of " + name + " has failed, and nothing was changed: " + why)), writes,
+      Optional.of(new Evaluation.Bug(name + origin, thrown, timer.isPresent())));
+  }
+
+  /** Evaluates the entry without a command: the positions of the consumers, and the next step of a migration. */
+  Evaluation background(int maxBytes, BooleanSupplier hasTime) {
+    List<LedgerEffect> progress = consumers.progress(ledger);
+    Optional<Evaluation.Bug> bug = Optional.empty();
+    // after a slow step that has failed, the next entry tries a smaller step
+    for (boolean first = true; migrations.isStepDue(ledger, ledger.time()) && (first || hasTime.getAsBoolean());
+         first = false) {
+      int mark = store.mark();
+      long lastId = ledger.lastId();
+      try {
+        return new Evaluation(NO_RESULT, Optional.empty(), migrate(progress, maxBytes, hasTime), Optional.empty());
+      } catch (Throwable thrown) {
+        undo(mark, lastId);
+        if (!migrations.shrinkStep()) {
+          String what = "the migration to version " + migrations.current(ledger);
+          bug = Optional.of(new Evaluation.Bug(what, thrown, false));
+          migrations.failed(ledger, thrown);
+        }
+      }
+    }
+    return new Evaluation(NO_RESULT, Optional.empty(), writesOf(progress), bug);
+  }
+
+  private byte[] migrate(List<LedgerEffect> progress, int maxBytes, BooleanSupplier hasTime) {
+    int mark = store.mark();
+    long lastId = ledger.lastId();
+    Step<E> step = new Step<>(service, ledger, true);
+    List<LedgerEffect> effects = new ArrayList<>(progress);
+    try {
+      effects.add(store.handle(() -> migrations.step(store, ledger, step, hasTime)));
+    } finally {
+      step.end();
+    }
+    // exempt from the limit of the backlog, since a consumer may wait for the collections that the migration holds
+    effects.addAll(step.effects());
+    byte[] writes = applyOnTrial(mark, encode(mark, lastId, effects, maxBytes));
+    migrations.succeeded(writes.length, maxBytes);
+    return writes;
+  }
+
+  /** Undoes all evaluations. */
+  void discard() {
+    store.undo(0);
+    eventBytes = 0;
+    while (!ledgerUndo.isEmpty()) {
+      ledgerUndo.pop().run();
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.rafty.vertx.service;
+
+import com.fasterxml.jackson.core.JsonParser;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What a transaction does to the {@link ServiceLedger}, if it succeeds. In the log it is an array that begins with a
+ * name.
+ */
+sealed interface LedgerEffect {
+
+  void applyTo(ServiceLedger ledger, long keptBytes);
+
+  /** Its name, and then its texts and numbers. */
+  List<Object> operation();
+
+  /** Reads the texts and numbers after a name; empty if that is not the name of an effect. */
+  static Optional<LedgerEffect> read(String name, JsonParser in) throws IOException {
+    return Optional.ofNullable(switch (name) {
+      case Emit.NAME -> new Emit(EncodedWrites.text(in));
+      case Schedule.NAME -> new Schedule(EncodedWrites.text(in), in.nextLongValue(0), EncodedWrites.text(in));
+      case Cancel.NAME -> new Cancel(EncodedWrites.text(in));
+      case AddConsumer.NAME -> new AddConsumer(EncodedWrites.text(in));
+      case Consumed.NAME -> new Consumed(EncodedWrites.text(in), in.nextLongValue(0));
+      case RemoveConsumer.NAME -> new RemoveConsumer(EncodedWrites.text(in));
+      case Migrating.NAME -> new Migrating((TaskPositions.Migration) Objects.requireNonNull(
+        Json.decode(TaskPositions.Migration.SHAPE, Buffer.buffer(EncodedWrites.text(in)), Shape.Rules.LENIENT)));
+      case Migrated.NAME -> new Migrated(in.nextIntValue(0));
+      default -> null;
+    });
+  }
+
+  /** Adds an event, which is JSON. */
+  record Emit(String event) implements LedgerEffect {
+
+    private static final String NAME = "emit";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.emit(event, keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, event);
+    }
+  }
+
+  /** Sets a timer for a command, which is JSON. */
+  record Schedule(String key, long due, String command) implements LedgerEffect {
+
+    private static final String NAME = "schedule";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.schedule(key, due, command);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, key, due, command);
+    }
+  }
+
+  /** Removes a timer. */
+  record Cancel(String key) implements LedgerEffect {
+
+    private static final String NAME = "cancel";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.cancel(key);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, key);
+    }
+  }
+
+  /** Lets a consumer begin with the next event, unless it has a position. */
+  record AddConsumer(String name) implements LedgerEffect {
+
+    private static final String NAME = "addConsumer";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withConsumers(all -> all.putIfAbsent(name, ledger.lastChange())), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, name);
+    }
+  }
+
+  /** A consumer has handled all events up to a number. */
+  record Consumed(String name, long number) implements LedgerEffect {
+
+    private static final String NAME = "consumed";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.positions(ledger.positions()
+        .withConsumers(all -> all.computeIfPresent(name, (key, before) -> Math.max(before, number))), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, name, number);
+    }
+  }
+
+  /** Discards the position of a consumer. */
+  record RemoveConsumer(String name) implements LedgerEffect {
+
+    private static final String NAME = "removeConsumer";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withConsumers(all -> all.remove(name)), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, name);
+    }
+  }
+
+  /** A migration has come to a position. */
+  record Migrating(TaskPositions.Migration migration) implements LedgerEffect {
+
+    private static final String NAME = "migrating";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withRunning(migration), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, Json.encode(TaskPositions.Migration.SHAPE, migration, Shape.Rules.LENIENT).toString());
+    }
+  }
+
+  /** The migration of a version has finished. */
+  record Migrated(int version) implements LedgerEffect {
+
+    private static final String NAME = "migrated";
+
+    @Override
+    public void applyTo(ServiceLedger ledger, long keptBytes) {
+      ledger.positions(ledger.positions().withFinished(version), keptBytes);
+    }
+
+    @Override
+    public List<Object> operation() {
+      return List.of(NAME, version);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.rafty.vertx.service.json;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a field, a constant or a class appears in JSON.
+ *
+ * @param stored   its name in the log, in snapshots, and between servers and Java clients
+ * @param http     its name in the bodies and responses of the application's routes
+ * @param aliases  further names that a body may use
+ * @param hidden   true if responses leave it out
+ * @param readOnly true if a body cannot set it
+ */
+record JsonNames(String stored, String http, List<String> aliases, boolean hidden, boolean readOnly) {
+
+  String in(Shape.Rules rules) {
+    return rules.view() == Shape.View.HTTP ? http : stored;
+  }
+
+  boolean differInHttp() {
+    return hidden || !http.equals(stored);
+  }
+
+  /** Finds the members of one type by their names. */
+  static final class Index<T> {
+
+    private final Map<String, T> byStoredName = new HashMap<>();
+    private final Map<String, T> byHttpName = new TreeMap<>();
+    private final Map<String, T> byAlias = new HashMap<>();
+
+    /** Adds a member, and returns the earlier member that has one of its names. */
+    Optional<T> add(JsonNames names, T member) {
+      T sameStored = byStoredName.put(names.stored, member);
+      T sameHttp = byHttpName.put(names.http, member);
+      // a page that was loaded before a rename still sends the old name
+      byAlias.putIfAbsent(names.stored, member);
+      names.aliases.forEach(alias -> byAlias.put(alias, member));
+      return Optional.ofNullable(sameStored == null ? sameHttp : sameStored);
+    }
+
+    @Nullable T find(String name, Shape.Rules rules) {
+      if (rules.view() != Shape.View.HTTP) {
+        return byStoredName.get(name);
+      }
+      T found = byHttpName.get(name);
+      return found == null ? byAlias.get(name) : found;
+    }
+
+    Set<String> httpNames() {
+      return byHttpName.keySet();
+    }
+  }
+}

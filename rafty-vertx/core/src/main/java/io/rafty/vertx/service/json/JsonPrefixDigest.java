@@ -1,0 +1,44 @@
+package io.rafty.vertx.service.json;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.zip.CRC32C;
+
+/** A checksum of the beginning of a document. It ends the writing there, so a large value takes no longer. */
+public final class JsonPrefixDigest extends OutputStream {
+
+  private final CRC32C sum = new CRC32C();
+  private int left;
+
+  private JsonPrefixDigest(int bytes) {
+    this.left = bytes;
+  }
+
+  /** The checksum of the first so many bytes of a value's JSON. */
+  public static long of(Shape shape, Object value, Shape.Rules rules, int bytes) {
+    JsonPrefixDigest digest = new JsonPrefixDigest(bytes);
+    try {
+      Json.write(digest, out -> shape.write(out, value, rules));
+    } catch (IllegalArgumentException e) {
+      if (digest.left > 0) {
+        throw e;
+      }
+    }
+    return digest.sum.getValue();
+  }
+
+  @Override
+  public void write(int one) throws IOException {
+    write(new byte[] {(byte) one}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int from, int length) throws IOException {
+    int taken = Math.min(left, length);
+    sum.update(bytes, from, taken);
+    left -= taken;
+    if (taken < length) {
+      throw new IOException("the rest is not summed");
+    }
+  }
+}

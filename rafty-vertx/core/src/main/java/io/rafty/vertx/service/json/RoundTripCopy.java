@@ -1,0 +1,184 @@
+package io.rafty.vertx.service.json;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One copy of a value, as a restore would give it. It notes where commands could tell that from the original: servers
+ * that have restored a snapshot would then differ from those that have not.
+ */
+public final class RoundTripCopy {
+
+  /** Where these cannot do what their copies can, a command throws. That stops a server, but lets none differ. */
+  private static final Set<Class<?>> SEQUENCES = Set.of(ArrayList.class, ArrayDeque.class, LinkedList.class,
+    Arrays.<Object>asList().getClass());
+  private static final Set<Class<?>> FROZEN = Set.copyOf(List.of(List.of(), List.of(1), Set.of(), Set.of(1), Map.of(),
+    Map.of(1, 1), Collections.emptyList(), Collections.emptySet(), Collections.emptyMap(), Collections.singletonList(1),
+    Collections.singleton(1), Collections.singletonMap(1, 1)).stream().map(Object::getClass).toList());
+
+  private static final int SAMPLED_AT_EACH_END = 250;
+  private static final int SAMPLED_OBJECTS = 5_000;
+
+  private final int version;
+  private final boolean initial;
+  /** Each object that can change, and the field in which it was first met. */
+  private final IdentityHashMap<Object, String> seen = new IdentityHashMap<>();
+  private String field;
+  private Optional<String> flaw = Optional.empty();
+  private boolean emptied;
+  private boolean sample;
+
+  private RoundTripCopy(int version, boolean initial, String field) {
+    this.version = version;
+    this.initial = initial;
+    this.field = field;
+  }
+
+  /** A copy in which the fields that are newer than that version are as if missing. */
+  public static RoundTripCopy in(int version) {
+    return new RoundTripCopy(version, false, "the state");
+  }
+
+  /** Copies only both ends of each large collection, and a limited number of objects, to look for a flaw quickly. */
+  public static RoundTripCopy sample(int version) {
+    RoundTripCopy copy = in(version);
+    copy.sample = true;
+    return copy;
+  }
+
+  /** The elements to copy. */
+  Collection<?> elementsOf(Collection<?> all) {
+    if (!sample || all.size() <= 2 * SAMPLED_AT_EACH_END) {
+      return all;
+    }
+    Stream<?> last = all instanceof List<?> list ? list.subList(list.size() - SAMPLED_AT_EACH_END, list.size()).stream()
+      : Stream.empty();
+    return Stream.concat(all.stream().limit(SAMPLED_AT_EACH_END), last).toList();
+  }
+
+  /** The entries to copy. */
+  Map<?, ?> entriesOf(Map<?, ?> all) {
+    if (!sample || all.size() <= 2 * SAMPLED_AT_EACH_END) {
+      return all;
+    }
+    Map<Object, @Nullable Object> ends = new HashMap<>();
+    Stream.of(all, all instanceof NavigableMap<?, ?> sorted ? sorted.descendingMap() : all).forEach(end ->
+      end.entrySet().stream().limit(SAMPLED_AT_EACH_END).forEach(each -> ends.put(each.getKey(), each.getValue())));
+    return ends;
+  }
+
+  /** No command has seen an initial value, so a collection that promises no order may become a tree. */
+  static @Nullable Object ofInitial(String field, Shape shape, @Nullable Object value) {
+    RoundTripCopy copy = new RoundTripCopy(Integer.MAX_VALUE, true, field);
+    Object copied = copy.element(shape, value);
+    copy.requireFaithful();
+    return copied;
+  }
+
+  /** Copies a value. It is of no use unless {@link #requireFaithful} passes. */
+  public @Nullable Object of(Shape shape, @Nullable Object value) {
+    if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > SAMPLED_OBJECTS)) {
+      return value;
+    }
+    boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum
+      || shape instanceof SubtypeShape || !shape.isMutable() || isFrozen(value.getClass()));
+    String first = changes ? seen.put(value, field) : null;
+    if (first != null) {
+      note("holds an object that " + first + " holds too, and a restore would make two of it: keep it in one place, and"
+        + " its id or a copy in the other");
+      return value;
+    }
+    try {
+      return shape.copyValue(value, this);
+    } catch (RuntimeException e) {
+      note("cannot be restored (" + e + "): look for a null key or element, and a constructor that refuses it");
+      return value;
+    }
+  }
+
+  /** The same for a value that no constructor can replace. */
+  @Nullable Object element(Shape shape, @Nullable Object value) {
+    Object copied = of(shape, value);
+    compare(value, copied);
+    return copied;
+  }
+
+  /** Sets the field that is being copied, and returns the one before. */
+  String at(String next) {
+    String before = field;
+    field = next;
+    return before;
+  }
+
+  /** Notes a collection whose copy has another order, or no longer is a view of another one. */
+  void compare(@Nullable Object value, @Nullable Object copied) {
+    if (copied == null || !(value instanceof Collection || value instanceof Map)) {
+      return;
+    }
+    Class<?> type = value.getClass();
+    int size = value instanceof Map<?, ?> map ? map.size() : ((Collection<?>) value).size();
+    boolean harmless = SEQUENCES.contains(type) || (isFrozen(type) && (value instanceof List || size < 2))
+      || (initial && (isFrozen(type) || type == HashMap.class || type == HashSet.class));
+    if (harmless) {
+      return;
+    }
+    if (!order(value).equals(order(copied))) {
+      note("has an order that a restore would lose: use a TreeMap or TreeSet without a comparator, and keys"
+        + " that are Comparable");
+    } else if (type != copied.getClass()) {
+      note("holds a " + type.getName() + ", which a restore would turn into a " + copied.getClass().getName()
+        + ": create it as that");
+    }
+  }
+
+  private static boolean isFrozen(Class<?> type) {
+    return FROZEN.contains(type) || type.getName().startsWith("kotlin.collections.Empty");
+  }
+
+  private static Optional<Class<?>> order(Object collection) {
+    return Optional.ofNullable(collection instanceof SortedMap<?, ?> map ? map.comparator()
+      : collection instanceof SortedSet<?> set ? set.comparator() : null).map(Object::getClass);
+  }
+
+  private void note(String what) {
+    if (flaw.isEmpty()) {
+      flaw = Optional.of(field + " " + what);
+    }
+  }
+
+  int version() {
+    return version;
+  }
+
+  void noteEmptied() {
+    emptied = true;
+  }
+
+  /** True if a field that is newer than the version has had a value. */
+  public boolean hasEmptied() {
+    return emptied;
+  }
+
+  /** Throws an {@link IllegalArgumentException} that names the field, if the copy is not as good as the original. */
+  public void requireFaithful() {
+    if (flaw.isPresent()) {
+      throw new IllegalArgumentException(flaw.get());
+    }
+  }
+}

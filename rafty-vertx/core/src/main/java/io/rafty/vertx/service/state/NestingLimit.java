@@ -1,0 +1,38 @@
+package io.rafty.vertx.service.state;
+
+/** Limits how deeply collections are nested, because a restore is recursive, and each write walks up to the root. */
+final class NestingLimit {
+
+  static final int MAX_DEPTH = 250;
+
+  private NestingLimit() {
+  }
+
+  /**
+   * Notes that a collection has a new place in the state. If {@code checked}, throws if it is too deep there. Only then
+   * is its exact height needed.
+   */
+  static void placed(StoredCollection collection, boolean checked) {
+    int depth = 0;
+    for (StoredCollection owner = collection.owner; owner != null; owner = owner.owner) {
+      depth++;
+    }
+    if (checked && depth + collection.height > MAX_DEPTH && depth + measure(collection) > MAX_DEPTH) {
+      throw new UnstorableException(collection.shape.field() + " would be part of more than " + MAX_DEPTH
+        + " nested collections: keep the elements in a map, and link them by their keys");
+    }
+    int height = collection.height;
+    for (StoredCollection owner = collection.owner; owner != null; owner = owner.owner) {
+      owner.height = Math.max(owner.height, ++height);
+    }
+  }
+
+  private static int measure(StoredCollection collection) {
+    collection.height = 0;
+    if (collection.shape.isNesting()) {
+      collection.forEachElement((slot, element) -> collection.shape.forEachNested(element, true,
+        nested -> collection.height = Math.max(collection.height, measure(nested) + 1)));
+    }
+    return collection.height;
+  }
+}

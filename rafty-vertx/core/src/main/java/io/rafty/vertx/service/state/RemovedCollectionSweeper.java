@@ -1,0 +1,53 @@
+package io.rafty.vertx.service.state;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/** Releases the ids of removed collections a few at a time, so that removing a large collection causes no pause. */
+final class RemovedCollectionSweeper {
+
+  private record Elements(CollectionShape shape, Iterator<@Nullable Object> rest) {
+  }
+
+  private final CollectionIds ids;
+  private final Deque<Elements> pending = new ArrayDeque<>();
+
+  RemovedCollectionSweeper(CollectionIds ids) {
+    this.ids = ids;
+  }
+
+  void add(StoredCollection removed) {
+    removed.owner = null;
+    removed.slot = null;
+    ids.remove(removed);
+    add(removed.shape, removed.elements());
+  }
+
+  /** Adds the former elements of a collection. Their nested collections may have been moved elsewhere. */
+  void add(CollectionShape shape, Iterator<@Nullable Object> elements) {
+    if (shape.isNesting()) {
+      pending.push(new Elements(shape, elements));
+    }
+  }
+
+  /** Visits at most so many elements. */
+  void sweep(int steps) {
+    for (int step = 0; step < steps && !pending.isEmpty(); step++) {
+      Elements next = pending.element();
+      if (!next.rest.hasNext()) {
+        pending.pop();
+        continue;
+      }
+      Object element = next.rest.next();
+      if (element != null) {
+        next.shape.forEachNested(element, true, nested -> {
+          if (nested.owner != null && !nested.isLive()) {
+            add(nested);
+          }
+        });
+      }
+    }
+  }
+}

@@ -1,0 +1,459 @@
+package io.rafty.vertx.service.state;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.rafty.vertx.service.json.Json;
+import io.rafty.vertx.service.json.Shape;
+import io.rafty.vertx.service.json.Shapes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one service on one server: a tree of collections, whose root is a cell with the application's record.
+ *
+ * <p>Only entries change it for good. A handler writes to the same collections, but its writes are encoded and then
+ * undone. The leader applies each encoded entry on trial, so that the next handler sees exactly what every server will
+ * have, and undoes that too before its turn ends.
+ */
+public final class StateStore {
+
+  private static final long ROOT_ID = 1;
+  private static final int SWEPT_PER_ENTRY = 1000;
+  /** Half of what a generator allows, so that each value of an entry also fits at its place in a snapshot. */
+  private static final int MAX_ENTRY_NESTING = 500;
+  /** Only the names of fields are names in this JSON, so the parser may keep them. */
+  private static final JsonFactory FACTORY = JsonFactory.builder()
+    .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE)
+      .maxNestingDepth(MAX_ENTRY_NESTING).build()).build();
+
+  /** The map in which an error has interrupted a write. */
+  @Nullable StoredMap interrupted;
+
+  private final CollectionIds ids = new CollectionIds();
+  private final RemovedCollectionSweeper sweeper = new RemovedCollectionSweeper(ids);
+  private final RemovedFields removedFields = new RemovedFields();
+  private final ElementCopies elementCopies = new ElementCopies(this);
+  private final CollectionLocks locks = new CollectionLocks(this);
+  private final CellView.Type cells;
+  private final CollectionShape rootShape;
+  /** Undoes the writes and placements that are not final, in reverse order. */
+  private final List<Runnable> undoLog = new ArrayList<>();
+  private StoredSequence root;
+  private long nextId = ROOT_ID + 1;
+  private CollectionWriter writer = CollectionWriter.PLAIN;
+  private @Nullable Thread handlerThread;
+  private @Nullable SnapshotWriter snapshot;
+  private int snapshotNumber;
+  private boolean restoring;
+  private boolean converting;
+  private boolean committing;
+
+  /**
+   * Creates a new state.
+   *
+   * @throws IllegalArgumentException if the type cannot be a state; the message names the field
+   */
+  public StateStore(Class<?> state, CellView.Type cells, Function<Shapes.Extension, Shapes> shapes) {
+    this.cells = cells;
+    StateTypes types = new StateTypes(this);
+    this.rootShape = types.rootShape(state, shapes.apply(types));
+    Shape stateShape = rootShape.element();
+    this.root = rootOf(Json.decode(stateShape, StateTypes.initialJson(state.getName(), stateShape).toBuffer(),
+      Shape.Rules.LENIENT));
+    stateShape.forEachContainer(state(), (shape, value) -> {
+      if (((CollectionShape) shape).stored(value) == null) {
+        throw new IllegalArgumentException("no command could change " + ((CollectionShape) shape).field()
+          + ", because the constructor replaces it: keep the argument");
+      }
+    });
+  }
+
+  private StoredSequence rootOf(@Nullable Object state) {
+    StoredSequence cell = (StoredSequence) rootShape.create(ROOT_ID, Objects.requireNonNull(state));
+    attachElements(cell);
+    ids.add(cell);
+    return cell;
+  }
+
+  /** The application's record. */
+  public Object state() {
+    return Objects.requireNonNull(rootShape.isolatedElement(root.get(0)));
+  }
+
+  /** The shape of that record. Outside an entry or a snapshot, it writes the JSON of {@code Service.of}. */
+  public Shape stateShape() {
+    return rootShape.element();
+  }
+
+  CellView.Type cells() {
+    return cells;
+  }
+
+  boolean isRoot(StoredCollection collection) {
+    return collection == root;
+  }
+
+  /** The id that the next new collection gets. It is part of the replicated state. */
+  public long nextId() {
+    return nextId;
+  }
+
+  long newId() {
+    return nextId++;
+  }
+
+  /** Sets that id from an entry. */
+  public void nextId(long id) {
+    long before = nextId;
+    undoLog.add(() -> nextId = before);
+    nextId = id;
+  }
+
+  /** When a removed collection is released differs between servers, so it must never be found. */
+  private @Nullable StoredCollection find(long id) {
+    StoredCollection found = ids.get(id);
+    return found != null && found.isLive() ? found : null;
+  }
+
+  StoredCollection require(long id) {
+    StoredCollection found = find(id);
+    if (found == null) {
+      throw new UnstorableException("the entry uses collection " + id + ", which this version drops, because it removes"
+        + " a field or copies it in a constructor. Take that change back, run 'rafty snapshot' when no handler changes"
+        + " or moves that collection any more, and then deploy the change again");
+    }
+    return found;
+  }
+
+  // Handlers
+
+  /** Runs a handler, which may write to the collections. */
+  public <T> T handle(Supplier<T> handler) {
+    handlerThread = Thread.currentThread();
+    try {
+      T result = handler.get();
+      requireIntact();
+      elementCopies.requireUnchanged();
+      return result;
+    } finally {
+      elementCopies.clear();
+      handlerThread = null;
+    }
+  }
+
+  void requireWritable(StoredCollection collection) {
+    if (!Thread.currentThread().equals(handlerThread)) {
+      throw new IllegalStateException(collection.shape.field() + " can be changed only by the handler of a command,"
+        + " while that runs: in a query, a constructor or another thread, change a copy");
+    }
+    requireIntact();
+    if (!collection.isLive()) {
+      throw new IllegalStateException("this " + collection.shape.field() + " is not part of the state: do not keep a"
+        + " collection after its command, and do not change a collection within the element of a set");
+    }
+  }
+
+  /** Keeps handlers away from the collections of a migration. */
+  public CollectionLocks locks() {
+    return locks;
+  }
+
+  ElementCopies elementCopies() {
+    return elementCopies;
+  }
+
+  private void requireIntact() {
+    if (interrupted != null) {
+      throw new IllegalStateException("the handler has ignored an Error in a write to " + interrupted.shape.field());
+    }
+  }
+
+  void record(CollectionWrite write) {
+    undoLog.add(write);
+  }
+
+  /** The position to which {@link #undo} can return. */
+  public int mark() {
+    return undoLog.size();
+  }
+
+  /** Undoes everything since a mark. */
+  public void undo(int mark) {
+    if (interrupted != null) {
+      closeSnapshot();
+      Objects.requireNonNull(interrupted).repair();
+      interrupted = null;
+    }
+    while (undoLog.size() > mark) {
+      undoLog.remove(undoLog.size() - 1).run();
+    }
+  }
+
+  List<CollectionWrite> writesSince(int mark) {
+    List<CollectionWrite> writes = new ArrayList<>(undoLog.size() - mark);
+    for (int i = mark; i < undoLog.size(); i++) {
+      if (undoLog.get(i) instanceof CollectionWrite write) {
+        writes.add(write);
+      }
+    }
+    return writes;
+  }
+
+  // Entries
+
+  /** Encodes the writes of the handler that began at a mark, as elements of an open array. */
+  public void encode(JsonGenerator out, int mark, Shape.Rules rules) throws IOException {
+    // an entry cannot name a collection without an id, so it writes the element around it
+    Set<StoredCollection> rewritten = new HashSet<>();
+    for (int i = mark; i < undoLog.size(); i++) {
+      if (undoLog.get(i) instanceof CollectionWrite write && write.target().id == StoredCollection.NO_ID
+        && rewritten.add(write.target())) {
+        Objects.requireNonNull(write.target().owner).rewrite(Objects.requireNonNull(write.target().slot));
+      }
+    }
+    WriteEncoder encoder = new WriteEncoder(this, writesSince(mark));
+    // undoes the ids that the encoder takes
+    nextId(nextId);
+    writer = encoder;
+    try {
+      encoder.encode(out, rules);
+    } finally {
+      writer = CollectionWriter.PLAIN;
+    }
+  }
+
+  /** Applies one write of an entry. The parser is at the name of its operation. */
+  public void apply(JsonParser in, String operation, Shape.Rules rules) throws IOException {
+    long id = in.nextLongValue(-1);
+    if (removedFields.contains(id)) {
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        removedFields.skip(in);
+      }
+    } else {
+      WriteDecoder.apply(in, operation, require(id), rules);
+    }
+  }
+
+  /** The collections that this version has removed. */
+  public RemovedFields removedFields() {
+    return removedFields;
+  }
+
+  /**
+   * Ends the entry whose writes began at a mark, and checks that a snapshot of the state can be restored.
+   * {@link #undo} can still take it back.
+   */
+  public void endTrial(int mark) {
+    List<CollectionWrite> writes = writesSince(mark);
+    place(writes);
+    Set<StoredCollection> checked = new HashSet<>();
+    for (CollectionWrite write : writes) {
+      for (StoredCollection changed = write.target(); !isRoot(changed) && changed.isLive() && checked.add(changed);
+           changed = Objects.requireNonNull(changed.owner)) {
+        checkConstructors(changed);
+      }
+    }
+  }
+
+  /** A restore passes the changed collection to the constructors of the records around it. */
+  private static void checkConstructors(StoredCollection changed) {
+    StoredCollection owner = Objects.requireNonNull(changed.owner);
+    Object element = Objects.requireNonNull(owner.elementAt(Objects.requireNonNull(changed.slot)));
+    List<StoredCollection> kept = new ArrayList<>();
+    try {
+      owner.shape.forEachNested(owner.shape.element().reconstruct(element), true, kept::add);
+    } catch (RuntimeException e) {
+      throw UnstorableException.naming(changed.shape.field(), e);
+    }
+    if (!kept.contains(changed)) {
+      throw new UnstorableException("the constructor of the record replaces " + changed.shape.field() + " only"
+        + " sometimes, so a restored server would differ: always keep the argument, or always copy it");
+    }
+  }
+
+  /** Begins an entry whose writes are final. */
+  public void beginCommit() {
+    committing = true;
+  }
+
+  boolean isCommitting() {
+    return committing;
+  }
+
+  /** Ends that entry, which has that size. */
+  public void commit(int entryBytes) {
+    committing = false;
+    List<CollectionWrite> writes = writesSince(0);
+    List<StoredCollection> removed = place(writes);
+    undoLog.clear();
+    removed.forEach(sweeper::add);
+    for (CollectionWrite write : writes) {
+      if (write.operation() == CollectionWrite.Operation.CLEAR) {
+        sweeper.add(write.target().shape, write.target().removedBy(write));
+      }
+    }
+    sweeper.sweep(SWEPT_PER_ENTRY + entryBytes);
+  }
+
+  /** Gives each collection that the writes have stored its owner, and returns those that are no longer in the state. */
+  private List<StoredCollection> place(List<CollectionWrite> writes) {
+    boolean nests = false;
+    for (CollectionWrite write : writes) {
+      nests |= write.target().shape.isNesting();
+    }
+    if (!nests) {
+      return List.of();
+    }
+    CollectionPlacements placements = new CollectionPlacements(this, writes, true);
+    Map<StoredCollection, List<CollectionPlacements.Place>> places = new LinkedHashMap<>();
+    placements.affected().forEach(collection -> places.put(collection, placements.livePlaces(collection)));
+    for (StoredCollection cleared : placements.cleared()) {
+      undoLog.add(() -> cleared.epoch--);
+      cleared.epoch++;
+    }
+    places.forEach(this::move);
+    for (StoredCollection placed : places.keySet()) {
+      if (placed.isLive()) {
+        NestingLimit.placed(placed, !committing);
+      }
+    }
+    return places.keySet().stream().filter(collection -> collection.owner == null).toList();
+  }
+
+  private void move(StoredCollection collection, List<CollectionPlacements.Place> places) {
+    if (places.size() > 1) {
+      throw new UnstorableException("the constructor of a record puts " + collection.shape.field() + " into two"
+        + " fields: keep each argument in its own field");
+    }
+    StoredCollection owner = collection.owner;
+    Object slot = collection.slot;
+    int ownerEpoch = collection.ownerEpoch;
+    undoLog.add(() -> {
+      collection.owner = owner;
+      collection.slot = slot;
+      collection.ownerEpoch = ownerEpoch;
+      if (owner == null) {
+        ids.remove(collection);
+      }
+    });
+    if (places.isEmpty()) {
+      collection.owner = null;
+    } else {
+      collection.attach(places.get(0).owner(), places.get(0).slot());
+      ids.add(collection);
+    }
+  }
+
+  // JSON
+
+  CollectionWriter writer() {
+    return writer;
+  }
+
+  void write(CollectionWriter collections, OutputStream bytes, Json.Writing writing) {
+    writer = collections;
+    try {
+      write(bytes, writing);
+    } finally {
+      writer = CollectionWriter.PLAIN;
+    }
+  }
+
+  /** Writes an entry, or a part of a snapshot. */
+  public static void write(OutputStream bytes, Json.Writing writing) {
+    try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
+      writing.to(out);
+    } catch (IOException e) {
+      throw new UnstorableException("the state is nested too deeply, or contains itself: " + e.getClass().getName());
+    }
+  }
+
+  /** A parser for an entry. */
+  public static JsonParser parser(byte[] entry) throws IOException {
+    return FACTORY.createParser(entry);
+  }
+
+  // Snapshots
+
+  /** Begins a snapshot in constant time, and gives up an earlier snapshot. */
+  public SnapshotWriter beginSnapshot() {
+    closeSnapshot();
+    SnapshotWriter begun = new SnapshotWriter(this, ++snapshotNumber);
+    snapshot = begun;
+    return begun;
+  }
+
+  /** Gives up the snapshot in progress, if there is one. */
+  public void closeSnapshot() {
+    if (snapshot != null) {
+      snapshot.close();
+    }
+  }
+
+  void ended(SnapshotWriter ended) {
+    snapshot = snapshot == ended ? null : snapshot;
+  }
+
+  int snapshotNumber() {
+    return snapshotNumber;
+  }
+
+  /** Called before each write. Null unless a snapshot still needs the content of the collection. */
+  StoredCollection.@Nullable Frozen frozen(StoredCollection collection) {
+    return snapshot == null || collection.doneInSnapshot == snapshotNumber ? null : snapshot.frozen(collection);
+  }
+
+  /** Writes the state as a part of {@link SnapshotWriter#begin}. */
+  public void writeState(JsonGenerator out, Shape.Rules rules) throws IOException {
+    stateShape().write(out, state(), rules);
+  }
+
+  /**
+   * Replaces a new state by the next value of a snapshot.
+   *
+   * @param restoredNextId as {@link #nextId()} was; 0 if {@code Service.of} has written the snapshot
+   */
+  public void restore(JsonParser in, long restoredNextId, Shape.Rules rules) throws IOException {
+    restoring = true;
+    converting = restoredNextId == 0;
+    nextId = Math.max(nextId, restoredNextId);
+    root = rootOf(Json.next(in, stateShape(), rules));
+    restoring = false;
+    converting = false;
+  }
+
+  boolean isConverting() {
+    return converting;
+  }
+
+  /** A collection has been read. A snapshot has each collection once, so its places are known at once. */
+  StoredCollection loaded(StoredCollection collection) {
+    if (restoring) {
+      attachElements(collection);
+    }
+    return collection;
+  }
+
+  private void attachElements(StoredCollection owner) {
+    if (owner.shape.isNesting()) {
+      owner.forEachElement((slot, element) -> owner.shape.forEachNested(element, true, nested -> {
+        nested.attach(owner, slot);
+        owner.height = Math.max(owner.height, nested.height + 1);
+        ids.add(nested);
+      }));
+    }
+  }
+}

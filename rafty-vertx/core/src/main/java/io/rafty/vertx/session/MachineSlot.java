@@ -1,0 +1,317 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.ChunkSource;
+import io.rafty.vertx.Codec;
+import io.rafty.vertx.CommandFailedException;
+import io.rafty.vertx.DiskStateMachine;
+import io.rafty.vertx.StateMachine;
+import io.rafty.vertx.entries.ArrayBackedBuffer;
+import io.rafty.vertx.guard.Guard;
+import io.rafty.vertx.input.internal.SnapshotLogMatch;
+import io.rafty.vertx.transaction.TransactionalMachine;
+import io.rafty.vertx.transaction.WrongKindException;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** One state machine of a node, and how far it has come. */
+final class MachineSlot {
+
+  private final String name;
+  private final StateMachine machine;
+  private final Optional<Codec<?>> codec;
+  private final Consumer<Buffer> decode;
+  private final boolean borrows;
+  private final int version;
+  private final Envelope.Writer entryWriter;
+  /** Empty unless the state machine has a database. */
+  private final Optional<DatabaseCalls> database;
+  /** The last entry that it had applied before the node started; 0 unless it stores its state itself. */
+  private long startedWith;
+  /** The last command that may have changed its state. */
+  private long lastChange;
+  /** The last command to which it has given a result since the node started. */
+  private long lastResult;
+  /** The last entry whose writes it has applied. */
+  private long lastTransaction;
+  /** Whether the leader of the current entries has decoded each of its commands before the log. */
+  private boolean checked;
+  /** The last entry in the snapshot that was last restored with a state for it; 0 if there was none. */
+  private long restoredAt;
+  /** True if it has the state of a life before a repair, to which no command must be applied. */
+  private boolean stale;
+  /** True from the beginning of a restore until its success. */
+  private boolean torn;
+  /** The version that all members have reached. */
+  private int reached;
+  /** Why the state machine has not accepted that version, and must get no more commands. */
+  private Optional<IllegalStateException> objection = Optional.empty();
+
+  MachineSlot(String name, StateMachine machine, Consumer<Runnable> onContext) {
+    this.name = name;
+    this.machine = machine;
+    this.entryWriter = new Envelope.Writer(TransactionEntry.PREFIX + name);
+    if (machine instanceof TransactionalMachine transactional) {
+      transactional.attach();
+    }
+    this.codec = Objects.requireNonNull(machine.commandCodec(), "commandCodec() has returned null");
+    this.decode = codec.isPresent() ? codec.get()::command : unchecked -> { };
+    this.borrows = machine.borrowsCommands();
+    this.version = Guard.value(machine::machineVersion, 0);
+    this.database = machine instanceof DiskStateMachine disk ? Optional.of(new DatabaseCalls(disk, onContext))
+      : Optional.empty();
+  }
+
+  /** The state machine. Methods that use its state must be called through {@link #call}. */
+  StateMachine machine() {
+    return machine;
+  }
+
+  /** Calls a method that uses the state. Throws nothing. */
+  <T> Future<T> call(String method, Supplier<Future<T>> call) {
+    return database.isPresent() ? database.get().call(method, call) : Guard.call(method, call);
+  }
+
+  /** Applies one command. May throw, because a guarded call would cost an object for each command. */
+  Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
+    requireVersion();
+    return database.isEmpty() ? machine.apply(index, clusterMillis, command)
+      : call("apply()", () -> machine.apply(index, clusterMillis, command));
+  }
+
+  boolean isTransactional() {
+    return machine instanceof TransactionalMachine;
+  }
+
+  /** The state machine, which must be transactional. */
+  TransactionalMachine transactions() {
+    return (TransactionalMachine) machine;
+  }
+
+  WrongKindException wrongKind() {
+    return new WrongKindException(name.isEmpty() ? machine.application() : name, isTransactional());
+  }
+
+  /** Makes the envelopes for its transactions. */
+  Envelope.Writer entryWriter() {
+    return entryWriter;
+  }
+
+  long lastTransaction() {
+    return lastTransaction;
+  }
+
+  /** Applies the writes of a transaction. The leader has applied them on trial, so a failure is this version's. */
+  void applyWrites(long index, long clusterMillis, byte[] writes) {
+    try {
+      transactions().applyWrites(clusterMillis, writes);
+    } catch (IllegalArgumentException | CommandFailedException e) {
+      throw new OutdatedException("this server needs another version: the leader has written what " + describe()
+        + " in version " + version + " cannot store: " + e.getMessage(), e);
+    }
+    lastTransaction = index;
+  }
+
+  /** Present if the cluster has reached a version that this server's code lacks. */
+  Optional<IllegalStateException> outdated() {
+    return objection.filter(OutdatedException.class::isInstance);
+  }
+
+  /** True if the snapshot or the applied log has a command. A database has an index even without any. */
+  boolean hasChanged() {
+    return lastChange > 0 || lastTransaction > 0;
+  }
+
+  boolean acceptsVersion() {
+    return objection.isEmpty();
+  }
+
+  int version() {
+    return version;
+  }
+
+  int reached() {
+    return reached;
+  }
+
+  /** Tells the state machine which version all members have reached. */
+  void reach(int all) {
+    reached = all;
+    objection = Guard.run(() -> machine.versionReached(all)).map(thrown -> all > version
+      ? new OutdatedException("this server needs a newer version: all members have had version " + all + " of "
+        + describe() + ", but this one has " + version, thrown)
+      : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
+  }
+
+  /** Called before each command, at which the failure is then reported. */
+  void requireVersion() {
+    if (objection.isPresent()) {
+      throw objection.get();
+    }
+  }
+
+  Future<Long> open() {
+    return database.map(DatabaseCalls::open).orElseGet(() -> call("lastApplied()", machine::lastApplied));
+  }
+
+  Future<Optional<ChunkSource>> snapshot() {
+    return database.map(DatabaseCalls::snapshot).orElseGet(() -> call("snapshot()", machine::snapshot));
+  }
+
+  Future<Void> close() {
+    return database.map(DatabaseCalls::close).orElseGet(Future::succeededFuture);
+  }
+
+  /** A command as the state machine gets it: one that it keeps must not keep the whole run in memory. */
+  Buffer handed(ArrayBackedBuffer run, int from, int to) {
+    return borrows ? run.slice(run.start() + from, run.start() + to) : run.copy(run.start() + from, run.start() + to);
+  }
+
+  long startedWith() {
+    return startedWith;
+  }
+
+  void startedWith(long index) {
+    startedWith = index;
+  }
+
+  /** The last entry that may be in a state which outlives restarts; 0 if there is none. */
+  long stored() {
+    long index = startedWith > 0 || database.isPresent() ? Math.max(startedWith, lastChange) : 0;
+    if (torn && index > 0) {
+      throw new IllegalStateException("the restore of " + describe() + " has failed: start the server again");
+    }
+    return index;
+  }
+
+  void forget() {
+    stale |= startedWith > 0 || lastResult > 0 || restoredAt > 0 || lastTransaction > 0;
+    startedWith = 0;
+    lastChange = 0;
+    lastResult = 0;
+    restoredAt = 0;
+    lastTransaction = 0;
+    checked = false;
+  }
+
+  /** True if it has got commands since that snapshot was restored, which has no state for it. */
+  boolean hasOutgrown(long snapshot) {
+    return restoredAt != snapshot && lastChange > snapshot;
+  }
+
+  /** After a restore: the log would now be applied to a state that contains it. */
+  void requireReplaced() {
+    if (stale) {
+      throw new IllegalStateException("the leader's snapshot has no state for " + describe() + ", so its old state"
+        + " cannot be replaced: run 'rafty snapshot', and start this server again. If that state is in a database,"
+        + " first move that and the data folder aside");
+    }
+  }
+
+  /** A command was applied before the node started. */
+  void hadApplied(long index) {
+    lastChange = index;
+  }
+
+  void gaveResult(long index) {
+    lastChange = index;
+    lastResult = index;
+  }
+
+  boolean checks() {
+    return codec.isPresent();
+  }
+
+  void checked(boolean byLeader) {
+    checked = byLeader;
+  }
+
+  /** Why the codec cannot decode a command; empty if it can, or if there is none. */
+  Optional<CommandFailedException> check(Buffer command) {
+    // errors too: a codec may allocate by a length in the input, and the command would go on to the next leader
+    return Guard.pass(decode, command).map(thrown -> thrown instanceof CommandFailedException refusal ? refusal
+      : new CommandFailedException("the command cannot be read: " + thrown));
+  }
+
+  /**
+   * Throws if a refusal would make this server differ from the others: the leader has decoded the command, but this
+   * server cannot. A command that the codec decodes may still have a part that is unreadable on all servers.
+   */
+  void confirmRefusal(Buffer command, CommandFailedException why) {
+    if (checked && why.isUnreadable() && (codec.isEmpty() || check(command).isPresent())) {
+      throw new OutdatedException("this server needs a newer version: the leader has accepted the command, but "
+        + describe() + " in version " + machine.machineVersion() + " says that " + why.getMessage(), why);
+    }
+  }
+
+  private String describe() {
+    return name.isEmpty() ? "the state machine" : "state machine '" + name + "'";
+  }
+
+  void note(SnapshotAttributes attributes) {
+    attributes.put(SnapshotAttributes.LAST_CHANGE + name, lastChange);
+    if (checked) {
+      attributes.put(SnapshotAttributes.CHECKED + name, 1);
+    }
+    if (reached > 0) {
+      attributes.put(SnapshotAttributes.REACHED + name, reached);
+    }
+    if (lastTransaction > 0) {
+      attributes.put(SnapshotAttributes.LAST_TRANSACTION + name, lastTransaction);
+    }
+  }
+
+  /** Adopts what a restored snapshot tells. */
+  void restored(SnapshotAttributes attributes) {
+    lastChange = attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index());
+    checked = attributes.get(SnapshotAttributes.CHECKED + name).isPresent();
+    lastTransaction = attributes.get(SnapshotAttributes.LAST_TRANSACTION + name).orElse(0);
+    int noted = (int) attributes.get(SnapshotAttributes.REACHED + name).orElse(0);
+    if (noted > 0 || reached > 0) {
+      reach(noted);
+    }
+  }
+
+  /** Makes the state durable, and returns its index. Without that index, a restart would apply commands twice. */
+  Future<Long> sync(DiskStateMachine disk) {
+    long needed = lastResult;
+    return call("sync()", disk::sync).map(stored -> {
+      if (stored < needed) {
+        throw new IllegalStateException("sync() of " + describe() + " returned " + stored + ", but entry " + needed
+          + " was applied: store CommandBatch.lastIndex() with each batch, and return it");
+      }
+      return stored;
+    });
+  }
+
+  /**
+   * Restores the state, unless the state machine stores it itself and has every change that the snapshot has. That
+   * holds only at the start: a leader's snapshot brings the leader's checksum, so it must bring its state, too.
+   */
+  Future<Void> restore(SnapshotAttributes attributes, ChunkSource state, boolean atStart) {
+    OptionalLong synced = attributes.get(SnapshotAttributes.SYNCED + name);
+    if (synced.isPresent() && startedWith < synced.getAsLong()) {
+      throw new DatabaseBehindException("the database of " + describe() + " ends with entry " + startedWith + ", but it"
+        + " had stored entry " + synced.getAsLong() + ", which the newest snapshot relies on: put back the database"
+        + " that belongs to this data folder. Or " + SnapshotLogMatch.REJOIN);
+    }
+    long needed = atStart ? attributes.get(SnapshotAttributes.LAST_CHANGE + name).orElse(attributes.index())
+      : attributes.index();
+    boolean current = startedWith > 0 && startedWith >= needed;
+    restoredAt = attributes.index();
+    if (synced.isPresent() || current) {
+      return Future.succeededFuture();
+    }
+    torn = true;
+    return database.map(calls -> calls.restore(attributes.index(), state))
+      .orElseGet(() -> call("restore()", () -> machine.restore(attributes.index(), state))).map(done -> {
+        torn = false;
+        stale = false;
+        return null;
+      });
+  }
+}

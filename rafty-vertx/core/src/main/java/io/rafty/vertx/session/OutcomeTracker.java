@@ -1,0 +1,60 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.divergence.RunningChecksum;
+import java.util.Optional;
+
+/**
+ * Keeps track of the outcomes that the state machines give. Repeated answers do not count, because servers forget them
+ * at different times.
+ */
+final class OutcomeTracker {
+
+  private final RunningChecksum checksum = new RunningChecksum();
+  private boolean compared;
+
+  void compare(boolean on, long versions) {
+    checksum.ofVersions(versions);
+    compared = on;
+  }
+
+  Optional<RunningChecksum> checksum() {
+    return compared ? Optional.of(checksum) : Optional.empty();
+  }
+
+  void record(MachineSlot slot, long index, Answer answer, boolean unreadable) {
+    if (answer.kind() == Answer.Kind.RESULT) {
+      slot.gaveResult(index);
+      if (compared) {
+        checksum.result(index, answer.bytes());
+      }
+    } else if (unreadable) {
+      checksum.unreadable(index);
+    } else {
+      checksum.refusal(index);
+    }
+  }
+
+  /** Records a result of which only the hash was kept. */
+  void result(MachineSlot slot, long index, long hash) {
+    slot.gaveResult(index);
+    if (compared) {
+      checksum.result(index, hash);
+    }
+  }
+
+  /** The state machine had applied a command before the node started. */
+  void unknown(MachineSlot slot, long index) {
+    slot.hadApplied(index);
+    checksum.unknown(index);
+  }
+
+  void note(SnapshotAttributes attributes) {
+    if (compared) {
+      attributes.putChecksum(checksum.save(), checksum.versions());
+    }
+  }
+
+  void restored(SnapshotAttributes attributes) {
+    checksum.restore(attributes.index(), attributes.checksum(checksum.versions()));
+  }
+}

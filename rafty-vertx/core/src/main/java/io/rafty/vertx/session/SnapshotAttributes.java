@@ -1,0 +1,78 @@
+package io.rafty.vertx.session;
+
+import io.rafty.vertx.divergence.DivergenceLabel;
+import io.rafty.vertx.divergence.RunningChecksum;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Numbers that a snapshot has beside sessions and states. Each has a name, of which {@link TableSnapshot} stores a
+ * hash. A release ignores those that it does not know.
+ *
+ * @param index the last entry in the snapshot
+ */
+record SnapshotAttributes(long index, Map<Long, Long> byKey) {
+
+  /** With the name of a state machine: the last command that may have changed its state. */
+  static final String LAST_CHANGE = "last change/";
+  /** With the name of a state machine: 1 if the leader of that time has decoded its commands before the log. */
+  static final String CHECKED = "checked/";
+  /** With the name of a state machine: its state is not in the snapshot, but durable in its database up to there. */
+  static final String SYNCED = "synced/";
+
+  /** With the name of a state machine: the version that all members have reached, unless that is 0. */
+  static final String REACHED = "reached/";
+
+  /** With the name of a state machine: the last {@link TransactionEntry} that took effect, unless there is none. */
+  static final String LAST_TRANSACTION = "last transaction/";
+
+  /** With the index of an entry: the state will pass over it, by a decision that is committed up to this entry. */
+  static final String SKIPS = "skips/";
+
+  private static final String ORIGIN = "origin";
+  private static final String SUM = "sum";
+  private static final String BRANCH_INDEX = "branch index";
+  private static final String BRANCH = "branch";
+
+  SnapshotAttributes(long index) {
+    this(index, new LinkedHashMap<>());
+  }
+
+  private static long key(String name) {
+    return SessionId.digest(name.getBytes(StandardCharsets.UTF_8)).getLong(0);
+  }
+
+  void put(String name, long value) {
+    byKey.put(key(name), value);
+  }
+
+  OptionalLong get(String name) {
+    Long value = byKey.get(key(name));
+    return value == null ? OptionalLong.empty() : OptionalLong.of(value);
+  }
+
+  /** The names of a sum depend on the versions that have added it up, so that no other version continues it. */
+  private static String ofVersions(String name, long versions) {
+    return versions == 0 ? name : name + "/" + versions;
+  }
+
+  void putChecksum(RunningChecksum.Saved saved, long versions) {
+    put(ofVersions(ORIGIN, versions), saved.origin());
+    put(ofVersions(SUM, versions), saved.sum());
+    if (!saved.label().equals(DivergenceLabel.NONE)) {
+      put(BRANCH_INDEX, saved.label().index());
+      put(BRANCH, saved.label().id());
+    }
+  }
+
+  /** The sum of these versions; one that begins after the snapshot if there is none. */
+  RunningChecksum.Saved checksum(long versions) {
+    OptionalLong origin = get(ofVersions(ORIGIN, versions));
+    OptionalLong sum = get(ofVersions(SUM, versions));
+    DivergenceLabel label = new DivergenceLabel(get(BRANCH_INDEX).orElse(0), get(BRANCH).orElse(0));
+    return origin.isEmpty() || sum.isEmpty() ? new RunningChecksum.Saved(index, 0, label)
+      : new RunningChecksum.Saved(origin.getAsLong(), sum.getAsLong(), label);
+  }
+}

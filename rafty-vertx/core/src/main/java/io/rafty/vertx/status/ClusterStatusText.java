@@ -1,0 +1,147 @@
+package io.rafty.vertx.status;
+
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.status.ClusterStatus.Health;
+import java.util.List;
+
+/** The sentences about a cluster. No decision depends on them, but released programs match the headlines. */
+final class ClusterStatusText {
+
+  private static final String ASK_ANOTHER = "Ask another server.";
+  private static final String LAST_RESORT = "Use rafty recover only if the missing data is permanently lost.";
+
+  private final Verdict verdict;
+  private final Survey survey;
+  private final ClusterSituation situation;
+  private final List<String> named;
+  private final String self;
+
+  ClusterStatusText(Verdict verdict) {
+    this.verdict = verdict;
+    this.survey = verdict.survey();
+    this.situation = verdict.outcome().situation();
+    this.named = verdict.outcome().named();
+    this.self = survey.own().id();
+  }
+
+  /** The headline for people: "1 more" reads as if a server were lost already. */
+  String title() {
+    return situation != ClusterSituation.TOLERATES_LOSS ? headline()
+      : "Works; would survive the loss of " + verdict.margin() + (verdict.margin() == 1 ? " server" : " servers");
+  }
+
+  String headline() {
+    Health health = situation.health;
+    return (health == Health.UNKNOWN ? "Unknown: " : health == Health.STOPPED ? "Stopped: " : "") + describe();
+  }
+
+  private String describe() {
+    return switch (situation) {
+      case SELF_NOT_RUNNING -> self + " is not running, and cannot ask the others";
+      case SELF_REMOVED -> self + " was removed from the cluster";
+      case SELF_NOT_JOINED -> self + " has not joined a cluster yet";
+      case LEADER_SLOW -> named.get(0) + " leads, but commands are slow or stuck";
+      case LEADER_UNREACHABLE -> named.get(0) + " follows " + named.get(1) + ", which does not answer " + self;
+      case PERHAPS_REPLACED, REPLACED -> answering() + "; another cluster may have replaced this one";
+      case OTHERS_WITHOUT_DATA -> answering() + "; no data on " + list(named, "and");
+      case PERHAPS_CUT_OFF -> answering() + "; " + self + " may be cut off";
+      case SELF_IS_SECOND_CLUSTER -> self + " has founded a second cluster";
+      case SELF_GAVE_WAY -> self + " was restored or recovered beside another cluster";
+      case LEADER_CANNOT_APPLY -> named.get(0) + " leads, but cannot apply commands";
+      case ELECTING -> "no leader yet; " + answering();
+      case MACHINES_FAILED -> "the state machine has failed at " + firstReport().failed();
+      case ONLY_WITNESSES -> "only witnesses are left";
+      case FAILED_LEADER_NEEDED -> named.get(0) + " has failed at " + firstReport().failed() + ", and the majority"
+        + " needs a server that is behind";
+      case TOO_FEW_CAN_STORE -> (verdict.voters().size() - named.size()) + " of " + verdict.voters().size()
+        + " voters can store commands; repair " + choice();
+      case NO_QUORUM -> answering() + "; start " + choice();
+      case TWO_CLUSTERS -> "Two clusters: " + rival().address() + " belongs to cluster " + rival().clusterId()
+        + (rival().led() ? ", which has a leader too" : ", which has no leader now");
+      case REPLICAS_DIFFER -> "Replicas differ: " + list(named, "and") + ", at the latest since entry "
+        + named.stream().mapToLong(survey.diverged()::get).min().orElseThrow();
+      case NEXT_LOSS_STOPS -> "Works; the next loss stops it";
+      case NEXT_LOSS_MAY_STOP -> "Works; the next loss may stop it";
+      case TOLERATES_LOSS -> "Works; can lose " + verdict.margin() + " more";
+    };
+  }
+
+  String next() {
+    String step = verdict.outcome().advised().map(id -> new ServerStatusText(survey, id).step(verdict.advice(id)))
+      .orElse("");
+    String next = switch (situation) {
+      case SELF_NOT_RUNNING, SELF_REMOVED -> step + " " + ASK_ANOTHER;
+      case SELF_NOT_JOINED -> "If this lasts, check that its peers run and reach it.";
+      case LEADER_SLOW -> "If this lasts, check the load, the disks, and whether the state machine of " + named.get(0)
+        + " hangs.";
+      case LEADER_UNREACHABLE -> "If this lasts, check the network between " + self + " and " + named.get(1) + ". "
+        + ASK_ANOTHER;
+      case OTHERS_WITHOUT_DATA -> step + " " + LAST_RESORT;
+      case PERHAPS_CUT_OFF -> "Ask " + list(named, "or") + ". If there is no answer there either, start the servers"
+        + " that are down.";
+      case SELF_IS_SECOND_CLUSTER -> "Choose the cluster to keep, as the note of " + self + " says. Until then, keep"
+        + " all data folders.";
+      case SELF_GAVE_WAY -> "T" + survey.reported(self, ConditionKind.GAVE_WAY).orElseThrow().substring(1) + ".";
+      case LEADER_CANNOT_APPLY -> "Wait for another server to take over. " + step;
+      case ELECTING -> "Wait for the election. If it takes more than a few seconds, read the servers' notes, and check"
+        + " the network between them.";
+      case MACHINES_FAILED -> afterFailure(firstReport());
+      case FAILED_LEADER_NEEDED -> "If this lasts, restart " + named.get(0) + ": a state machine that has failed cannot"
+        + " be copied. If that does not help, restart it with a version that can apply the command.";
+      case NO_QUORUM -> step + " Keep the data folders: the cluster resumes as soon as a majority runs. " + LAST_RESORT;
+      case TWO_CLUSTERS -> "Keep this cluster's servers running, and all data folders. Ask " + rival().address()
+        + " alone for its status. If the two are meant to be separate, correct their peers. Otherwise, see 'Two"
+        + " clusters' in the manual.";
+      case NEXT_LOSS_STOPS, NEXT_LOSS_MAY_STOP -> !step.isEmpty() ? step : verdict.joining()
+        .map(id -> "Wait until " + id + " has joined.")
+        .orElse("Add servers: it takes three voters, at most one of them a witness, to survive a loss.");
+      case PERHAPS_REPLACED, REPLACED, ONLY_WITNESSES, TOO_FEW_CAN_STORE, REPLICAS_DIFFER, TOLERATES_LOSS -> step;
+    };
+    return next.strip();
+  }
+
+  private static String afterFailure(Report report) {
+    if (report.needsUpgrade()) {
+      return "Upgrade the servers, or start one that has the newer version. If they have the newest version, put back"
+        + " the command or field that it has renamed or removed.";
+    } else if (report.failedAtTimer()) {
+      return "Restart the servers with a version that applies the scheduled command in their notes, or refuses it with"
+        + " a CommandFailedException.";
+    } else if (report.needsNewDisk()) {
+      return "Replace no disk now: every voter that answers contains this skipped entry. Start the other servers. If"
+        + " none of them can continue either, restore a backup.";
+    }
+    return report.failedAtBatch() ? "Correct any local cause that the servers' notes name, such as a full disk, and"
+      + " restart them: they then apply these entries one by one."
+      : "If the servers' notes name a local cause, such as a full disk, correct it and restart them. Otherwise, restart"
+        + " them with a version that can apply the command, or skip the entry with rafty skip.";
+  }
+
+  private Report firstReport() {
+    return survey.report(named.get(0)).orElseThrow();
+  }
+
+  private Report.Rival rival() {
+    return survey.rival().orElseThrow();
+  }
+
+  /** Which of the missing voters it takes. */
+  private String choice() {
+    List<String> enough = named.stream().filter(verdict::suffices).toList();
+    if (!enough.isEmpty()) {
+      return list(enough, "or");
+    }
+    boolean alike = !survey.configuration().joint() && named.stream().noneMatch(verdict::isWitness);
+    return (alike && -verdict.margin() < named.size() ? -verdict.margin() + " of " : "") + list(named, "and");
+  }
+
+  private String answering() {
+    long count = verdict.voters().stream().filter(id -> survey.running(id).isPresent()).count();
+    return count + " of " + verdict.voters().size() + " voters " + (count == 1 ? "answers" : "answer");
+  }
+
+  private static String list(List<String> ids, String word) {
+    int last = ids.size() - 1;
+    return last < 1 ? String.join("", ids) : String.join(", ", ids.subList(0, last)) + " " + word + " " + ids.get(last);
+  }
+}

@@ -1,0 +1,36 @@
+package io.rafty.vertx.http.exchange;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import io.vertx.core.buffer.Buffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Emptying a buffer depends on the inside of Vert.x, so a new version must pass this test. */
+class RequestBufferPoolTest {
+
+  @BeforeEach
+  void thisThreadHasNoSpares() {
+    for (int spare = 0; spare < 4; spare++) {
+      RequestBufferPool.take(0);
+    }
+  }
+
+  @Test
+  void aBufferIsUsedAgainWithoutItsOldFrames() {
+    Buffer sent = RequestBufferPool.take(100).appendString("old frames");
+    RequestBufferPool.giveBack(sent);
+    Buffer next = RequestBufferPool.take(100);
+    assertSame(sent, next);
+    assertEquals("new", next.appendString("new").toString());
+  }
+
+  @Test
+  void aHugeBufferIsNotKept() {
+    Buffer huge = RequestBufferPool.take(3 << 20);
+    RequestBufferPool.giveBack(huge);
+    assertNotSame(huge, RequestBufferPool.take(100));
+  }
+}

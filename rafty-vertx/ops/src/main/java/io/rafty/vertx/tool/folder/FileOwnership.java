@@ -1,0 +1,114 @@
+package io.rafty.vertx.tool.folder;
+
+import static io.rafty.vertx.tool.migration.FileChanges.allowed;
+
+import io.rafty.vertx.tool.migration.FileChanges;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.ToolException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Gives the files that a command writes to the user of the server. They are private, so a server could not read what
+ * root has written for it.
+ */
+public final class FileOwnership {
+
+  /** Whatever else lies in the folder is the operator's. */
+  private static final Pattern WRITTEN = Pattern.compile(
+    "lock|rafty-applied|hard-state(-copy)?|[0-9-]{19,39}\\.(log|snapshot)(\\.part)?|" + Pattern.quote(AuditLog.NAME));
+
+  private final DataFolder folder;
+  private final List<Path> newFolders;
+  /** Empty on a file system without owners. */
+  private final Optional<PosixFileAttributes> wanted;
+  private final boolean shared;
+
+  private FileOwnership(DataFolder folder, List<Path> newFolders, Path like) throws IOException {
+    this.folder = folder;
+    this.newFolders = newFolders;
+    this.wanted = Files.getFileAttributeView(like, PosixFileAttributeView.class) == null ? Optional.empty()
+      : Optional.of(Files.readAttributes(like, PosixFileAttributes.class));
+    // as where each start of a container has another user, but the same group
+    this.shared = wanted.filter(file -> file.isRegularFile()
+      && file.permissions().contains(PosixFilePermission.GROUP_WRITE)).isPresent();
+  }
+
+  /**
+   * For the folder of a server. Its hard state shows its user, while a volume may belong to root.
+   *
+   * @throws ToolException if this user cannot give files to that one
+   */
+  public static FileOwnership ofServer(DataFolder folder) throws IOException {
+    Path like = Stream.of("hard-state", "hard-state-copy").map(folder.log()::resolve).filter(Files::exists).findFirst()
+      .orElse(folder.log());
+    FileOwnership ownership = new FileOwnership(folder, List.of(), like);
+    Path trial = Files.createTempFile(folder.log(), "owner", ".part");
+    try {
+      if (!ownership.give(trial)) {
+        throw new ToolException(ExitCode.IO_ERROR, like + " belongs to user " + Files.getOwner(like).getName()
+          + ", who could not use the new files: run the command as that user, or as root");
+      }
+    } finally {
+      Files.delete(trial);
+    }
+    return ownership;
+  }
+
+  /** For a new server. Its user is taken to be the owner of its folder, or of the nearest one that exists. */
+  public static FileOwnership ofNewServer(DataFolder folder) throws IOException {
+    List<Path> missing = missing(folder.log());
+    Path like = missing.isEmpty() ? folder.log() : missing.get(missing.size() - 1).resolve("..").normalize();
+    missing.addAll(missing(folder.snapshots()));
+    return new FileOwnership(folder, missing, like);
+  }
+
+  private static List<Path> missing(Path folder) {
+    List<Path> missing = new ArrayList<>();
+    Path path = folder.toAbsolutePath().normalize();
+    while (path != null && !Files.exists(path)) {
+      missing.add(path);
+      path = path.getParent();
+    }
+    return missing;
+  }
+
+  /** Call this after writing, even if that has failed. It includes the files of a run that was killed. */
+  public void handOver() throws IOException {
+    List<Path> all = new ArrayList<>(newFolders.stream().filter(Files::isDirectory).toList());
+    for (Path each : List.of(folder.log(), folder.snapshots())) {
+      all.addAll(0, FileChanges.list(each).stream()
+        .filter(file -> WRITTEN.matcher(file.getFileName().toString()).matches()).toList());
+    }
+    for (Path path : all) {
+      give(path);
+    }
+  }
+
+  /** True if the server can use the file now. Follows no link: the server's user may have planted it. */
+  private boolean give(Path path) throws IOException {
+    if (wanted.isEmpty() || Files.isSymbolicLink(path)) {
+      return true;
+    }
+    PosixFileAttributeView view =
+      Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    PosixFileAttributes has = view.readAttributes();
+    PosixFileAttributes like = wanted.get();
+    if (has.owner().equals(like.owner())) {
+      return true;
+    }
+    boolean group = has.group().equals(like.group()) || allowed(() -> view.setGroup(like.group()));
+    boolean byGroup = shared && group && allowed(() -> view.setPermissions(like.permissions()));
+    return allowed(() -> view.setOwner(like.owner())) || byGroup;
+  }
+}

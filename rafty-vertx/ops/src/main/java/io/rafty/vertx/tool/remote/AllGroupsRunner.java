@@ -1,0 +1,119 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.CorruptLogException;
+import io.rafty.vertx.LogUnavailableException;
+import io.rafty.vertx.UnknownFormatException;
+import io.rafty.vertx.tool.terminal.ExitCode;
+import io.rafty.vertx.tool.terminal.Format;
+import io.rafty.vertx.tool.terminal.ToolContext;
+import io.rafty.vertx.tool.terminal.ToolException;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Carries a command out for each group: a few at a time, with progress, and whether others fail or not. */
+public final class AllGroupsRunner {
+
+  /** For changes that are small for the servers. */
+  static final int MANY = 16;
+
+  /** For work with the whole state of a group. */
+  public static final int FEW = 4;
+
+  /** Without a terminal, progress is a line after so many groups. */
+  private static final int LINE_EVERY = 100;
+
+  /** The command for one group. */
+  public interface Work {
+
+    /** Returns false if there was nothing to do, as when a command is repeated. Throws if it fails. */
+    boolean on(String group) throws IOException;
+  }
+
+  private record Outcome(boolean changed, List<ToolException> failure) {
+  }
+
+  private final ToolContext context;
+  private final Format format;
+
+  public AllGroupsRunner(ToolContext context, Format format) {
+    this.context = context;
+    this.format = format;
+  }
+
+  /** For the groups of running servers, with a warning if there may be others. */
+  int run(Cluster.HasGroups groups, int atOnce, String done, Work work) {
+    groups.doubts().forEach(doubt -> context.err().println("rafty: warning: " + doubt));
+    return run(groups.names(), atOnce, done, work);
+  }
+
+  /**
+   * Prints a line for each failure, and a summary. Returns the highest exit code.
+   *
+   * @param done what has happened to a group, as in "Removed c from"
+   */
+  public int run(List<String> groups, int atOnce, String done, Work work) {
+    ExecutorService threads = Executors.newFixedThreadPool(atOnce);
+    Map<String, CompletableFuture<Outcome>> pending = new TreeMap<>();
+    groups.forEach(group -> pending.put(group, CompletableFuture.supplyAsync(() -> attempt(group, work), threads)));
+    threads.shutdown();
+    Map<String, Outcome> outcomes = new TreeMap<>();
+    JsonObject json = new JsonObject();
+    pending.forEach((group, future) -> {
+      Outcome outcome = future.join();
+      outcomes.put(group, outcome);
+      json.put(group, outcome.failure().stream().findFirst().map(ToolException::toJson)
+        .orElse(new JsonObject().put("changed", outcome.changed())));
+      progress(group, outcome, outcomes.size(), groups.size());
+    });
+    long changed = outcomes.values().stream().filter(Outcome::changed).count();
+    List<ToolException> failures = outcomes.values().stream().flatMap(each -> each.failure().stream()).toList();
+    long idle = groups.size() - changed - failures.size();
+    format.print(context.out(), new JsonObject().put("groups", json), out -> out.println(done + " " + changed + " of "
+      + groups.size() + " groups." + (idle == 0 ? "" : " Nothing to do in " + idle + ".")
+      + (failures.isEmpty() ? "" : " Failed in " + failures.size() + ": correct the cause, and repeat the command.")));
+    return failures.stream().map(failure -> failure.code().number()).max(Comparator.naturalOrder())
+      .orElse(ExitCode.OK.number());
+  }
+
+  private static Outcome attempt(String group, Work work) {
+    try {
+      return new Outcome(work.on(group), List.of());
+    } catch (ToolException e) {
+      return new Outcome(false, List.of(e));
+    } catch (CorruptLogException e) {
+      return failed(ExitCode.DAMAGED, e);
+    } catch (UnknownFormatException e) {
+      return failed(ExitCode.NO_INPUT, e);
+    } catch (LogUnavailableException e) {
+      return failed(ExitCode.IN_USE, e);
+    } catch (IOException | UncheckedIOException e) {
+      return failed(ExitCode.IO_ERROR, e);
+    }
+  }
+
+  private static Outcome failed(ExitCode code, Exception cause) {
+    return new Outcome(false, List.of(new ToolException(code, String.valueOf(cause.getMessage()), cause)));
+  }
+
+  private void progress(String group, Outcome outcome, int count, int total) {
+    String line = count + " of " + total + " groups";
+    if (context.terminal()) {
+      context.err().print("\r" + " ".repeat(line.length()) + "\r");
+    }
+    outcome.failure().forEach(failure -> context.err().println("rafty: group " + group + ": " + failure.getMessage()));
+    if (context.terminal() && count < total) {
+      context.err().print(line);
+    } else if (count % LINE_EVERY == 0 && count < total) {
+      context.err().println("rafty: " + line);
+    }
+    context.err().flush();
+  }
+}

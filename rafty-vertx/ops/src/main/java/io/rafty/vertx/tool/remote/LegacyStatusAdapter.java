@@ -1,0 +1,55 @@
+package io.rafty.vertx.tool.remote;
+
+import io.rafty.vertx.Configuration;
+import io.rafty.vertx.conditions.ConditionKind;
+import io.rafty.vertx.status.ServerStatus;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Adds the fields that programs decide by to the status of a server up to fdcaaf62, which has only sentences. No other
+ * code of the command line reads a sentence.
+ */
+final class LegacyStatusAdapter {
+
+  private LegacyStatusAdapter() {
+  }
+
+  /** The response to {@code GET /status/cluster}, as a server of this release would give it. */
+  static JsonObject completed(JsonObject json) {
+    if (json.containsKey("settled")) {
+      return json;
+    }
+    List<JsonObject> servers = Overview.servers(json);
+    String headline = json.getString("headline").strip();
+    for (JsonObject server : servers) {
+      String next = server.getString("next");
+      server.put("action", next.contains("rafty repair " + server.getString("id")) ? "repair"
+        : next.contains("No majority agrees") ? "choose-state" : "");
+      if (!next.isEmpty() && next.equals(json.getString("next").strip()) && !json.containsKey("about")) {
+        json.put("about", server.getString("id"));
+      }
+    }
+    boolean attention = servers.stream().flatMap(LegacyStatusAdapter::conditionKinds)
+      .anyMatch(kind -> ConditionKind.impactOf(kind) != ConditionKind.Impact.NONE);
+    return json.put("situation", headline.startsWith("Two clusters") ? "two-clusters" : "")
+      .put("settled", headline.startsWith("Works") && !attention && isSettled(servers))
+      .put("title", headline.replaceFirst("can lose (\\d+) more$", "would survive the loss of $1 servers")
+        .replace("loss of 1 servers", "loss of 1 server"));
+  }
+
+  private static Stream<String> conditionKinds(JsonObject server) {
+    return Overview.part(server, "report").getJsonArray("conditions", new JsonArray()).stream()
+      .map(condition -> ((JsonObject) condition).getString("kind"));
+  }
+
+  private static boolean isSettled(List<JsonObject> servers) {
+    Configuration members = Cluster.configuration(servers.stream().filter(server -> server.getBoolean("leads"))
+      .findFirst().map(leader -> Overview.part(Overview.part(leader, "report"), "state")).orElseThrow());
+    return !members.joint() && servers.stream().allMatch(server -> Overview.is(server, ServerStatus.Condition.WELL)
+      || (Overview.is(server, ServerStatus.Condition.STANDBY) && (server.getBoolean("readReplica", false)
+        || members.enoughVoters(Overview.part(server, "report").getInteger("maxVoters", 0)))));
+  }
+}

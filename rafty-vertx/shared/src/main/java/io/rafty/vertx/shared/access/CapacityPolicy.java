@@ -1,0 +1,96 @@
+package io.rafty.vertx.shared.access;
+
+import io.rafty.vertx.shared.SharedDataOptions;
+import io.rafty.vertx.shared.format.Capacity;
+import io.rafty.vertx.shared.format.Command;
+import io.rafty.vertx.shared.format.Condition;
+import io.rafty.vertx.shared.format.SharedReply;
+import io.rafty.vertx.shared.state.StateUsage;
+import io.vertx.core.buffer.Buffer;
+import java.util.Optional;
+
+/**
+ * Chooses the {@link Capacity} that a command carries, from the options, this server's heap and its copy of the state.
+ * So the sender alone knows of heaps, and all servers decide alike.
+ *
+ * <p>Maps end at the limits. Beyond them, or beyond what the maps hold if that is more, there is a reserve: counters
+ * may use half of it, and locks and services all.
+ *
+ * <p>The server with the smallest heap may not be the one that writes. So once the state has some size, that server
+ * names its share in an ordinary entry, which expires when it is gone.
+ */
+final class CapacityPolicy {
+
+  static final long NOTICE_MILLIS = 60_000;
+
+  /** A server gives notice when the state takes this fraction of its share. */
+  private static final int NOTICE_AT = 4;
+
+  /** The reserve is this fraction of the limits, but no less than the two numbers below. */
+  private static final int RESERVE = 8;
+  private static final int LEAST_RESERVED_ITEMS = 128;
+  private static final long LEAST_RESERVED_BYTES = 64 << 10;
+
+  /** A usage that is out of date still leaves this fraction of the heap's share. */
+  private static final int LEAST_LEFT = 16;
+
+  private final SharedDataOptions options;
+  private final long ownShare;
+  private StateUsage usage = StateUsage.NONE;
+
+  /** For a JVM that may have {@code heap} bytes of heap. */
+  CapacityPolicy(SharedDataOptions options, long heap) {
+    this.options = options;
+    this.ownShare = (long) (heap * options.getMaxHeapShare());
+  }
+
+  void measured(StateUsage latest) {
+    usage = latest;
+  }
+
+  /** The command that tells the others of this server's share, if they need to know it and do not, or not for long. */
+  Optional<Command> notice() {
+    boolean unknown = ownShare < usage.noticedShare()
+      || (ownShare == usage.noticedShare() && usage.noticedMillis() < NOTICE_MILLIS / 2);
+    return unknown && usage.heapBytes() > ownShare / NOTICE_AT
+      ? Optional.of(new Command.Put(StateUsage.NOTICES, "", Condition.ANY, NOTICE_MILLIS, 0,
+        Buffer.buffer().appendLong(ownShare)))
+      : Optional.empty();
+  }
+
+  private long share() {
+    return Math.min(ownShare, usage.noticedShare());
+  }
+
+  /** The size of all items at which the state takes its share of the heap, or reaches option {@code maxBytes}. */
+  private long bytes() {
+    return Math.min(options.getMaxBytes(), Math.max(share() - Math.max(0, usage.uncounted()), share() / LEAST_LEFT));
+  }
+
+  Capacity capacityFor(Command command) {
+    if (command instanceof Command.Put put && put.lease() == 0 && !put.map().equals(StateUsage.NOTICES)) {
+      return new Capacity(options.getMaxItems(), bytes(), options.getMaxWaiting());
+    }
+    int part = command instanceof Command.Add || command instanceof Command.Swap ? 2 : 1;
+    int moreItems = Math.max(LEAST_RESERVED_ITEMS, options.getMaxItems() / RESERVE) / part;
+    long moreBytes = Math.max(LEAST_RESERVED_BYTES, Math.min(options.getMaxBytes(), share()) / RESERVE) / part;
+    return new Capacity(Math.max(options.getMaxItems(), usage.entries()) + moreItems,
+      Math.max(bytes(), usage.entryBytes()) + moreBytes, options.getMaxWaiting());
+  }
+
+  /** Says which option has led to an answer with the status {@code FULL}. */
+  String explain(SharedReply full) {
+    String option = full.value().map(Buffer::toString).orElse("");
+    if (option.equals("maxBytes") && bytes() < options.getMaxBytes()) {
+      String where = share() < ownShare ? "another" : "this";
+      return "the shared data is full: option 'maxHeapShare' allows " + share() + " bytes of heap on " + where
+        + " server; give every server a larger heap, or use less";
+    }
+    long limit = switch (option) {
+      case "maxItems" -> options.getMaxItems();
+      case "maxBytes" -> options.getMaxBytes();
+      default -> full.number();
+    };
+    return "the shared data is full: option '" + option + "' is " + limit + "; raise it, or use less";
+  }
+}

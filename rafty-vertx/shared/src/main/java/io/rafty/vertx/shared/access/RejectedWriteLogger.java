@@ -1,0 +1,35 @@
+package io.rafty.vertx.shared.access;
+
+import io.rafty.vertx.node.Env;
+import java.util.Optional;
+
+/**
+ * Logs writes that a limit has refused, since some callers drop the failure: the session handler of Vert.x Web does.
+ * A flood of them gives one line in ten seconds.
+ */
+final class RejectedWriteLogger {
+
+  static final long QUIET_MILLIS = 10_000;
+
+  private final Env env;
+  private long quietUntil;
+  private int unreported;
+
+  RejectedWriteLogger(Env env) {
+    this.env = env;
+    this.quietUntil = env.now();
+  }
+
+  /** Logs the failure of a write to {@code target}, and returns it. */
+  <E extends RuntimeException> E logged(String target, E failure) {
+    if (env.now() < quietUntil) {
+      unreported++;
+    } else {
+      env.log(Env.Level.WARNING, "shared data: " + target + " was refused: " + failure.getMessage()
+        + (unreported == 0 ? "" : " (and " + unreported + " more since the last such line)"), Optional.empty());
+      quietUntil = env.now() + QUIET_MILLIS;
+      unreported = 0;
+    }
+    return failure;
+  }
+}

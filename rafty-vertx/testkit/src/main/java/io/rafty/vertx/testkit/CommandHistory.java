@@ -1,0 +1,102 @@
+package io.rafty.vertx.testkit;
+
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The commands that were applied in a run, with the first answers. Later ones of that version must be the same. */
+final class CommandHistory {
+
+  private record Applied(Command command, MachineResponse response, String server, int version, String origin) {
+  }
+
+  private record Key(long index, int version) {
+  }
+
+  private final SortedMap<Long, Applied> applied = new TreeMap<>();
+  private final Map<Key, Applied> byVersion = new HashMap<>();
+  private final Map<Input, Input> labelled = new HashMap<>();
+  private final List<Long> resumptions = new ArrayList<>();
+  private final Set<String> withTransactions = new HashSet<>();
+  private final Map<String, Long> synced = new HashMap<>();
+
+  /** Remembers how to show a command that will come back from the log as bytes. */
+  void sending(Input command) {
+    labelled.put(Input.of(command.machine(), command.bytes()), command);
+  }
+
+  Command command(String machine, long index, long clusterMillis, int reached, Buffer bytes) {
+    Input plain = Input.of(machine, bytes);
+    return new Command(index, clusterMillis, reached, labelled.getOrDefault(plain, plain));
+  }
+
+  /** Takes a server's answers; {@code origin} says how that server came by its state. */
+  void applied(List<CommandInProgress> batch, String server, int version, String origin) {
+    batch.forEach(each -> applied(new Applied(each.command(), each.response(), server, version, origin)));
+  }
+
+  /** Another version may give another result, but must refuse the same commands. */
+  private void applied(Applied now) {
+    Applied any = applied.computeIfAbsent(now.command.index(), index -> now);
+    Applied same = byVersion.computeIfAbsent(new Key(now.command.index(), now.version), key -> now);
+    compare(any.response.refused() == now.response.refused() ? same : any, now.command, now.response, now.server,
+      now.origin);
+  }
+
+  private static void compare(Applied first, Command command, MachineResponse response, String server, String origin) {
+    if (!first.response.equals(response)) {
+      String second = server.equals(first.server) ? server + " after its restart" : server;
+      throw DetectedBug.difference(command.input().machine(), "Replicas differ in the result of " + command
+        + first.response.beside(first.server, response, second)
+        + "\n  " + first.server + " " + first.origin + "; " + second + " " + origin + ".");
+    }
+  }
+
+  /** The handler of a transactional service has accepted a command. */
+  void accepted(String machine) {
+    withTransactions.add(machine);
+  }
+
+  /** True if the state machine has accepted any command. */
+  boolean hasAccepted(String machine) {
+    return withTransactions.contains(machine) || applied.values().stream()
+      .anyMatch(each -> each.command.input().machine().equals(machine) && !each.response.refused());
+  }
+
+  /** A database has promised to keep all entries up to that one. */
+  void synced(MachineUnderTest machine, long index) {
+    synced.put(machine.server() + "/" + machine.name(), index);
+  }
+
+  /** Holds a database that has been opened to its last promise. */
+  void opened(MachineUnderTest machine, long index) {
+    long promised = synced.getOrDefault(machine.server() + "/" + machine.name(), 0L);
+    if (index < promised) {
+      throw DetectedBug.of(machine.describe("open()") + " has returned " + index
+        + " after a crash, but sync() had returned"
+        + " " + promised + " before it. sync() must write all changes and their index to the files, since the node then"
+        + " deletes those entries from its log. A crash loses what only close() writes.");
+    }
+  }
+
+  /** A server has got the state after that entry from a snapshot or from its folder. */
+  void resumedAt(long index) {
+    resumptions.add(0, index);
+  }
+
+  /** Those entries, the latest first. */
+  List<Long> resumptions() {
+    return List.copyOf(resumptions);
+  }
+
+  List<Command> commands(String machine) {
+    return applied.values().stream().map(Applied::command)
+      .filter(command -> command.input().machine().equals(machine)).toList();
+  }
+}

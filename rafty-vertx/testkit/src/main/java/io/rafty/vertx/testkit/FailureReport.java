@@ -1,0 +1,37 @@
+package io.rafty.vertx.testkit;
+
+import io.rafty.vertx.sim.World;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Turns a finding into the failure of a test: what is wrong, why, what led to it, and how to see it again. */
+record FailureReport(MachineHost host, World world, CommandHistory history, String replay) {
+
+  private static final int STORY_LINES = 10;
+  private static final String UNKNOWN = "Cause: not found, since instances outside the cluster agree with each other."
+    + " Look for results that depend on the server, on a coarse clock, or on an earlier query or snapshot.";
+  private static final String SAME_BYTES = "\n\nIf equal states can have snapshots with other bytes, as those of a"
+    + " database do, implement stateDigest(), or use queries and TestOptions.setCompareSnapshots(false).";
+
+  StateMachineError of(DetectedBug bug, List<Input> queries) {
+    String what = bug.getMessage() + bug.differing().map(name -> "\n\n" + cause(name, queries)).orElse("");
+    String story = world.story().stream().skip(Math.max(0, world.story().size() - STORY_LINES))
+      .map(event -> String.format(Locale.ROOT, "\n%9.3f s  %s", event.micros() / 1e6,
+        (event.who().id() + " " + event.text()).strip())).collect(Collectors.joining());
+    return new StateMachineError(what + (what.contains(ObservedState.SNAPSHOT) ? SAME_BYTES : "")
+      + "\n\nThe last events in the cluster:" + story + "\n\nSeed " + world.seed() + ". " + replay, world.seed(),
+      bug.getCause());
+  }
+
+  private String cause(String machine, List<Input> queries) {
+    try {
+      List<Command> commands = history.commands(machine);
+      return new UpgradeReplay(host, commands, queries, world.split("upgrade")).changedPast(true)
+        .or(() -> new ReplayExperiments(host, commands, queries, world.split("replays")).explain(history.resumptions()))
+        .orElse(UNKNOWN);
+    } catch (DetectedBug another) {
+      return "The search for the cause has met another mistake. " + another.getMessage();
+    }
+  }
+}
