@@ -44,8 +44,8 @@ final class AccountCluster implements AutoCloseable {
   }
 
   static final int SERVERS = 3;
-  private static final int OPENED_AT_ONCE = 1000;
-  private static final int RETRIES = 100;
+  private static final int ACCOUNTS_PER_OPEN = 1000;
+  private static final int MAX_RETRIES = 100;
   private static final int RETRY_DELAY_MILLIS = 20;
 
   private final Vertx vertx = Vertx.vertx();
@@ -72,8 +72,8 @@ final class AccountCluster implements AutoCloseable {
       nodes.put(setup.addresses().get(server), verticle.node());
     }
     this.leader = Groups.leader(List.copyOf(nodes.values()));
-    for (long first = 0; first < records; first += OPENED_AT_ONCE) {
-      Open open = new Open(first, (int) Math.min(OPENED_AT_ONCE, records - first));
+    for (long first = 0; first < records; first += ACCOUNTS_PER_OPEN) {
+      Open open = new Open(first, (int) Math.min(ACCOUNTS_PER_OPEN, records - first));
       RaftyContender.await(service.on(leader).request(open));
     }
   }
@@ -98,7 +98,7 @@ final class AccountCluster implements AutoCloseable {
 
   /** Reads and replaces two random records. */
   Future<Long> transfer() {
-    return request(new Transfer(random.nextInt(records), random.nextInt(records)), RETRIES);
+    return request(new Transfer(random.nextInt(records), random.nextInt(records)), MAX_RETRIES);
   }
 
   /** After the large commands that open the accounts, a leader overestimates the cost of the first transfers. */

@@ -84,9 +84,10 @@ public record Member(String id, String address, MemberRole role, int priority, l
    * @throws IllegalArgumentException if the id is blank, or one of them is too long
    */
   public static void check(String id, String address) {
-    if (id.isBlank() || id.length() > FixedLimits.ID_LENGTH || address.length() > FixedLimits.ADDRESS_LENGTH) {
-      throw new IllegalArgumentException("a member needs an id of 1 to " + FixedLimits.ID_LENGTH + " characters and an"
-        + " address of at most " + FixedLimits.ADDRESS_LENGTH + ": id '" + id + "', address '" + address + "'");
+    if (id.isBlank() || id.length() > FixedLimits.MAX_ID_CHARS || address.length() > FixedLimits.MAX_ADDRESS_CHARS) {
+      throw new IllegalArgumentException("a member needs an id of 1 to " + FixedLimits.MAX_ID_CHARS
+        + " characters and an"
+        + " address of at most " + FixedLimits.MAX_ADDRESS_CHARS + ": id '" + id + "', address '" + address + "'");
     }
   }
 

@@ -62,7 +62,7 @@ public final class RaftGroups extends VerticleBase {
   private static final int LONGEST_WORK_MINUTES = 10;
 
   /** The limit of the journal, whose entries are also in memory. The larger it is, the rarer are checkpoints. */
-  private static final int JOURNAL_BYTES = (int) Math.min(HeapShare.AMPLE, HeapShare.JOURNAL.bytes());
+  private static final int JOURNAL_BYTES = (int) Math.min(HeapShare.AMPLE_BYTES, HeapShare.JOURNAL.bytes());
 
   private static final long CHECKPOINT_MILLIS = 30_000;
 

@@ -108,10 +108,10 @@ public final class RaftOptions {
 
   /** Checks all options, and the ratios that Raft needs. An {@link IllegalArgumentException} names the wrong option. */
   public RaftOptions validate() {
-    require(!nodeId.isBlank() && nodeId.length() <= FixedLimits.ID_LENGTH, "nodeId", "'" + nodeId + "'",
-      "1 to " + FixedLimits.ID_LENGTH + " characters");
-    require(getAddress().length() <= FixedLimits.ADDRESS_LENGTH, "address", "'" + getAddress() + "'",
-      "at most " + FixedLimits.ADDRESS_LENGTH + " characters");
+    require(!nodeId.isBlank() && nodeId.length() <= FixedLimits.MAX_ID_CHARS, "nodeId", "'" + nodeId + "'",
+      "1 to " + FixedLimits.MAX_ID_CHARS + " characters");
+    require(getAddress().length() <= FixedLimits.MAX_ADDRESS_CHARS, "address", "'" + getAddress() + "'",
+      "at most " + FixedLimits.MAX_ADDRESS_CHARS + " characters");
     table().check();
     require(heartbeatInterval * 2 <= minElectionTimeout, "heartbeatInterval", heartbeatInterval,
       "at most half of minElectionTimeout, which is " + minElectionTimeout);

@@ -12,7 +12,7 @@ import org.agrona.concurrent.SleepingMillisIdleStrategy;
 final class AeronAgent {
 
   /** An agent that always has work must not keep the thread. */
-  private static final int MOST_TURNS = 16;
+  private static final int MAX_TURNS = 16;
 
   private final AgentInvoker invoker;
   private volatile boolean apart;
@@ -43,7 +43,7 @@ final class AeronAgent {
   /** Turns until there is nothing to do; returns 0 if there never was. */
   int drain() {
     int turns = 0;
-    while (turns < MOST_TURNS && invoker.invoke() > 0) {
+    while (turns < MAX_TURNS && invoker.invoke() > 0) {
       turns++;
     }
     return turns;

@@ -17,10 +17,10 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  */
 final class AeronClient implements AutoCloseable {
 
-  private static final int MOST_OUTSTANDING = 1 << 16;
+  private static final int MAX_OUTSTANDING_COMMANDS = 1 << 16;
   private static final String CHANNEL = "aeron:ipc?mtu=" + Configuration.MAX_UDP_PAYLOAD_LENGTH;
 
-  private final Queue<Answer> waiting = new OneToOneConcurrentArrayQueue<>(MOST_OUTSTANDING);
+  private final Queue<Answer> waiting = new OneToOneConcurrentArrayQueue<>(MAX_OUTSTANDING_COMMANDS);
   private final AeronCluster session;
 
   AeronClient(Path driver) {

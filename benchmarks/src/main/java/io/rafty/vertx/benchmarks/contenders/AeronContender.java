@@ -23,10 +23,10 @@ final class AeronContender implements Contender {
 
   /** Below the ports that the system hands out, which a sending socket could take before its member binds it. */
   private static final int FIRST_PORT = 20_000;
-  private static final int PORTS = 10_000;
+  private static final int PORT_RANGE_SIZE = 10_000;
 
   /** Ingress, consensus, log, catch-up and archive. */
-  private static final int ENDPOINTS = 5;
+  private static final int ENDPOINTS_PER_MEMBER = 5;
 
   private final List<List<String>> endpoints = new ArrayList<>();
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -36,16 +36,18 @@ final class AeronContender implements Contender {
   @Override
   public Server start(int number, Setup setup) {
     if (endpoints.isEmpty()) {
-      Iterator<Integer> ports = IntStream.range(0, PORTS).map(i -> FIRST_PORT + (setup.ports().get(0) + i) % PORTS)
-        .filter(AeronContender::isFree).limit((long) ENDPOINTS * setup.nodes()).boxed().toList().iterator();
+      Iterator<Integer> ports = IntStream.range(0, PORT_RANGE_SIZE)
+        .map(i -> FIRST_PORT + (setup.ports().get(0) + i) % PORT_RANGE_SIZE)
+        .filter(AeronContender::isFree).limit((long) ENDPOINTS_PER_MEMBER * setup.nodes()).boxed().toList().iterator();
       setup.ports().forEach(member ->
-        endpoints.add(IntStream.range(0, ENDPOINTS).mapToObj(i -> Setup.HOST + ":" + ports.next()).toList()));
+        endpoints.add(IntStream.range(0, ENDPOINTS_PER_MEMBER).mapToObj(i -> Setup.HOST + ":" + ports.next())
+          .toList()));
       buffers = Optional.of(new Scratch(setup.folder()).inMemory());
       Runtime.getRuntime().addShutdownHook(atExit);
     }
     String members = IntStream.range(0, setup.nodes()).mapToObj(id -> id + "," + String.join(",", endpoints.get(id)))
       .collect(Collectors.joining("|"));
-    return new AeronMember(number, members, endpoints.get(number).get(ENDPOINTS - 1), setup.folderOf(number),
+    return new AeronMember(number, members, endpoints.get(number).get(ENDPOINTS_PER_MEMBER - 1), setup.folderOf(number),
       buffers.orElseThrow().path().resolve(Setup.id(number)), closing);
   }
 

@@ -30,14 +30,14 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 final class AeronMember implements Contender.Server {
 
   /** The archive counts a block as recorded only after its fdatasync, and commits follow the recorded positions. */
-  private static final int SYNC_DATA = 1;
+  private static final int SYNC_LEVEL_DATA = 1;
 
   private static final int TERM_BYTES = 4 << 20;
   private static final int WINDOW_BYTES = TERM_BYTES / 2;
   private static final int MESSAGES_PER_POLL = 4_096;
-  private static final int YIELDS = 20;
-  private static final int SHORTEST_PAUSE_NANOS = 1_000;
-  private static final int LONGEST_PAUSE_NANOS = 50_000;
+  private static final int MAX_YIELDS = 20;
+  private static final int MIN_PAUSE_NANOS = 1_000;
+  private static final int MAX_PAUSE_NANOS = 50_000;
   private static final String ANY_PORT = "aeron:udp?endpoint=" + Setup.HOST + ":0";
 
   private final Path buffers;
@@ -75,14 +75,14 @@ final class AeronMember implements Contender.Server {
     archive = Archive.launch(new Archive.Context().aeronDirectoryName(buffers.toString())
       .archiveDir(folder.resolve("archive").toFile()).threadingMode(ArchiveThreadingMode.INVOKER)
       .controlChannel("aeron:udp?endpoint=" + archiveEndpoint).replicationChannel(ANY_PORT)
-      .fileSyncLevel(SYNC_DATA).catalogFileSyncLevel(SYNC_DATA).errorHandler(Throwable::printStackTrace));
+      .fileSyncLevel(SYNC_LEVEL_DATA).catalogFileSyncLevel(SYNC_LEVEL_DATA).errorHandler(Throwable::printStackTrace));
     container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
       .aeronDirectoryName(buffers.toString()).clusterDir(folder.resolve("cluster").toFile())
       .clusteredService(new AeronService(() -> opened = true, this::turn, this::part))
       .logFragmentLimit(MESSAGES_PER_POLL).idleStrategySupplier(Turns::new).errorHandler(Throwable::printStackTrace));
     consensus = ConsensusModule.launch(new ConsensusModule.Context().aeronDirectoryName(buffers.toString())
       .clusterDir(folder.resolve("cluster").toFile()).clusterMemberId(id).clusterMembers(members)
-      .useAgentInvoker(true).fileSyncLevel(SYNC_DATA).ingressChannel("aeron:udp").isIpcIngressAllowed(true)
+      .useAgentInvoker(true).fileSyncLevel(SYNC_LEVEL_DATA).ingressChannel("aeron:udp").isIpcIngressAllowed(true)
       .logChannel("aeron:udp?mtu=" + Configuration.MAX_UDP_PAYLOAD_LENGTH).replicationChannel(ANY_PORT)
       .ingressFragmentLimit(MESSAGES_PER_POLL).logFragmentLimit(MESSAGES_PER_POLL)
       // the client sends no keep-alives
@@ -94,7 +94,7 @@ final class AeronMember implements Contender.Server {
   /** Aeron calls this after each turn of the service, which has no other way to share its thread. */
   private final class Turns implements IdleStrategy {
 
-    private final IdleStrategy atWork = new BackoffIdleStrategy(0, YIELDS, SHORTEST_PAUSE_NANOS, LONGEST_PAUSE_NANOS);
+    private final IdleStrategy atWork = new BackoffIdleStrategy(0, MAX_YIELDS, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS);
     private final IdleStrategy before = new SleepingMillisIdleStrategy(1);
 
     @Override

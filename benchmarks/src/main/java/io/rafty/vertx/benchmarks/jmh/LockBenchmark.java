@@ -42,7 +42,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(2)
 public class LockBenchmark {
 
-  private static final int GRANTS = 256;
+  private static final int GRANTS_PER_INVOCATION = 256;
   private static final long TIMEOUT_MILLIS = 3_600_000;
 
   @Param({"10", "1000"})
@@ -72,9 +72,9 @@ public class LockBenchmark {
 
   /** Measured. */
   @Benchmark
-  @OperationsPerInvocation(GRANTS)
+  @OperationsPerInvocation(GRANTS_PER_INVOCATION)
   public void grants() {
-    Future.<Void>future(done -> context.runOnContext(begin -> passOn(GRANTS, done))).await();
+    Future.<Void>future(done -> context.runOnContext(begin -> passOn(GRANTS_PER_INVOCATION, done))).await();
   }
 
   private void passOn(int left, Promise<Void> done) {

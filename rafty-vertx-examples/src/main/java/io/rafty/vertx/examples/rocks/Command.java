@@ -73,7 +73,7 @@ sealed interface Command {
   record Sweep() implements Command {
 
     /** The most that one command deletes, so that others do not wait long. */
-    static final int LIMIT = 1000;
+    static final int MAX_DELETIONS = 1000;
 
     @Override
     public JsonObject toJson() {

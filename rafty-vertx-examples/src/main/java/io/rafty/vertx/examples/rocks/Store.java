@@ -75,7 +75,7 @@ final class Store implements DiskStateMachine {
     } else if (command instanceof Command.Delete delete) {
       return changes.delete(delete.key()) ? 1 : 0;
     }
-    List<String> expired = changes.expired(now, Command.Sweep.LIMIT);
+    List<String> expired = changes.expired(now, Command.Sweep.MAX_DELETIONS);
     for (String key : expired) {
       changes.delete(key);
     }

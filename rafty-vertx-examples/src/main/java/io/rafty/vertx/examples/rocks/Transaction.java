@@ -30,7 +30,7 @@ final class Transaction implements AutoCloseable {
   static final long NEVER = Long.MAX_VALUE;
 
   private static final byte[] PROGRESS = bytes("p");
-  private static final int EXPIRY_PREFIX = expiryKey(0, "").length;
+  private static final int EXPIRY_PREFIX_BYTES = expiryKey(0, "").length;
 
   /** A value, and the cluster time at which it expires. */
   record Entry(String value, long deadline) {
@@ -111,7 +111,7 @@ final class Transaction implements AutoCloseable {
     try (RocksIterator all = changes.newIteratorWithBase(db.newIterator())) {
       // not from the first key: an iterator steps over every deleted one, until a compaction drops it
       for (all.seek(expiryKey(earliest, "")); deadline(all) <= now && keys.size() < limit; all.next()) {
-        keys.add(new String(all.key(), UTF_8).substring(EXPIRY_PREFIX));
+        keys.add(new String(all.key(), UTF_8).substring(EXPIRY_PREFIX_BYTES));
       }
       earliest = deadline(all);
       all.status();
@@ -121,7 +121,7 @@ final class Transaction implements AutoCloseable {
 
   private static long deadline(RocksIterator at) {
     String key = at.isValid() ? new String(at.key(), UTF_8) : "";
-    return key.startsWith("e") ? HexFormat.fromHexDigitsToLong(key, 1, EXPIRY_PREFIX) : NEVER;
+    return key.startsWith("e") ? HexFormat.fromHexDigitsToLong(key, 1, EXPIRY_PREFIX_BYTES) : NEVER;
   }
 
   /** Writes all changes and the index, atomically but without a sync. */

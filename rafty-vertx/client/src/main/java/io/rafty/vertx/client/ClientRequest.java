@@ -42,7 +42,7 @@ record ClientRequest(Kind kind, long maxAge, String machine, String cluster, Str
   /** A command that is applied once under this key, however often it is sent. */
   static ClientRequest command(String key, Buffer command) {
     if (!FixedLimits.isKey(key)) {
-      throw new IllegalArgumentException("an idempotency key must have 1 to " + FixedLimits.KEY_LENGTH
+      throw new IllegalArgumentException("an idempotency key must have 1 to " + FixedLimits.MAX_KEY_CHARS
         + " printable ASCII characters without spaces: '" + key + "'");
     }
     return new ClientRequest(Kind.COMMAND, 0, key, command);

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 public final class Conditions {
 
   /** A note names so many failing connections at most. */
-  private static final int MOST_CAUSES = 3;
+  private static final int MAX_CAUSES_IN_NOTE = 3;
 
   /** Hears of each change. */
   public interface Listener {
@@ -111,7 +111,7 @@ public final class Conditions {
         case ALWAYS -> true;
         case CAUSE -> !parts.isEmpty() && !knowsLeader;
       };
-      bySubject.entrySet().stream().limit(shown ? MOST_CAUSES : 0).forEach(each -> parts.add(
+      bySubject.entrySet().stream().limit(shown ? MAX_CAUSES_IN_NOTE : 0).forEach(each -> parts.add(
         kind.note == ConditionKind.Note.CAUSE && !each.getKey().isEmpty() ? each.getKey() + ": " + each.getValue()
           : each.getValue()));
     });

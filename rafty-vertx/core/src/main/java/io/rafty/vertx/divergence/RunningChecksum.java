@@ -18,9 +18,9 @@ import java.util.zip.CRC32C;
 public final class RunningChecksum {
 
   private static final int LEVELS = 6;
-  private static final int MARKS = 32;
-  private static final int SHIFT = 4;
-  private static final int UNREADABLE_KEPT = 4;
+  private static final int MARKS_PER_LEVEL = 32;
+  private static final int SHIFT_BITS_PER_LEVEL = 4;
+  private static final int MAX_UNREADABLE_KEPT = 4;
   private static final long REFUSED = -1;
 
   /**
@@ -31,7 +31,7 @@ public final class RunningChecksum {
   public record Saved(long origin, long sum, DivergenceLabel label) {
   }
 
-  private final long[] marks = new long[LEVELS * MARKS];
+  private final long[] marks = new long[LEVELS * MARKS_PER_LEVEL];
   private final CRC32C crc = new CRC32C();
   private long origin;
   /** The entry after which the marks are known. */
@@ -81,7 +81,7 @@ public final class RunningChecksum {
   /** The command was refused. The reason does not count: messages of parsers and of the JVM vary between versions. */
   public void refusal(long entry) {
     refusals.add(entry);
-    if (refusals.size() > MARKS) {
+    if (refusals.size() > MARKS_PER_LEVEL) {
       listedAfter = refusals.remove();
     }
     add(entry, REFUSED);
@@ -89,13 +89,13 @@ public final class RunningChecksum {
 
   /** The command was refused because it could not be decoded. */
   public void unreadable(long entry) {
-    if (unreadableSinceFingerprint < UNREADABLE_KEPT) {
+    if (unreadableSinceFingerprint < MAX_UNREADABLE_KEPT) {
       unreadableSinceFingerprint++;
     } else {
       unreadable.removeLast();
     }
     unreadable.add(entry);
-    if (unreadable.size() > MARKS) {
+    if (unreadable.size() > MARKS_PER_LEVEL) {
       unreadable.remove();
     }
     refusal(entry);
@@ -115,11 +115,12 @@ public final class RunningChecksum {
   }
 
   private void advanceTo(long entry) {
-    if (entry - index > MARKS) {
+    if (entry - index > MARKS_PER_LEVEL) {
       // a long run without outcomes must not take a step for each entry
       for (int level = 0; level < LEVELS; level++) {
-        long last = entry >> (SHIFT * level);
-        for (long step = last; step > Math.max(index >> (SHIFT * level), last - MARKS); step--) {
+        long last = entry >> (SHIFT_BITS_PER_LEVEL * level);
+        for (long step = last; step > Math.max(index >> (SHIFT_BITS_PER_LEVEL * level),
+          last - MARKS_PER_LEVEL); step--) {
           marks[slot(level, step)] = sum;
         }
       }
@@ -127,15 +128,15 @@ public final class RunningChecksum {
     }
     while (index < entry) {
       index++;
-      int levels = Math.min(LEVELS, 1 + Long.numberOfTrailingZeros(index) / SHIFT);
+      int levels = Math.min(LEVELS, 1 + Long.numberOfTrailingZeros(index) / SHIFT_BITS_PER_LEVEL);
       for (int level = 0; level < levels; level++) {
-        marks[slot(level, index >> (SHIFT * level))] = sum;
+        marks[slot(level, index >> (SHIFT_BITS_PER_LEVEL * level))] = sum;
       }
     }
   }
 
   private static int slot(int level, long step) {
-    return level * MARKS + (int) (step & (MARKS - 1));
+    return level * MARKS_PER_LEVEL + (int) (step & (MARKS_PER_LEVEL - 1));
   }
 
   /** The outcome of the command at {@code entry} is not known on this server: the sum begins again after it. */
@@ -185,14 +186,14 @@ public final class RunningChecksum {
 
   /** Fills an array from its end. Each level adds only the marks that are older than those of the finer ones. */
   private ChecksumHistory checksums() {
-    long[] pairs = new long[2 * (LEVELS * MARKS + 2)];
+    long[] pairs = new long[2 * (LEVELS * MARKS_PER_LEVEL + 2)];
     int at = pairs.length - 2;
     pairs[at] = index;
     pairs[at + 1] = sum;
     for (int level = 0; level < LEVELS; level++) {
-      int shift = SHIFT * level;
+      int shift = SHIFT_BITS_PER_LEVEL * level;
       long last = index >> shift;
-      for (long step = (pairs[at] - 1) >> shift; step > last - MARKS && step << shift > seenAfter; step--) {
+      for (long step = (pairs[at] - 1) >> shift; step > last - MARKS_PER_LEVEL && step << shift > seenAfter; step--) {
         at -= 2;
         pairs[at] = step << shift;
         pairs[at + 1] = marks[slot(level, step)];

@@ -56,7 +56,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
    * @throws IllegalArgumentException if the bytes are anything else
    */
   public static Entries read(ArrayBackedBuffer bytes, int from, int count) {
-    if (count > (bytes.end() - from) / EntryRun.HEAD) {
+    if (count > (bytes.end() - from) / EntryRun.HEADER_BYTES) {
       throw new IllegalArgumentException(count + " entries do not fit into " + (bytes.end() - from) + " bytes");
     }
     int[] starts = new int[count + 1];
@@ -73,8 +73,8 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
     int at = starts[first];
     starts[first + 1] = endOfEntry(bytes, at);
     long index = ArrayBackedBuffer.longAt(array, at);
-    long term = ArrayBackedBuffer.longAt(array, at + EntryRun.TERM_AT);
-    int type = Byte.toUnsignedInt(array[at + EntryRun.TYPE_AT]);
+    long term = ArrayBackedBuffer.longAt(array, at + EntryRun.TERM_OFFSET);
+    int type = Byte.toUnsignedInt(array[at + EntryRun.TYPE_OFFSET]);
     if (index < 1 || index > Long.MAX_VALUE - starts.length || term < 1 || type >= TYPES.length) {
       throw new IllegalArgumentException("an entry has index " + index + ", term " + term + " and type " + type
         + ": index and term must be 1 or more, and type must be below " + TYPES.length);
@@ -84,8 +84,8 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
       at = starts[first + count];
       starts[first + count + 1] = endOfEntry(bytes, at);
       if (ArrayBackedBuffer.longAt(array, at) != index + count
-        || ArrayBackedBuffer.longAt(array, at + EntryRun.TERM_AT) != term
-        || array[at + EntryRun.TYPE_AT] != type) {
+        || ArrayBackedBuffer.longAt(array, at + EntryRun.TERM_OFFSET) != term
+        || array[at + EntryRun.TYPE_OFFSET] != type) {
         break;
       }
     }
@@ -93,13 +93,13 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
   }
 
   private static int endOfEntry(ArrayBackedBuffer bytes, int at) {
-    int left = bytes.end() - at - EntryRun.HEAD;
-    int length = left < 0 ? 0 : ArrayBackedBuffer.intAt(bytes.array(), at + EntryRun.LENGTH_AT);
+    int left = bytes.end() - at - EntryRun.HEADER_BYTES;
+    int length = left < 0 ? 0 : ArrayBackedBuffer.intAt(bytes.array(), at + EntryRun.LENGTH_OFFSET);
     if (length < 0 || length > left) {
-      throw new IllegalArgumentException("an entry needs " + (EntryRun.HEAD + Integer.toUnsignedLong(length))
-        + " bytes and " + (EntryRun.HEAD + left) + " are left");
+      throw new IllegalArgumentException("an entry needs " + (EntryRun.HEADER_BYTES + Integer.toUnsignedLong(length))
+        + " bytes and " + (EntryRun.HEADER_BYTES + left) + " are left");
     }
-    return at + EntryRun.HEAD + length;
+    return at + EntryRun.HEADER_BYTES + length;
   }
 
   public int runCount() {
@@ -138,7 +138,7 @@ public final class Entries extends AbstractList<LogEntry> implements RandomAcces
 
   /** How many bytes the entries take when they are encoded. */
   public long encodedBytes() {
-    return bytes - (long) size() * (LogEntry.OVERHEAD - EntryRun.HEAD);
+    return bytes - (long) size() * (LogEntry.OVERHEAD - EntryRun.HEADER_BYTES);
   }
 
   /** As many of the first entries as count for at most so many bytes, but at least one. */

@@ -12,12 +12,12 @@ import io.vertx.core.buffer.Buffer;
 public final class EntryRun {
 
   /** The bytes before the data of an entry. */
-  public static final int HEAD = 21;
+  public static final int HEADER_BYTES = 21;
 
-  static final int TERM_AT = 8;
-  static final int TYPE_AT = 16;
+  static final int TERM_OFFSET = 8;
+  static final int TYPE_OFFSET = 16;
   /** Where the length of the data is, from the beginning of an entry. */
-  public static final int LENGTH_AT = 17;
+  public static final int LENGTH_OFFSET = 17;
 
   private final ArrayBackedBuffer memory;
   /** The positions of entries in the array, and after the last one its end. Shared with neighbouring runs. */
@@ -72,12 +72,12 @@ public final class EntryRun {
 
   /** The length of an entry's data. */
   public int length(long index) {
-    return start(index + 1) - start(index) - HEAD;
+    return start(index + 1) - start(index) - HEADER_BYTES;
   }
 
   /** The data of an entry. It keeps the whole array in memory. */
   public Buffer data(long index) {
-    return memory.slice(start(index) + HEAD, start(index + 1));
+    return memory.slice(start(index) + HEADER_BYTES, start(index + 1));
   }
 
   public LogEntry entry(long index) {
@@ -91,7 +91,7 @@ public final class EntryRun {
 
   /** The same of the entries up to {@code index}; 0 for the index before the first. */
   public long bytesUpTo(long index) {
-    return start(index + 1) - starts[first] + (index + 1 - firstIndex) * (LogEntry.OVERHEAD - HEAD);
+    return start(index + 1) - starts[first] + (index + 1 - firstIndex) * (LogEntry.OVERHEAD - HEADER_BYTES);
   }
 
   /** The last index up to which the entries count for at most so many bytes; the one before the first if none. */

@@ -10,7 +10,7 @@ import java.util.List;
 public final class EntryWriter {
 
   /** Only a single entry gets a larger array. Garbage collectors handle huge ones badly. */
-  private static final int PIECE = 256 << 10;
+  private static final int MAX_ARRAY_BYTES = 256 << 10;
 
   private EntryWriter() {
   }
@@ -48,11 +48,11 @@ public final class EntryWriter {
 
   /** One run, with as many entries from a position on as fit into a piece. */
   private static EntryRun run(long index, long term, EntryType type, List<? extends Payload> data, int from) {
-    int[] starts = new int[Math.min(data.size() - from, PIECE / EntryRun.HEAD) + 1];
+    int[] starts = new int[Math.min(data.size() - from, MAX_ARRAY_BYTES / EntryRun.HEADER_BYTES) + 1];
     int count = 0;
     for (; count + 1 < starts.length; count++) {
-      long end = (long) starts[count] + EntryRun.HEAD + data.get(from + count).length();
-      if (count > 0 && end > PIECE) {
+      long end = (long) starts[count] + EntryRun.HEADER_BYTES + data.get(from + count).length();
+      if (count > 0 && end > MAX_ARRAY_BYTES) {
         break;
       }
       starts[count + 1] = Math.toIntExact(end);
@@ -67,9 +67,9 @@ public final class EntryWriter {
 
   private static void write(byte[] array, int start, int end, long index, long term, EntryType type, Payload data) {
     ArrayBackedBuffer.putLong(array, start, index);
-    ArrayBackedBuffer.putLong(array, start + EntryRun.TERM_AT, term);
-    array[start + EntryRun.TYPE_AT] = (byte) type.ordinal();
-    ArrayBackedBuffer.putInt(array, start + EntryRun.LENGTH_AT, end - start - EntryRun.HEAD);
-    data.copyTo(array, start + EntryRun.HEAD);
+    ArrayBackedBuffer.putLong(array, start + EntryRun.TERM_OFFSET, term);
+    array[start + EntryRun.TYPE_OFFSET] = (byte) type.ordinal();
+    ArrayBackedBuffer.putInt(array, start + EntryRun.LENGTH_OFFSET, end - start - EntryRun.HEADER_BYTES);
+    data.copyTo(array, start + EntryRun.HEADER_BYTES);
   }
 }

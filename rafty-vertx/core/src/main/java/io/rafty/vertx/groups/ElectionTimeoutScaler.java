@@ -12,16 +12,16 @@ import java.util.Map;
  */
 final class ElectionTimeoutScaler {
 
-  static final int MOST = 16;
+  static final int MAX_FACTOR = 16;
 
   /** So few groups are not the cause of an overload. */
-  static final int FEWEST_GROUPS = 16;
+  static final int MIN_GROUPS = 16;
 
   /** The factor is halved after so many rounds in which less would have done. */
-  static final int CALM_ROUNDS = 4;
+  static final int CALM_ROUNDS_TO_HALVE = 4;
 
   /** An election takes about so many round trips. */
-  private static final int ROUND_TRIPS = 4;
+  private static final int ROUND_TRIPS_PER_ELECTION = 4;
 
   private final long minElectionTimeout;
   private final Map<String, Long> usual = new HashMap<>();
@@ -44,13 +44,13 @@ final class ElectionTimeoutScaler {
 
   /** Called once a round. Returns the factor from now on. */
   int round(int groups) {
-    long delay = groups < FEWEST_GROUPS ? 0 : delays.values().stream().min(Long::compare).orElse(0L);
+    long delay = groups < MIN_GROUPS ? 0 : delays.values().stream().min(Long::compare).orElse(0L);
     int needed = 1;
-    while (needed < MOST && needed * minElectionTimeout < ROUND_TRIPS * delay) {
+    while (needed < MAX_FACTOR && needed * minElectionTimeout < ROUND_TRIPS_PER_ELECTION * delay) {
       needed *= 2;
     }
     calm = needed < factor ? calm + 1 : 0;
-    if (calm == CALM_ROUNDS) {
+    if (calm == CALM_ROUNDS_TO_HALVE) {
       calm = 0;
       factor /= 2;
     }

@@ -53,10 +53,10 @@ public final class GroupCoordinator {
   }
 
   /** Leaders are balanced only while fewer than one in so many groups lack one. */
-  private static final int FEW = 10;
+  private static final int GROUPS_PER_LEADERLESS = 10;
 
   /** A server that runs has so many rounds to deploy a new group too, before a majority founds it alone. */
-  private static final int PATIENCE = 20;
+  private static final int BOOTSTRAP_WAIT_ROUNDS = 20;
 
   private final Context context;
   private final Env env;
@@ -195,14 +195,14 @@ public final class GroupCoordinator {
 
   private boolean balances() {
     return options.isBalanceLeaders() && !closed && !startQueue.isBusy() && patience <= 2
-      && leaderless <= Math.max(1, groups / FEW);
+      && leaderless <= Math.max(1, groups / GROUPS_PER_LEADERLESS);
   }
 
   private void vouch(DeployedGroup group) {
     if (!group.clusterId().isEmpty()) {
       waiting.remove(group.name());
     } else {
-      boolean due = waiting.merge(group.name(), 1, Integer::sum) > PATIENCE * patience
+      boolean due = waiting.merge(group.name(), 1, Integer::sum) > BOOTSTRAP_WAIT_ROUNDS * patience
         || group.options().getPeers().stream().anyMatch(neighbours::isAway);
       group.node().vouch(due && lifecycle.works() ? lifecycle.registry().vouchesAmong(group.name(), peers) : List.of());
     }
@@ -225,7 +225,7 @@ public final class GroupCoordinator {
     }
     Optional.ofNullable(deployedGroups.get(question.about())).ifPresent(lifecycle::see);
     count();
-    List<RegistryEntry> entries = registry.from(from, RegistryMessages.PAGE);
+    List<RegistryEntry> entries = registry.from(from, RegistryMessages.MAX_ENTRIES_PER_MESSAGE);
     return new Response(options.getNodeId(), options.isReadReplica(), peers, balances() ? leads : -1, process,
       from + entries.size(), from + entries.size() < registry.size(), entries);
   }

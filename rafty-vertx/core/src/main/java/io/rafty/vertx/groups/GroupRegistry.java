@@ -118,7 +118,7 @@ final class GroupRegistry {
   private static List<RegistryEntry> order(String group, String clusterId, Stream<String> others) {
     return Stream.concat(Stream.of(new RegistryEntry(Kind.DELETED, group, clusterId)), others
       .filter(other -> !other.equals(clusterId)).map(other -> new RegistryEntry(Kind.SUPERSEDED, group, other)))
-      .limit(RegistryMessages.PAGE).toList();
+      .limit(RegistryMessages.MAX_ENTRIES_PER_MESSAGE).toList();
   }
 
   boolean isReadReplica(String server) {

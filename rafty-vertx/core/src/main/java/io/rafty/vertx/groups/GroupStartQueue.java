@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 final class GroupStartQueue {
 
-  static final int AT_ONCE = 16;
+  static final int MAX_CONCURRENT_STARTS = 16;
 
   private final Vertx vertx;
   private final LongSupplier patience;
@@ -53,7 +53,7 @@ final class GroupStartQueue {
   private void admit() {
     if (!admitting) {
       admitting = true;
-      while (running < AT_ONCE && !waiting.isEmpty()) {
+      while (running < MAX_CONCURRENT_STARTS && !waiting.isEmpty()) {
         running++;
         waiting.remove().run();
       }

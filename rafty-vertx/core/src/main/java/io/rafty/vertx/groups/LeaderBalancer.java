@@ -16,15 +16,15 @@ import java.util.function.Predicate;
 final class LeaderBalancer {
 
   /** The most groups that move to one server in one round: requests wait for a moment in each. */
-  static final int AT_ONCE = 4;
+  static final int MAX_MOVES_PER_ROUND = 4;
 
   /** A leader stays for so many election timeouts. A server that restarts needs some time for all its groups. */
-  static final int SETTLED = 5;
+  static final int MIN_TENURE_TIMEOUTS = 5;
 
   /** The first pause before a group is offered to the same server again, in election timeouts. */
-  static final int PAUSE = 20;
+  static final int FIRST_BACKOFF_TIMEOUTS = 20;
 
-  private static final int MOST_DOUBLINGS = 12;
+  private static final int MAX_BACKOFF_DOUBLINGS = 12;
 
   private record LeaderTenure(long term, long since) {
   }
@@ -77,15 +77,17 @@ final class LeaderBalancer {
     }
     List<String> groups = new ArrayList<>();
     led.entrySet().stream()
-      .filter(each -> now - each.getValue().since() >= SETTLED * timeout && !moving.containsKey(each.getKey())
+      .filter(each -> now - each.getValue().since() >= MIN_TENURE_TIMEOUTS * timeout
+        && !moving.containsKey(each.getKey())
         && now >= offersOf(each.getKey(), server).next() && canLead.test(each.getKey()))
       .sorted(Comparator.comparingInt((Map.Entry<String, LeaderTenure> each) -> offersOf(each.getKey(), server).count())
         .thenComparingLong(each -> each.getValue().since()).thenComparing(Map.Entry::getKey))
-      .limit(Math.max(1, Math.min(AT_ONCE, surplus / Math.max(2, servers)))).forEach(each -> groups.add(each.getKey()));
+      .limit(Math.max(1, Math.min(MAX_MOVES_PER_ROUND, surplus / Math.max(2, servers))))
+      .forEach(each -> groups.add(each.getKey()));
     for (String group : groups) {
       int count = offersOf(group, server).count();
       offers.put(new Move(group, server),
-        new Offers(count + 1, now + ((PAUSE * timeout) << Math.min(count, MOST_DOUBLINGS))));
+        new Offers(count + 1, now + ((FIRST_BACKOFF_TIMEOUTS * timeout) << Math.min(count, MAX_BACKOFF_DOUBLINGS))));
       moving.put(group, now);
     }
     return groups;

@@ -11,7 +11,7 @@ import java.util.List;
 final class RegistryMessages {
 
   /** The most facts in a message, which then fits the smallest limit. */
-  static final int PAGE = 200;
+  static final int MAX_ENTRIES_PER_MESSAGE = 200;
 
   /**
    * Asks for the facts of a register, from a position on.

@@ -18,16 +18,16 @@ final class BodyRejectionThrottle {
     CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run).execute(task));
 
   /** A smaller body costs little more than its request, and never waits behind large ones. */
-  private static final int LARGE = 16 << 10;
+  private static final int LARGE_BODY_BYTES = 16 << 10;
   /** 50 MB per second, which take a few percent of a core. */
   private static final long BYTES_PER_MILLI = 50_000;
   /** The refusals of a burst end at once, up to what has its turn within so many milliseconds. */
-  private static final long BURST = 500;
+  private static final long BURST_MILLIS = 500;
   /** In milliseconds: half the usual timeout of proxies. */
-  private static final long LONGEST = 30_000;
+  private static final long MAX_DELAY_MILLIS = 30_000;
 
   private final ObjLongConsumer<Runnable> later;
-  /** The bytes of the refusals that wait, and of those of the last {@link #BURST}. */
+  /** The bytes of the refusals that wait, and of those of the last {@link #BURST_MILLIS}. */
   private final AtomicLong recent = new AtomicLong();
 
   /** {@code later} runs a task after so many milliseconds. */
@@ -38,7 +38,7 @@ final class BodyRejectionThrottle {
   /** Takes note of a request that is refused, and returns the milliseconds after which its answer may end. */
   long delay(HttpServerRequest request) {
     long bytes = Bodies.size(request);
-    if (bytes < LARGE) {
+    if (bytes < LARGE_BODY_BYTES) {
       return 0;
     }
     long delay = delay(bytes);
@@ -53,13 +53,13 @@ final class BodyRejectionThrottle {
 
   /** The milliseconds for which the refusal of such a body must wait. */
   long delay(long bytes) {
-    long turn = Math.min(recent.get() / BYTES_PER_MILLI, LONGEST);
-    return bytes < LARGE || turn < BURST ? 0 : turn;
+    long turn = Math.min(recent.get() / BYTES_PER_MILLI, MAX_DELAY_MILLIS);
+    return bytes < LARGE_BODY_BYTES || turn < BURST_MILLIS ? 0 : turn;
   }
 
   /** Counts a body that was received in vain, and whose refusal has got this delay. */
   void received(long bytes, long delay) {
     recent.addAndGet(bytes);
-    later.accept(() -> recent.addAndGet(-bytes), Math.max(delay, BURST));
+    later.accept(() -> recent.addAndGet(-bytes), Math.max(delay, BURST_MILLIS));
   }
 }

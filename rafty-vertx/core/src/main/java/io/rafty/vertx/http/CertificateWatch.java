@@ -26,18 +26,18 @@ import javax.net.ssl.X509TrustManager;
  */
 final class CertificateWatch {
 
-  private static final long LONGEST_WARNING = Duration.ofDays(30).toMillis();
+  private static final long MAX_WARNING_MILLIS = Duration.ofDays(30).toMillis();
   /** A warning covers at most this part of a certificate's life: tools renew one when a third is left. */
-  private static final int WARNING_PART = 4;
+  private static final int WARNING_LIFETIME_DIVISOR = 4;
   /** Timers do not follow the wall clock when it is set, or when the machine is suspended. */
-  private static final long LONGEST_WAIT = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_CHECK_INTERVAL_MILLIS = Duration.ofMinutes(1).toMillis();
   private static final List<String> KEY_TYPES = List.of("EC", "RSA", "EdDSA");
 
   /** When the server's own certificate, or that of an authority, is valid, in milliseconds of the wall clock. */
   record Dates(String name, boolean own, long from, long until) {
 
     long warnsFrom() {
-      return until - Math.min(LONGEST_WARNING, (until - from) / WARNING_PART);
+      return until - Math.min(MAX_WARNING_MILLIS, (until - from) / WARNING_LIFETIME_DIVISOR);
     }
 
     String warning(long now) {
@@ -93,7 +93,7 @@ final class CertificateWatch {
       listener.accept(status);
     }
     long wait = chain.stream().flatMapToLong(each -> LongStream.of(each.warnsFrom() - now, each.until() + 1 - now))
-      .filter(left -> left > 0).reduce(LONGEST_WAIT, Math::min);
+      .filter(left -> left > 0).reduce(MAX_CHECK_INTERVAL_MILLIS, Math::min);
     timer = context.owner().setTimer(wait, over -> check());
   }
 

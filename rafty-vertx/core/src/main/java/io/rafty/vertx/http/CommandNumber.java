@@ -19,7 +19,7 @@ public final class CommandNumber {
   public static final String HEADER = "X-Raft-Command";
 
   private static final Pattern FORM =
-    Pattern.compile("([!-~]{1," + FixedLimits.KEY_LENGTH + "}) ([0-9]{1,18}) ([0-9]{1,18}) ([0-9]{1,18})");
+    Pattern.compile("([!-~]{1," + FixedLimits.MAX_KEY_CHARS + "}) ([0-9]{1,18}) ([0-9]{1,18}) ([0-9]{1,18})");
 
   private CommandNumber() {
   }

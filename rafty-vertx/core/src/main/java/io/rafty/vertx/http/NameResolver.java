@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 public final class NameResolver {
 
   /** Others may choose the names, so only those that were used last are remembered. */
-  private static final int MOST_NAMES = 1024;
+  private static final int MAX_CACHED_NAMES = 1024;
 
   private final Vertx vertx;
   private final Context context;
@@ -132,7 +132,7 @@ public final class NameResolver {
   private void with(String name, Consumer<CachedHost> work) {
     Dispatcher.on(context, Future.succeededFuture(), (nothing, never) -> {
       CachedHost host = hosts.computeIfAbsent(name, first -> new CachedHost(vertx, name, options));
-      if (hosts.size() > MOST_NAMES) {
+      if (hosts.size() > MAX_CACHED_NAMES) {
         hosts.remove(hosts.keySet().iterator().next());
       }
       work.accept(host);

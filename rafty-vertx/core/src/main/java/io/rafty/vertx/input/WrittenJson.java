@@ -31,7 +31,7 @@ public final class WrittenJson {
 
   private static final JsonFactory STRICT = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
     .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
-  private static final int SHORT_NAME = 2;
+  private static final int SHORT_NAME_CHARS = 2;
 
   private WrittenJson() {
   }
@@ -158,7 +158,7 @@ public final class WrittenJson {
 
   /** Many words are one letter away from a name as short as 'id', so these count only if that field is missing. */
   private static boolean isMisspelling(String written, String meant, boolean meantIsGiven) {
-    return (meantIsGiven && meant.length() <= SHORT_NAME) ? plain(written).equals(plain(meant))
+    return (meantIsGiven && meant.length() <= SHORT_NAME_CHARS) ? plain(written).equals(plain(meant))
       : Settings.nearly(plain(written), plain(meant)) || isFormOf(plain(written), plain(meant));
   }
 

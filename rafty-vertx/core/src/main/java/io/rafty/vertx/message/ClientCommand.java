@@ -25,7 +25,7 @@ public record ClientCommand(String session, long number, long lowest, long since
   public ClientCommand {
     Objects.requireNonNull(command, "command");
     if (!FixedLimits.isKey(session)) {
-      throw new IllegalArgumentException("a session or key must have 1 to " + FixedLimits.KEY_LENGTH
+      throw new IllegalArgumentException("a session or key must have 1 to " + FixedLimits.MAX_KEY_CHARS
         + " printable ASCII characters without spaces, not '" + session + "'");
     }
     if (lowest < Math.min(1, number) || number < lowest || number - lowest >= FixedLimits.SESSION_WINDOW || since < 0) {

@@ -11,25 +11,25 @@ import java.util.function.Consumer;
  */
 public final class ApplyStopwatch {
 
-  private static final int SAMPLES = 16;
+  private static final int RECENT_SAMPLES = 16;
   /** So many samples show the mix of cheap and costly commands. */
-  private static final int HISTORY = 128;
+  private static final int HISTORY_SAMPLES = 128;
   /** After so many request timeouts, a sample no longer says which commands are being sent. */
   private static final int HISTORY_IN_TIMEOUTS = 4;
   /** Standard deviations by which a backlog may take longer than the history suggests. */
-  private static final int DEVIATIONS = 3;
+  private static final int MARGIN_DEVIATIONS = 3;
   /** Fewer prove nothing: the first commands of a process are slow because their code is being loaded. */
-  private static final int FEWEST = 6;
+  private static final int MIN_SAMPLES = 6;
   private static final long SAMPLE_NANOS = 10_000_000;
   private static final int SAMPLE_ENTRIES = 1024;
   /** A state machine that takes batches may need no longer for a large one than for a small one. */
   private static final int CALLS_FOR_ANY_BACKLOG = 8;
   /** Fewer entries in a slow sample may mean no more than that the process was paused. */
-  private static final int MANY = 64;
+  private static final int MIN_SLOW_SAMPLE_ENTRIES = 64;
   /** In milliseconds. A shorter block may be a garbage collection, however short the election timeout is. */
-  private static final long SHORTEST_BLOCK = 250;
+  private static final long MIN_BLOCK_MILLIS = 250;
   /** The milliseconds between two warnings, so that a state machine that always blocks does not flood the log. */
-  private static final long WARNING_PAUSE = 10_000;
+  private static final long WARNING_INTERVAL_MILLIS = 10_000;
   private static final double NANOS_PER_MILLI = 1e6;
 
   private record Sample(long nanos, long entries, long calls, long endedAt) {
@@ -52,7 +52,7 @@ public final class ApplyStopwatch {
 
     /** The backlog may have more costly commands than usual, and the history may have had fewer. */
     long worstMillisFor(double backlog) {
-      return (long) (backlog * mean + DEVIATIONS * Math.sqrt(variance * backlog * (1 + backlog / entries)));
+      return (long) (backlog * mean + MARGIN_DEVIATIONS * Math.sqrt(variance * backlog * (1 + backlog / entries)));
     }
   }
 
@@ -62,7 +62,7 @@ public final class ApplyStopwatch {
   private final long historyNanos;
   private final long blockMillis;
   private final Consumer<String> warn;
-  private final Sample[] samples = new Sample[HISTORY];
+  private final Sample[] samples = new Sample[HISTORY_SAMPLES];
   private long taken;
   private boolean working;
   private long since;
@@ -81,7 +81,7 @@ public final class ApplyStopwatch {
   public ApplyStopwatch(Env env, RaftOptions options, Consumer<String> warn) {
     this.env = env;
     this.warn = warn;
-    this.blockMillis = Math.max(SHORTEST_BLOCK, options.getMinElectionTimeout() / 2);
+    this.blockMillis = Math.max(MIN_BLOCK_MILLIS, options.getMinElectionTimeout() / 2);
     this.largestBatch = options.getMaxEntriesPerAppend();
     this.sliceMillis = Math.max(SAMPLE_NANOS / 1_000_000, options.getHeartbeatInterval() / 2);
     this.historyNanos = (long) (NANOS_PER_MILLI * HISTORY_IN_TIMEOUTS * (double) options.getRequestTimeout());
@@ -108,17 +108,17 @@ public final class ApplyStopwatch {
     entries += total - applied;
     since = now;
     applied = total;
-    if (taken < FEWEST && entries >= MANY) {
+    if (taken < MIN_SAMPLES && entries >= MIN_SLOW_SAMPLE_ENTRIES) {
       slice = sliceAt(nanos / NANOS_PER_MILLI / entries);
     }
     if (nanos >= SAMPLE_NANOS || entries >= SAMPLE_ENTRIES) {
-      samples[(int) (taken++ % HISTORY)] = new Sample(nanos, entries, calls, now);
+      samples[(int) (taken++ % HISTORY_SAMPLES)] = new Sample(nanos, entries, calls, now);
       nanos = 0;
       entries = 0;
       calls = 0;
-      usual = sum(withoutSlowest(SAMPLES));
+      usual = sum(withoutSlowest(RECENT_SAMPLES));
     }
-    if (taken >= FEWEST) {
+    if (taken >= MIN_SAMPLES) {
       millisPerEntry = (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.entries() + entries);
       millisPerCall = usual.calls() == 0 ? 0 : (usual.nanos() + nanos) / NANOS_PER_MILLI / (usual.calls() + calls);
       slice = sliceAt(millisPerEntry);
@@ -130,7 +130,7 @@ public final class ApplyStopwatch {
     long now = env.now();
     env.held(now - began);
     if (now - began >= blockMillis && now >= nextWarning) {
-      nextWarning = now + WARNING_PAUSE;
+      nextWarning = now + WARNING_INTERVAL_MILLIS;
       warn.accept("apply of " + (first >= last ? "entry " + first : "entries " + first + " to " + last)
         + " blocked the event loop for " + (now - began) + " ms, which delays heartbeats and can cause elections: move"
         + " slow work to executeBlocking, unless the whole process was paused");
@@ -155,7 +155,7 @@ public final class ApplyStopwatch {
   /** Leaves out the slowest samples: one long command, or a pause of the process, says nothing about the next. */
   private Sample[] withoutSlowest(int newest) {
     Sample[] sorted = new Sample[(int) Math.min(taken, newest)];
-    Arrays.setAll(sorted, age -> samples[(int) ((taken - 1 - age) % HISTORY)]);
+    Arrays.setAll(sorted, age -> samples[(int) ((taken - 1 - age) % HISTORY_SAMPLES)]);
     Arrays.sort(sorted, (one, other) -> Double.compare(one.each(), other.each()));
     return Arrays.copyOf(sorted, Math.max(0, sorted.length - 2));
   }
@@ -175,12 +175,12 @@ public final class ApplyStopwatch {
   /** How long a command waits behind so many entries with bad luck, if commands differ much in their cost. */
   public long worstWaitBehind(long backlog) {
     long wait = waitBehind(backlog);
-    long first = Math.max(spread.firstSample(), taken - HISTORY);
+    long first = Math.max(spread.firstSample(), taken - HISTORY_SAMPLES);
     long now = env.nanos();
-    while (first < taken && now - samples[(int) (first % HISTORY)].endedAt() > historyNanos) {
+    while (first < taken && now - samples[(int) (first % HISTORY_SAMPLES)].endedAt() > historyNanos) {
       first++;
     }
-    if (taken - first < FEWEST || millisPerCall > 0) {
+    if (taken - first < MIN_SAMPLES || millisPerCall > 0) {
       return wait;
     }
     if (spread.samples() != taken || spread.firstSample() != first) {

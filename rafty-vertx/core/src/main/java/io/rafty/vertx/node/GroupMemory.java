@@ -18,7 +18,7 @@ public final class GroupMemory {
   }
 
   /** About what a request takes besides its body. */
-  private static final int OVERHEAD = 256;
+  private static final int REQUEST_OVERHEAD_BYTES = 256;
 
   private final AtomicLong inbox = new AtomicLong();
   private final AtomicLong requests = new AtomicLong();
@@ -40,7 +40,7 @@ public final class GroupMemory {
     private static final Part NONE = new Part(new AtomicLong(), Long.MAX_VALUE);
 
     /** A group leaves the others a quarter of what it holds, so one that is stuck cannot take all. */
-    private static final int LEFT = 4;
+    private static final int HEADROOM_DIVISOR = 4;
 
     private final AtomicLong all;
     private final AtomicLong own = new AtomicLong();
@@ -54,8 +54,8 @@ public final class GroupMemory {
     /** Counts so many more requests with so many bytes in all, or fewer if both are negative. */
     public void add(int count, long bytes) {
       if (this != NONE) {
-        own.addAndGet((long) count * OVERHEAD + bytes);
-        all.addAndGet((long) count * OVERHEAD + bytes);
+        own.addAndGet((long) count * REQUEST_OVERHEAD_BYTES + bytes);
+        all.addAndGet((long) count * REQUEST_OVERHEAD_BYTES + bytes);
       }
     }
 
@@ -73,7 +73,8 @@ public final class GroupMemory {
     public boolean lacks(long more) {
       long held = all.get();
       long mine = own.get();
-      return held > 0 && held + mine / LEFT + more > most && (mine > 0 || more > RequestLimits.URGENT_BYTES);
+      return held > 0 && held + mine / HEADROOM_DIVISOR + more > most
+        && (mine > 0 || more > RequestLimits.URGENT_BYTES);
     }
 
     /** True if the groups should give up what they only keep to be faster. */

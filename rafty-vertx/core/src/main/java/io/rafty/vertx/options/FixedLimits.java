@@ -4,13 +4,13 @@ package io.rafty.vertx.options;
 public final class FixedLimits {
 
   /** The most characters of a server's id. */
-  public static final int ID_LENGTH = 255;
+  public static final int MAX_ID_CHARS = 255;
 
   /** The most characters of a server's address. */
-  public static final int ADDRESS_LENGTH = 1024;
+  public static final int MAX_ADDRESS_CHARS = 1024;
 
   /** The most characters of an idempotency key, or of the name of a client's session. */
-  public static final int KEY_LENGTH = 255;
+  public static final int MAX_KEY_CHARS = 255;
 
   /** The number of a command must be less than this above the lowest open number of its session. */
   public static final int SESSION_WINDOW = 1 << 16;
@@ -36,13 +36,13 @@ public final class FixedLimits {
   private FixedLimits() {
   }
 
-  /** True for 1 to {@link #KEY_LENGTH} printable ASCII characters without spaces, which fit into a header. */
+  /** True for 1 to {@link #MAX_KEY_CHARS} printable ASCII characters without spaces, which fit into a header. */
   public static boolean isKey(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) <= ' ' || text.charAt(i) >= 0x7f) {
         return false;
       }
     }
-    return !text.isEmpty() && text.length() <= KEY_LENGTH;
+    return !text.isEmpty() && text.length() <= MAX_KEY_CHARS;
   }
 }

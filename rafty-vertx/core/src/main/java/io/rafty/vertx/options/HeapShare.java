@@ -41,7 +41,7 @@ public enum HeapShare {
   CLUSTER_ANSWERS(8);
 
   /** No share that must hold a single message, or a queue of calls, gains from being larger than this. */
-  public static final int AMPLE = 64 << 20;
+  public static final int AMPLE_BYTES = 64 << 20;
 
   private final int divisor;
 
@@ -56,7 +56,7 @@ public enum HeapShare {
 
   /** The bytes of the largest message that fits into such a heap, if nothing else is arriving. */
   public static int largestMessage(long heap) {
-    return (int) Math.min(AMPLE, BODIES.of(heap) + MESSAGES.of(heap));
+    return (int) Math.min(AMPLE_BYTES, BODIES.of(heap) + MESSAGES.of(heap));
   }
 
   /** The bytes of this share in this process. */

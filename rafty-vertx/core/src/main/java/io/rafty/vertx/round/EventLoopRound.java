@@ -18,7 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 public final class EventLoopRound {
 
   private static final ThreadLocal<EventLoopRound> OF_THREAD = ThreadLocal.withInitial(EventLoopRound::new);
-  private static final int MOST_MILLIS = 5;
+  private static final int MAX_HOLD_MILLIS = 5;
 
   private final Queue<SingleThreadEventLoop> toWake = new ArrayDeque<>();
   private final Queue<Runnable> endings = new ArrayDeque<>();
@@ -69,7 +69,7 @@ public final class EventLoopRound {
   public static void held(long millis) {
     EventLoopRound round = OF_THREAD.get();
     round.heldMillis += round.open ? millis : 0;
-    if (round.heldMillis >= MOST_MILLIS) {
+    if (round.heldMillis >= MAX_HOLD_MILLIS) {
       round.handOver();
     }
   }

@@ -35,7 +35,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
 
   /** So much of the state's JSON is in its digest, which commands wait for: about a millisecond. */
   private static final int DIGEST_BYTES = 128 << 10;
-  private static final int SHOWN = 200;
+  private static final int MAX_SHOWN_CHARS = 200;
 
   final Service<S, E> service;
   /** For commands in the version that all members have reached. */
@@ -175,7 +175,7 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
   }
 
   static String shown(String text) {
-    return Printable.of(text.substring(0, Math.min(text.length(), SHOWN)));
+    return Printable.of(text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS)));
   }
 
   /** The leader's check before the log. What it accepts means the same in the next version. */

@@ -29,7 +29,7 @@ final class ServiceLedger {
   static final int NEWEST_FORMAT = 3;
 
   /** About what an event takes in the heap besides its text. */
-  private static final long EVENT_OVERHEAD = 100;
+  private static final long EVENT_OVERHEAD_BYTES = 100;
   private static final int PAGE_BYTES = 64 << 10;
 
   record Timer(long due, String command) {
@@ -255,7 +255,7 @@ final class ServiceLedger {
   }
 
   static long weight(String event) {
-    return EVENT_OVERHEAD + event.length();
+    return EVENT_OVERHEAD_BYTES + event.length();
   }
 
   ChangePage after(long number) {

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements ReplayingService {
 
   /** The most scheduled commands in one turn, so that the event loop is not held up. */
-  private static final int DUE_AT_ONCE = 1000;
+  private static final int MAX_DUE_COMMANDS_PER_TURN = 1000;
   private static final String WORKERS = "rafty-service";
 
   /** The two values of a snapshot. */
@@ -108,7 +108,7 @@ final class ServiceMachine<S, E> extends AbstractServiceMachine<S, E> implements
   }
 
   private void applyDue() {
-    for (int i = 0; i < DUE_AT_ONCE && ledger.dueKey(false).isPresent(); i++) {
+    for (int i = 0; i < MAX_DUE_COMMANDS_PER_TURN && ledger.dueKey(false).isPresent(); i++) {
       String key = ledger.dueKey(false).orElseThrow();
       String json = ledger.cancel(key).orElseThrow().command();
       Guard.run(() -> run(logged.decode(Buffer.buffer(json)), true)).ifPresent(thrown -> {

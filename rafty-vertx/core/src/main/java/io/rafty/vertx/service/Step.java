@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class Step<E> {
 
   /** Longer than the cluster time can count. */
-  private static final Duration FOR_EVER = Duration.ofMillis(1L << 48);
+  private static final Duration MAX_DELAY = Duration.ofMillis(1L << 48);
 
   private final Service<?, E> service;
   private final ServiceLedger ledger;
@@ -66,7 +66,7 @@ public final class Step<E> {
   public boolean schedule(String key, Duration delay, Command<?> command) {
     Objects.requireNonNull(key, "key");
     Optional<String> json = stored(service.commandShape(), command, Shape.Use.REQUEST);
-    long millis = delay.isNegative() ? 0 : (delay.compareTo(FOR_EVER) < 0 ? delay : FOR_EVER).toMillis();
+    long millis = delay.isNegative() ? 0 : (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toMillis();
     long due = clusterMillis() + Math.max(leastDelay, millis);
     json.ifPresent(text -> add(new LedgerEffect.Schedule(key, due, text)));
     return json.isPresent();

@@ -7,12 +7,12 @@ package io.rafty.vertx.session;
 final class BatchSize {
 
   /** The results of so many commands fit into a heap of 256 MiB, if each has half a megabyte. */
-  private static final int FIRST = 16;
-  private static final int GROWTH = 4;
-  private static final int MOST = 1024;
+  private static final int INITIAL_COMMANDS = 16;
+  private static final int GROWTH_FACTOR = 4;
+  private static final int MAX_COMMANDS = 1024;
 
   private final long room;
-  private int commands = FIRST;
+  private int commands = INITIAL_COMMANDS;
 
   /** {@code room} is the number of bytes that the results of a batch may take. */
   BatchSize(long room) {
@@ -29,9 +29,9 @@ final class BatchSize {
 
   /** A batch of so many entries has ended, with so many bytes of results. */
   void ended(int entries, long resultBytes) {
-    long tried = Math.max(commands, (long) entries * GROWTH);
+    long tried = Math.max(commands, (long) entries * GROWTH_FACTOR);
     // half of the room is left for results that are larger than the last ones
     long fitting = room / 2 / Math.max(1, resultBytes / entries);
-    commands = (int) Math.max(1, Math.min(MOST, Math.min(tried, fitting)));
+    commands = (int) Math.max(1, Math.min(MAX_COMMANDS, Math.min(tried, fitting)));
   }
 }

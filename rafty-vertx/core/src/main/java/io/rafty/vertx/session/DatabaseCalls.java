@@ -19,12 +19,12 @@ import java.util.function.Supplier;
 final class DatabaseCalls {
 
   /** Calls complete on any thread, so the node's thread looks for those that have: when at least so many are noted. */
-  private static final int FEW = 16;
+  private static final int MIN_CALLS_TO_PRUNE = 16;
 
   private final DiskStateMachine database;
   private final Consumer<Runnable> onContext;
   private final List<Future<?>> calls = new ArrayList<>();
-  private int pruneAt = FEW;
+  private int pruneAt = MIN_CALLS_TO_PRUNE;
   private Optional<Future<Long>> opening = Optional.empty();
   private Optional<Future<Void>> closing = Optional.empty();
 
@@ -43,7 +43,7 @@ final class DatabaseCalls {
   private <T> Future<T> track(Future<T> call) {
     if (calls.size() >= pruneAt) {
       calls.removeIf(Future::isComplete);
-      pruneAt = FEW + 2 * calls.size();
+      pruneAt = MIN_CALLS_TO_PRUNE + 2 * calls.size();
     }
     calls.add(call);
     return call;

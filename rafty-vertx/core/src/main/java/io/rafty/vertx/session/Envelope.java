@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 public final class Envelope implements Payload {
 
   /** The length of the longest key. */
-  public static final int MAX_KEY_LENGTH = FixedLimits.KEY_LENGTH;
+  public static final int MAX_KEY_LENGTH = FixedLimits.MAX_KEY_CHARS;
 
   /** The most bytes that an envelope adds to its command, with the longest name of a state machine. */
   public static final int MAX_OVERHEAD = 41 + 1 + 64;

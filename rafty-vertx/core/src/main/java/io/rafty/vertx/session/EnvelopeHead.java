@@ -31,7 +31,7 @@ final class EnvelopeHead {
 
   /** Reads the envelope of an entry, which lies in the buffer of the whole run. */
   EnvelopeHead of(EntryRun run, long index) {
-    return read(run.memory(), run.start(index) + EntryRun.HEAD - run.memory().start(), run.length(index));
+    return read(run.memory(), run.start(index) + EntryRun.HEADER_BYTES - run.memory().start(), run.length(index));
   }
 
   private EnvelopeHead read(ArrayBackedBuffer bytes, int start, int length) {

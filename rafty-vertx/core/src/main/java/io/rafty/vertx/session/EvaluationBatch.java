@@ -39,7 +39,7 @@ public final class EvaluationBatch implements AutoCloseable {
     this.sessions = sessions;
     this.time = time;
     this.hasTime = hasTime;
-    this.maxBytes = maxCommandBytes - TransactionEntry.OVERHEAD;
+    this.maxBytes = maxCommandBytes - TransactionEntry.MAX_OVERHEAD_BYTES;
   }
 
   /** True if a scheduled command must come before the next command for that state machine. */

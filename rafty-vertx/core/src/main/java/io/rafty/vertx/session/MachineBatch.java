@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class MachineBatch {
 
   /** Results of up to so many bytes are always kept: the number of commands limits them. */
-  private static final int SMALL = 1024;
+  private static final int SMALL_RESULT_BYTES = 1024;
 
   private final MachineSlot slot;
   private final BatchStateMachine machine;
@@ -138,8 +138,8 @@ public final class MachineBatch {
     public void succeed(@Nullable Buffer result) {
       answer = Answer.given(result).result();
       resultBytes += answer.length();
-      if (keptBytes == 0 || answer.length() <= SMALL || keptBytes + answer.length() <= size.room()) {
-        keptBytes += answer.length() > SMALL ? answer.length() : 0;
+      if (keptBytes == 0 || answer.length() <= SMALL_RESULT_BYTES || keptBytes + answer.length() <= size.room()) {
+        keptBytes += answer.length() > SMALL_RESULT_BYTES ? answer.length() : 0;
       } else {
         droppedHash = RunningChecksum.hash(answer.bytes());
         answer = Answer.withheld(FixedLimits.RESULT_TOO_LARGE + " for its batch: it has " + (answer.length() - 1)

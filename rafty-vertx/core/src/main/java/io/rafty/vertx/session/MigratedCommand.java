@@ -19,8 +19,8 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
 
   static final String MACHINE = "migrated from af37554";
 
-  private static final int APPLIED = 1;
-  private static final int KEYED = 2;
+  private static final int APPLIED_FLAG = 1;
+  private static final int KEYED_FLAG = 2;
   private static final int KEY_BYTES = 3 * Long.BYTES;
 
   /**
@@ -40,7 +40,7 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
   /** The data of a log entry. */
   public Buffer envelope(long time) {
     Buffer body = Buffer.buffer(1 + KEY_BYTES + command.map(Buffer::length).orElse(0))
-      .appendByte((byte) ((command.isPresent() ? APPLIED : 0) | (key.isPresent() ? KEYED : 0)));
+      .appendByte((byte) ((command.isPresent() ? APPLIED_FLAG : 0) | (key.isPresent() ? KEYED_FLAG : 0)));
     key.ifPresent(used -> body.appendLong(used.id().high()).appendLong(used.id().low()).appendLong(used.expires()));
     command.ifPresent(body::appendBuffer);
     return new Envelope.Writer(MACHINE).plain(body).stamp(time).toBuffer();
@@ -49,13 +49,13 @@ public record MigratedCommand(Optional<Key> key, Optional<Buffer> command) {
   /** Reads the content of an envelope; empty if it is malformed. */
   static Optional<MigratedCommand> decode(Buffer body) {
     int flags = body.length() == 0 ? -1 : body.getByte(0);
-    int start = (flags & KEYED) == 0 ? 1 : 1 + KEY_BYTES;
-    if ((flags & ~(APPLIED | KEYED)) != 0 || body.length() < start) {
+    int start = (flags & KEYED_FLAG) == 0 ? 1 : 1 + KEY_BYTES;
+    if ((flags & ~(APPLIED_FLAG | KEYED_FLAG)) != 0 || body.length() < start) {
       return Optional.empty();
     }
-    Optional<Key> key = (flags & KEYED) == 0 ? Optional.empty()
+    Optional<Key> key = (flags & KEYED_FLAG) == 0 ? Optional.empty()
       : Optional.of(new Key(new SessionId(body.getLong(1), body.getLong(9)), body.getLong(17)));
     return Optional.of(new MigratedCommand(key,
-      (flags & APPLIED) == 0 ? Optional.empty() : Optional.of(body.getBuffer(start, body.length()))));
+      (flags & APPLIED_FLAG) == 0 ? Optional.empty() : Optional.of(body.getBuffer(start, body.length()))));
   }
 }

@@ -23,13 +23,13 @@ record TransactionEntry(long predecessor, long digest, Optional<Answer> answer, 
   static final String PREFIX = "tx:";
 
   /** The maximum that an entry adds to the result and the writes. */
-  static final int OVERHEAD = 1 + 2 * Long.BYTES + Integer.BYTES + 1 + PREFIX.length();
+  static final int MAX_OVERHEAD_BYTES = 1 + 2 * Long.BYTES + Integer.BYTES + 1 + PREFIX.length();
 
   private static final byte FORMAT = 1;
 
   Buffer toBuffer(boolean keyed) {
-    Buffer bytes = Buffer.buffer(OVERHEAD + answer.map(Answer::length).orElse(0) + writes.length).appendByte(FORMAT)
-      .appendLong(predecessor);
+    Buffer bytes = Buffer.buffer(MAX_OVERHEAD_BYTES + answer.map(Answer::length).orElse(0) + writes.length)
+      .appendByte(FORMAT).appendLong(predecessor);
     if (keyed) {
       bytes.appendLong(digest);
     }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** Whether a cluster that works would survive the loss of a zone. */
 final class ZoneLossCheck {
 
-  private static final int ZONES_NEEDED = 3;
+  private static final int MIN_ZONES = 3;
 
   private ZoneLossCheck() {
   }
@@ -45,7 +45,7 @@ final class ZoneLossCheck {
       .filter(works.negate()).toList();
     long zones = able.stream().map(member -> member.zone().isEmpty() ? " " + member.id() : member.zone()).distinct()
       .count();
-    if (zones < ZONES_NEEDED) {
+    if (zones < MIN_ZONES) {
       return share + "it takes servers in three zones, not in " + zones;
     } else if (!missing.isEmpty()) {
       return share + String.join(", ", missing) + " cannot be counted on now";

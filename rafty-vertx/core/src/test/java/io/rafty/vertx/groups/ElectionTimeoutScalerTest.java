@@ -14,13 +14,13 @@ class ElectionTimeoutScalerTest {
   void lateAnswersStretchTheTimeoutsAtOnceAndCalmRoundsRestoreThem() {
     timeoutScaler.answered("b", 2);
     timeoutScaler.answered("b", 900);
-    assertEquals(1, timeoutScaler.round(ElectionTimeoutScaler.FEWEST_GROUPS - 1));
+    assertEquals(1, timeoutScaler.round(ElectionTimeoutScaler.MIN_GROUPS - 1));
     assertEquals(8, timeoutScaler.round(1_000));
 
     timeoutScaler.answered("b", 2);
 
     assertEquals(List.of(8, 4, 2, 1),
-      IntStream.range(0, 4 * ElectionTimeoutScaler.CALM_ROUNDS).mapToObj(round -> timeoutScaler.round(1_000))
+      IntStream.range(0, 4 * ElectionTimeoutScaler.CALM_ROUNDS_TO_HALVE).mapToObj(round -> timeoutScaler.round(1_000))
         .distinct().toList());
   }
 

@@ -32,7 +32,7 @@ class LeaderBalancerTest {
       for (int to = 0; to < servers.size(); to++) {
         Map<String, Long> theirs = led.get(to);
         List<String> spare = servers.get(from).spare(now, "s" + to, theirs.size(), servers.size(), any -> true);
-        assertTrue(spare.size() <= LeaderBalancer.AT_ONCE);
+        assertTrue(spare.size() <= LeaderBalancer.MAX_MOVES_PER_ROUND);
         spare.forEach(group -> moves.add(() -> theirs.put(group, own.remove(group) + 1)));
       }
     }

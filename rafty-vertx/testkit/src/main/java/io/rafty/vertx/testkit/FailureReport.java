@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 /** Turns a finding into the failure of a test: what is wrong, why, what led to it, and how to see it again. */
 record FailureReport(MachineHost host, World world, CommandHistory history, String replay) {
 
-  private static final int STORY_LINES = 10;
+  private static final int MAX_HISTORY_LINES = 10;
   private static final String UNKNOWN = "Cause: not found, since instances outside the cluster agree with each other."
     + " Look for results that depend on the server, on a coarse clock, or on an earlier query or snapshot.";
   private static final String SAME_BYTES = "\n\nIf equal states can have snapshots with other bytes, as those of a"
@@ -16,7 +16,7 @@ record FailureReport(MachineHost host, World world, CommandHistory history, Stri
 
   StateMachineError of(DetectedBug bug, List<Input> queries) {
     String what = bug.getMessage() + bug.differing().map(name -> "\n\n" + cause(name, queries)).orElse("");
-    String story = world.story().stream().skip(Math.max(0, world.story().size() - STORY_LINES))
+    String story = world.story().stream().skip(Math.max(0, world.story().size() - MAX_HISTORY_LINES))
       .map(event -> String.format(Locale.ROOT, "\n%9.3f s  %s", event.micros() / 1e6,
         (event.who().id() + " " + event.text()).strip())).collect(Collectors.joining());
     return new StateMachineError(what + (what.contains(ObservedState.SNAPSHOT) ? SAME_BYTES : "")

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** The real folders of state machines. */
 final class MachineFolders {
 
-  private static final int MOST_ATTEMPTS = 1000;
+  private static final int MAX_ATTEMPTS = 1000;
 
   private record Listed(Path path, boolean folder, boolean plain, long size, FileTime changed) {
   }
@@ -26,7 +26,7 @@ final class MachineFolders {
 
   /** Copies a folder as it is at one moment: again, if a database has changed it in the background meanwhile. */
   static void copy(Path from, Path to) throws IOException {
-    for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       try {
         List<Listed> before = list(from);
         for (Listed each : before) {
@@ -40,7 +40,7 @@ final class MachineFolders {
       }
       delete(to);
     }
-    throw new IOException(from + " has changed during each of " + MOST_ATTEMPTS + " attempts to copy it");
+    throw new IOException(from + " has changed during each of " + MAX_ATTEMPTS + " attempts to copy it");
   }
 
   private static void copy(Listed file, Path to) throws IOException {

@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  */
 final class MachineUnderTest {
 
-  private static final int MOST_REPEATS = 1000;
+  private static final int MAX_REPEATS = 1000;
 
   private final MachineHost host;
   private final Context context;
@@ -188,7 +188,7 @@ final class MachineUnderTest {
     Optional<Buffer> chunk = call("next() of a snapshot", own -> chunks.next().map(read -> read.map(Buffer::copy)));
     repeats = chunk.isPresent() && chunk.equals(lastChunk) ? repeats + 1 : 0;
     lastChunk = chunk;
-    if (repeats == MOST_REPEATS) {
+    if (repeats == MAX_REPEATS) {
       throw DetectedBug.of(describe("next() of a snapshot") + " has given the same chunk " + repeats + " times. Return"
         + " Optional.empty() after the last chunk, or use ChunkSource.of.");
     }

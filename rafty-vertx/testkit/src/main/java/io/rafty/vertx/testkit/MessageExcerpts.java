@@ -7,7 +7,7 @@ import java.util.HexFormat;
 /** The application's bytes and objects, short enough for one line of a message. */
 final class MessageExcerpts {
 
-  private static final int MOST = 160;
+  private static final int MAX_LENGTH = 160;
 
   private MessageExcerpts() {
   }
@@ -17,8 +17,8 @@ final class MessageExcerpts {
     if (bytes.length() == 0) {
       return "(no bytes)";
     }
-    int from = Math.max(0, Math.min(around - MOST / 2, bytes.length() - MOST));
-    int to = Math.min(bytes.length(), from + MOST);
+    int from = Math.max(0, Math.min(around - MAX_LENGTH / 2, bytes.length() - MAX_LENGTH));
+    int to = Math.min(bytes.length(), from + MAX_LENGTH);
     StringBuilder text = new StringBuilder();
     for (byte each : bytes.getBytes(from, to)) {
       text.append(each >= ' ' && each <= '~' ? Character.toString(each) : "\\x" + HexFormat.of().toHexDigits(each));
@@ -29,6 +29,6 @@ final class MessageExcerpts {
 
   static String object(Object value) {
     String text = String.valueOf(value);
-    return Printable.of(text.length() > MOST ? text.substring(0, MOST) + "..." : text);
+    return Printable.of(text.length() > MAX_LENGTH ? text.substring(0, MAX_LENGTH) + "..." : text);
   }
 }

@@ -15,8 +15,8 @@ final class RandomRun {
   private static final int COMMANDS_PER_FAULT = 12;
   private static final int COMMANDS_PER_SKIP = 25;
   /** A skip has 2 to the power of so many milliseconds: from a second to a year. */
-  private static final double LEAST_SKIP = 10;
-  private static final double MOST_SKIP = 35;
+  private static final double MIN_SKIP_LOG2_MILLIS = 10;
+  private static final double MAX_SKIP_LOG2_MILLIS = 35;
   private static final Network.Weather STORM = new Network.Weather(0.05, 0, 200, 8000, 0.01);
 
   private final Simulation simulation;
@@ -44,7 +44,7 @@ final class RandomRun {
       Input command = commands.get(sent);
       upgrade(2.0 * sent / commands.size() - 0.5);
       if (times.nextInt(COMMANDS_PER_SKIP) == 0) {
-        simulation.skip((long) Math.pow(2, times.nextDouble(LEAST_SKIP, MOST_SKIP)));
+        simulation.skip((long) Math.pow(2, times.nextDouble(MIN_SKIP_LOG2_MILLIS, MAX_SKIP_LOG2_MILLIS)));
       }
       if (random.nextInt(COMMANDS_PER_FAULT) == 0) {
         fault();

@@ -21,13 +21,13 @@ final class ReplayExperiments {
 
   private static final String FIRST = "the first";
   private static final String SECOND = "the second";
-  private static final int MOST_CUTS = 8;
-  private static final int MOST_OLD_STATES = 32;
-  private static final int FEW_LOOKS = 4;
-  private static final int MOST_LOOKS = 500;
-  private static final int MOST_REPETITIONS = 30;
-  private static final int MOST_REPEATED_COMMANDS = 1500;
-  private static final int MOST_IN_BATCH = 20;
+  private static final int MAX_CUTS = 8;
+  private static final int MAX_OLD_STATES = 32;
+  private static final int QUICK_INSPECTIONS = 4;
+  private static final int MAX_INSPECTIONS = 500;
+  private static final int MAX_REPETITIONS = 30;
+  private static final int MAX_REPEATED_COMMANDS = 1500;
+  private static final int MAX_BATCH_COMMANDS = 20;
   private static final int LATER_COMMANDS = 20;
 
   private final MachineHost host;
@@ -53,13 +53,13 @@ final class ReplayExperiments {
     }
     List<Integer> cuts = List.of(1 + random.nextInt(commands.size()));
     // few looks at the state are enough to see a difference, but not to name the first command that shows it
-    return run(cuts, FEW_LOOKS).map(rough -> thoroughly(cuts).orElse(rough));
+    return run(cuts, QUICK_INSPECTIONS).map(rough -> thoroughly(cuts).orElse(rough));
   }
 
   /** Looks for a command that {@code Service.of} has refused after its handler had changed the state. */
   Optional<String> refusalThatChanges() {
     return commands.isEmpty() ? Optional.empty() : with(machine -> {
-      int stride = 1 + commands.size() / MOST_LOOKS;
+      int stride = 1 + commands.size() / MAX_INSPECTIONS;
       for (int at = 0; machine.isReplayingService() && at < commands.size(); at++) {
         Command command = commands.get(at);
         if (at % stride > 0) {
@@ -86,7 +86,7 @@ final class ReplayExperiments {
       return Optional.empty();
     }
     List<Integer> cuts = Stream.concat(resumptions.stream().map(this::position), Stream.of(commands.size() / 2))
-      .filter(cut -> cut > 0).distinct().limit(MOST_CUTS).toList();
+      .filter(cut -> cut > 0).distinct().limit(MAX_CUTS).toList();
     return thoroughly(cuts).or(() -> {
       // hundreds of replays follow, so each has only a few looks at the state
       states.keySet().removeIf(at -> !cuts.contains(at) && at < commands.size());
@@ -97,7 +97,7 @@ final class ReplayExperiments {
 
   /** Only some old states have something that the snapshot lacks. */
   private Optional<String> overOtherStates(int cut) {
-    return Stream.iterate(1, before -> before < cut, before -> before + 1 + cut / MOST_OLD_STATES)
+    return Stream.iterate(1, before -> before < cut, before -> before + 1 + cut / MAX_OLD_STATES)
       .map(before -> overOldState(before, cut)).flatMap(Optional::stream).findFirst();
   }
 
@@ -109,8 +109,8 @@ final class ReplayExperiments {
 
   /** Two instances may agree by chance, and a clock may tick late: neither must pass for a fault of the snapshot. */
   private Optional<String> thoroughly(List<Integer> cuts) {
-    Optional<String> found = run(cuts, MOST_LOOKS);
-    int repetitions = Math.min(MOST_REPETITIONS, 1 + MOST_REPEATED_COMMANDS / commands.size());
+    Optional<String> found = run(cuts, MAX_INSPECTIONS);
+    int repetitions = Math.min(MAX_REPETITIONS, 1 + MAX_REPEATED_COMMANDS / commands.size());
     return Stream.generate(this::repeated).limit(repetitions).flatMap(Optional::stream).findFirst().or(() -> found);
   }
 
@@ -153,7 +153,7 @@ final class ReplayExperiments {
       Optional<String> difference = Optional.empty();
       int from = machine.takesBatches() ? 0 : commands.size();
       while (difference.isEmpty() && from < commands.size()) {
-        int to = Math.min(commands.size(), from + 2 + random.nextInt(MOST_IN_BATCH));
+        int to = Math.min(commands.size(), from + 2 + random.nextInt(MAX_BATCH_COMMANDS));
         while (commands.get(to - 1).reached() != commands.get(from).reached()) {
           to--;
         }
@@ -226,7 +226,7 @@ final class ReplayExperiments {
    */
   private Optional<String> crashedWithin(int cut) {
     int from = cut - 1;
-    while (from > Math.max(0, cut - MOST_IN_BATCH)
+    while (from > Math.max(0, cut - MAX_BATCH_COMMANDS)
       && commands.get(from - 1).reached() == commands.get(cut - 1).reached()) {
       from--;
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Simulation implements AutoCloseable {
 
   /** How long the cluster may take for what a test waits for, in request timeouts. */
-  private static final int PATIENCE = 12;
+  private static final int MAX_WAIT_REQUEST_TIMEOUTS = 12;
 
   /** So much of a long time passes in full, for timeouts and elections. The rest is skipped. */
   private static final long FULL_MILLIS = 60_000;
@@ -245,7 +245,7 @@ final class Simulation implements AutoCloseable {
   }
 
   private long patience() {
-    return PATIENCE * Math.max(host.options().getRaftOptions().getRequestTimeout(),
+    return MAX_WAIT_REQUEST_TIMEOUTS * Math.max(host.options().getRaftOptions().getRequestTimeout(),
       5 * host.options().getRaftOptions().getMaxElectionTimeout());
   }
 

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class TestCluster implements AutoCloseable {
 
-  private static final Duration LONGEST = Duration.ofDays(36_525);
+  private static final Duration MAX_DURATION = Duration.ofDays(36_525);
 
   private final Simulation simulation;
 
@@ -165,7 +165,7 @@ public final class TestCluster implements AutoCloseable {
    * are due. Beyond a minute, the time between them is skipped, so a year takes no longer than an hour.
    */
   public void advance(Duration time) {
-    if (time.isNegative() || time.compareTo(LONGEST) > 0) {
+    if (time.isNegative() || time.compareTo(MAX_DURATION) > 0) {
       throw new IllegalArgumentException("time cannot advance by " + time + ": give zero or more, up to 100 years");
     }
     simulation.advance(time.toMillis());

@@ -5,7 +5,7 @@ import io.rafty.vertx.RaftOptions;
 /** Options of a {@link TestCluster} or a {@link StateMachineCheck}. */
 public final class TestOptions {
 
-  private static final int MOST_SERVERS = 9;
+  private static final int MAX_SERVERS = 9;
 
   private int servers = 3;
   private long seed = 1;
@@ -33,8 +33,8 @@ public final class TestOptions {
 
   /** Sets {@link #getServers()}. */
   public TestOptions setServers(int servers) {
-    if (servers < 1 || servers > MOST_SERVERS) {
-      throw new IllegalArgumentException("servers is " + servers + "; allowed: 1 to " + MOST_SERVERS);
+    if (servers < 1 || servers > MAX_SERVERS) {
+      throw new IllegalArgumentException("servers is " + servers + "; allowed: 1 to " + MAX_SERVERS);
     }
     this.servers = servers;
     return this;

@@ -11,14 +11,14 @@ import java.util.Deque;
  */
 final class RequestBufferPool {
 
-  private static final int MOST = 4;
-  private static final int MOST_BYTES = 2 << 20;
+  private static final int MAX_BUFFERS = 4;
+  private static final int MAX_POOLED_BYTES = 2 << 20;
   private static final ThreadLocal<RequestBufferPool> OF_THREAD = ThreadLocal.withInitial(RequestBufferPool::new);
 
   private record Spare(Buffer buffer, int capacity) {
   }
 
-  private final Deque<Spare> free = new ArrayDeque<>(MOST);
+  private final Deque<Spare> free = new ArrayDeque<>(MAX_BUFFERS);
   private int bytes;
 
   private RequestBufferPool() {
@@ -36,7 +36,7 @@ final class RequestBufferPool {
   static void giveBack(Buffer buffer) {
     RequestBufferPool spares = OF_THREAD.get();
     int capacity = ArrayBackedBuffer.clear(buffer);
-    if (buffer.length() == 0 && spares.free.size() < MOST && capacity <= MOST_BYTES - spares.bytes) {
+    if (buffer.length() == 0 && spares.free.size() < MAX_BUFFERS && capacity <= MAX_POOLED_BYTES - spares.bytes) {
       spares.free.add(new Spare(buffer, capacity));
       spares.bytes += capacity;
     }

@@ -28,10 +28,10 @@ public final class BatchFallback {
   /** Each batch may reach a server of another release. All that have the route know this version, and its checksum. */
   private static final int VERSION = 2;
 
-  private static final int TOO_LARGE = 413;
+  private static final int STATUS_TOO_LARGE = 413;
 
   /** While batches are in use, a stream is tried again after so many timeouts for connecting. */
-  private static final int RETRY_STREAMS = 10;
+  private static final int STREAM_RETRY_TIMEOUTS = 10;
 
   static final String HELD_BACK = "a proxy holds streams back, so messages are sent in single requests, which is"
     + " slower: in nginx, set 'proxy_http_version 1.1', 'proxy_request_buffering off', 'proxy_buffering off' and"
@@ -41,10 +41,10 @@ public final class BatchFallback {
     + " 'client_max_body_size 0'";
 
   /** For each of the queues. Together they leave connections of the pool for exchanges. */
-  private static final int MOST_OPEN = 8;
+  private static final int MAX_OPEN_BATCHES = 8;
 
   /** Requests share a batch up to this size. It is well below the 1 MiB that nginx allows by default. */
-  private static final int MOST_BYTES = 512 << 10;
+  private static final int MAX_BATCH_BYTES = 512 << 10;
 
   private final ExchangeFactory exchangeFactory;
   private final ReconnectingStream stream;
@@ -72,7 +72,8 @@ public final class BatchFallback {
 
   /** The milliseconds between two attempts to open a stream. */
   long pause() {
-    return areInUse() ? RETRY_STREAMS * exchangeFactory.limits().connectTimeout() : exchangeFactory.limits().pause();
+    return areInUse() ? STREAM_RETRY_TIMEOUTS * exchangeFactory.limits().connectTimeout()
+      : exchangeFactory.limits().pause();
   }
 
   void streamPassed() {
@@ -124,7 +125,7 @@ public final class BatchFallback {
 
   private void report(int status, int bytes, String why) {
     failures = why.isEmpty() ? 0 : failures + 1;
-    if (status == TOO_LARGE) {
+    if (status == STATUS_TOO_LARGE) {
       refused = Math.min(refused, bytes);
       outageReporter.report(BODY_LIMIT);
     } else if (failures > 2) {
@@ -142,11 +143,11 @@ public final class BatchFallback {
     private final Map<ClientExchange, Integer> open = new HashMap<>();
 
     private void flush() {
-      while (!waiting.isEmpty() && open.size() < MOST_OPEN) {
+      while (!waiting.isEmpty() && open.size() < MAX_OPEN_BATCHES) {
         ClientExchange batch = exchangeFactory.batch(VERSION, this);
         do {
           batch.send(waiting.remove());
-        } while (!waiting.isEmpty() && batch.unwritten() + waiting.element().weight() <= MOST_BYTES);
+        } while (!waiting.isEmpty() && batch.unwritten() + waiting.element().weight() <= MAX_BATCH_BYTES);
         open.put(batch, batch.unwritten());
         connect(batch);
       }
@@ -159,7 +160,7 @@ public final class BatchFallback {
       if (areInUse()) {
         report(batch.status(), bytes, why);
       }
-      if (batch.status() == TOO_LARGE) {
+      if (batch.status() == STATUS_TOO_LARGE) {
         batch.reject(Reason.TOO_LARGE, BODY_LIMIT);
       }
       exchangeFactory.context().runOnContext(turn -> flush());

@@ -131,7 +131,7 @@ public final class Link implements ReconnectingStream.Listener {
 
   private boolean isCongested() {
     return main.hasExchange() && !batches.areInUse() && refusal.isEmpty()
-      && (backlog.isCongested() || main.arriving() > RequestBacklog.BULK);
+      && (backlog.isCongested() || main.arriving() > RequestBacklog.BULK_BYTES);
   }
 
   /** Opens the exchange, unless it is open already or the last attempt was too recent. */

@@ -13,7 +13,7 @@ final class OutageReporter {
   private static final long NO_TIMER = -1;
 
   /** Reasons that take turns, as "no route" and a timeout do, are repeated only after so many milliseconds. */
-  private static final long REPEAT = 30_000;
+  private static final long REPEAT_INTERVAL_MILLIS = 30_000;
 
   private final Vertx vertx;
   private final long patience;
@@ -64,7 +64,7 @@ final class OutageReporter {
       if (recent.size() == 1) {
         vertx.cancelTimer(timer);
         lasting = true;
-        timer = vertx.setTimer(REPEAT, over -> recent.clear());
+        timer = vertx.setTimer(REPEAT_INTERVAL_MILLIS, over -> recent.clear());
       }
       tell(why);
     }

@@ -61,10 +61,10 @@ final class ReconnectingStream implements ClientExchange.Owner {
   }
 
   /** The network may fail this many times before TCP has noticed the first failure. More would flood a slow server. */
-  private static final int MOST_FINISHING = 3;
+  private static final int MAX_FINISHING_EXCHANGES = 3;
 
   /** Bulk data is given the time that it takes at 1 Mbit/s, in bytes per millisecond, until that proves too short. */
-  private static final int SLOW = 125;
+  private static final int SLOW_LINK_BYTES_PER_MILLI = 125;
 
   private final ExchangeFactory exchangeFactory;
   private final PeerLimits limits;
@@ -75,7 +75,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** Takes the place of the current exchange when the server agrees to it. */
   private @Nullable ClientExchange next;
   private Server server = Server.UNKNOWN;
-  private int slowest = SLOW;
+  private int slowest = SLOW_LINK_BYTES_PER_MILLI;
   private String lastFailure = "";
   private boolean refused;
   private boolean connectionRefused;
@@ -240,7 +240,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
       if (exchange.silence() < limits.connectTimeout() + travel) {
         return false;
       }
-      slowest = Math.max(SLOW / 16, slowest / 2);
+      slowest = Math.max(SLOW_LINK_BYTES_PER_MILLI / 16, slowest / 2);
     }
     return true;
   }
@@ -248,7 +248,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
   /** The milliseconds that the open requests may need before the server can answer one, beyond the usual timeouts. */
   private long travelTime(ClientExchange exchange) {
     long bytes = exchange.silence() == 0 ? 0 : exchange.bulk();
-    return bytes > RequestBacklog.BULK / 4 ? bytes / slowest : 0;
+    return bytes > RequestBacklog.BULK_BYTES / 4 ? bytes / slowest : 0;
   }
 
   /** Opens the next exchange. Each tick begins a new attempt, since TCP also repeats these at growing intervals. */
@@ -256,7 +256,7 @@ final class ReconnectingStream implements ClientExchange.Owner {
     if (next != null) {
       next.end("replaced");
     }
-    if (watched.stream().filter(each -> each != current && !each.isOver()).count() < MOST_FINISHING) {
+    if (watched.stream().filter(each -> each != current && !each.isOver()).count() < MAX_FINISHING_EXCHANGES) {
       next = exchangeFactory.stream(this);
       watched.add(next);
       next.connect(exchangeFactory.client());

@@ -12,9 +12,9 @@ import java.util.Optional;
 public final class RequestBacklog {
 
   /** More bytes than these hold other messages up noticeably, if the link is slow. */
-  static final int BULK = 64 << 10;
+  static final int BULK_BYTES = 64 << 10;
 
-  private static final int LIGHT = 4 * RaftCall.SMALL;
+  private static final int LIGHT_REQUEST_BYTES = 4 * RaftCall.SMALL;
 
   /** For each group, the newest open request with entries or with a chunk of a snapshot. */
   private final Map<String, PendingCall<?, ?>> data = new HashMap<>();
@@ -41,15 +41,15 @@ public final class RequestBacklog {
   }
 
   public boolean isCongested() {
-    return bytes > BULK;
+    return bytes > BULK_BYTES;
   }
 
   /** True if a request is small, and makes sense even if it arrives before all open ones. */
   public boolean mayOvertake(PendingCall<?, ?> call) {
     if (isCommand(call)) {
-      return call.weight() <= LIGHT && !commands.containsKey(call.group());
+      return call.weight() <= LIGHT_REQUEST_BYTES && !commands.containsKey(call.group());
     }
-    return call.weight() <= LIGHT && !isData(call) && predecessor(call).isEmpty();
+    return call.weight() <= LIGHT_REQUEST_BYTES && !isData(call) && predecessor(call).isEmpty();
   }
 
   /** The open request without which a follower would refuse this one. */

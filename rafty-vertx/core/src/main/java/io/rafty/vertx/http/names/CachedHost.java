@@ -20,10 +20,10 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class CachedHost {
 
-  private static final long FRESH = 500;
+  private static final long CACHE_MILLIS = 500;
 
   /** The milliseconds that a request waits for a lookup although there is an older answer. */
-  private static final long GRACE = 200;
+  private static final long LOOKUP_GRACE_MILLIS = 200;
 
   private final Vertx vertx;
   private final String name;
@@ -68,11 +68,12 @@ public final class CachedHost {
     }
     Promise<String> found = Promise.promise();
     waiting.add(found);
-    long timer = vertx.setTimer(Math.max(1, addresses.isEmpty() ? patience : Math.min(GRACE, patience)), late -> {
-      slow = true;
-      waiting.remove(found);
-      found.handle(best());
-    });
+    long timer = vertx.setTimer(Math.max(1, addresses.isEmpty() ? patience : Math.min(LOOKUP_GRACE_MILLIS, patience)),
+      late -> {
+        slow = true;
+        waiting.remove(found);
+        found.handle(best());
+      });
     return found.future().onComplete(over -> vertx.cancelTimer(timer));
   }
 
@@ -92,7 +93,7 @@ public final class CachedHost {
   private void ask() {
     long question = ++asked;
     fresh = true;
-    vertx.setTimer(FRESH, over -> fresh = false);
+    vertx.setTimer(CACHE_MILLIS, over -> fresh = false);
     if (failures > addresses.size()) {
       // the name may also have addresses of the other family, and only those may be reachable
       failures = 0;

@@ -63,8 +63,8 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
   static final Reply SILENCE = new Reply("does not answer", Kind.PLAIN);
   private static final SecureRandom IDS = new SecureRandom();
   /** The size that no network cuts into fragments. */
-  private static final int SAFE_PACKET = 1232;
-  private static final int LARGEST_PACKET = 4096;
+  private static final int SAFE_PACKET_BYTES = 1232;
+  private static final int MAX_PACKET_BYTES = 4096;
 
   private final int id = IDS.nextInt(1 << 16);
   private final DnsQuestion question;
@@ -78,13 +78,13 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
   /** Never fails. Gives up when {@code over} completes. */
   static Future<Reply> ask(ContextInternal context, InetSocketAddress server, DnsQuestion question, ResolvConf dns,
                            boolean tcp, Future<Void> over) {
-    return send(context, server, question, dns, tcp, dns.has("edns0") ? SAFE_PACKET : 0, over).compose(part -> {
+    return send(context, server, question, dns, tcp, dns.has("edns0") ? SAFE_PACKET_BYTES : 0, over).compose(part -> {
       if (part.kind != Kind.PART || tcp) {
         return Future.succeededFuture(part);
       }
       // both at once: a firewall may drop TCP, or the fragments of a large packet
       Promise<Reply> whole = context.promise();
-      Future<Reply> large = send(context, server, question, dns, false, LARGEST_PACKET, over);
+      Future<Reply> large = send(context, server, question, dns, false, MAX_PACKET_BYTES, over);
       large.onSuccess(all -> {
         if (all.kind != Kind.PART && !all.addresses.isEmpty()) {
           whole.tryComplete(all);
@@ -103,7 +103,7 @@ final class DnsExchange extends SimpleChannelInboundHandler<DnsResponse> {
     DnsExchange call = new DnsExchange(question, context.promise());
     ChannelFuture socket = new Bootstrap().group(context.nettyEventLoop()).handler(call).channelFactory(tcp
       ? context.owner().transport().channelFactory(false) : context.owner().transport().datagramChannelFactory())
-      .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(LARGEST_PACKET)).connect(server);
+      .option(ChannelOption.RECVBUF_ALLOCATOR, new FixedRecvByteBufAllocator(MAX_PACKET_BYTES)).connect(server);
     socket.addListener(connected -> {
       if (!connected.isSuccess()) {
         call.failed(connected.cause());

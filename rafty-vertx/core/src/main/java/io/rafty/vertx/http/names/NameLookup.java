@@ -59,10 +59,10 @@ public final class NameLookup {
   private static final Executor JVM = threads(8, new SynchronousQueue<>());
 
   private static final AtomicInteger ROTATION = new AtomicInteger();
-  private static final int MOST_ALIASES = 8;
+  private static final int MAX_ALIASES = 8;
 
   /** The milliseconds to wait for AAAA once A has denied the name: some servers never answer that. */
-  private static final long AFTER_DENIAL = 200;
+  private static final long AAAA_WAIT_MILLIS = 200;
 
   private record Sources(List<InetAddress> listed, ResolvConf dns) {
   }
@@ -208,8 +208,8 @@ public final class NameLookup {
 
   /** Only the question for A can deny a name for both families: some servers deny AAAA wrongly (RFC 4074). */
   private Future<Reply> askBoth(ResolvConf dns, String candidate) {
-    Future<Reply> preferred = ask(dns, candidate + ".", six, MOST_ALIASES);
-    Future<Reply> other = ask(dns, candidate + ".", !six, MOST_ALIASES);
+    Future<Reply> preferred = ask(dns, candidate + ".", six, MAX_ALIASES);
+    Future<Reply> other = ask(dns, candidate + ".", !six, MAX_ALIASES);
     return preferred.compose(first -> !noted(candidate, six, first).addresses().isEmpty() ? preferred
       : (first.denies() && !six ? soon(other, first) : other)
       .map(second -> {
@@ -221,7 +221,7 @@ public final class NameLookup {
 
   private Future<Reply> soon(Future<Reply> other, Reply denial) {
     Promise<Reply> sooner = context.promise();
-    long timer = context.setTimer(AFTER_DENIAL, late -> sooner.tryComplete(denial));
+    long timer = context.setTimer(AAAA_WAIT_MILLIS, late -> sooner.tryComplete(denial));
     other.onSuccess(sooner::tryComplete);
     return sooner.future().onComplete(ended -> context.owner().cancelTimer(timer));
   }

@@ -58,7 +58,7 @@ public record WireLimits(int message, int accepted, int command, int commands, l
    * the heaps are: the leader alone decides, so a command ends alike on all servers.
    */
   public int answer() {
-    return Math.max(message, HeapShare.AMPLE + SLACK);
+    return Math.max(message, HeapShare.AMPLE_BYTES + SLACK);
   }
 
   /** The most requests of any type without an answer. */

@@ -138,7 +138,7 @@ final class WireReader {
 
   /** A list of entries, which keeps the whole message in memory. */
   Entries entries(String field) {
-    int count = count(field, EntryRun.HEAD);
+    int count = count(field, EntryRun.HEADER_BYTES);
     if (count == 0) {
       return Entries.NONE;
     }

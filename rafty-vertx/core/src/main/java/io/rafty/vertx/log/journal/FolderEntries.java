@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 /** Reads the entries of a data folder without changing it, including those that only a journal has. Blocks. */
 public final class FolderEntries {
 
-  private static final int ENTRIES_AT_ONCE = 1024;
-  private static final int BYTES_AT_ONCE = 1 << 20;
+  private static final int MAX_ENTRIES_PER_READ = 1024;
+  private static final int MAX_BYTES_PER_READ = 1 << 20;
 
   private final Disk disk;
   private final StateRecord state;
@@ -58,8 +58,8 @@ public final class FolderEntries {
     for (Segment segment : scan.segments()) {
       while (next <= Math.min(lastInFiles, segment.last())) {
         List<LogEntry> entries = new ArrayList<>();
-        segment.read(next, new ReadLimit((int) Math.min(ENTRIES_AT_ONCE, lastInFiles - next + 1), BYTES_AT_ONCE),
-          entries);
+        segment.read(next,
+          new ReadLimit((int) Math.min(MAX_ENTRIES_PER_READ, lastInFiles - next + 1), MAX_BYTES_PER_READ), entries);
         if (entries.isEmpty() || !entries.stream().allMatch(action)) {
           return;
         }

@@ -28,8 +28,8 @@ public record JournalRecord(Buffer bytes) {
   private static final byte FORMAT = 1;
   private static final int TICKET_AT = 2;
   private static final int HEADER = 10;
-  private static final int LENGTH_AT = EntryRun.LENGTH_AT - Long.BYTES;
-  private static final int ENTRY_HEADER = EntryRun.HEAD - Long.BYTES;
+  private static final int LENGTH_AT = EntryRun.LENGTH_OFFSET - Long.BYTES;
+  private static final int ENTRY_HEADER = EntryRun.HEADER_BYTES - Long.BYTES;
   /** Covers the objects around the bytes in memory, and the frame around them on the disk. */
   private static final int OVERHEAD = 128;
 

@@ -97,7 +97,7 @@ public final class Frame {
     ArrayBackedBuffer.putInt(array, start + POSITION_AT, position);
     array[start + TYPE_AT] = (byte) run.type().ordinal();
     array[start + FLAGS_AT] = (byte) (last ? LAST : 0);
-    System.arraycopy(run.memory().array(), run.start(index) + EntryRun.HEAD, array, start + HEADER, length);
+    System.arraycopy(run.memory().array(), run.start(index) + EntryRun.HEADER_BYTES, array, start + HEADER, length);
     ArrayBackedBuffer.putInt(array, start, Checksum.of(array, start + LENGTH_AT, size - LENGTH_AT) ^ place);
     to.position(to.position() + size);
     return size;

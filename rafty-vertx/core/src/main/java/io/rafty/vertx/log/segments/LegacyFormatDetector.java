@@ -16,10 +16,10 @@ import java.util.List;
 public final class LegacyFormatDetector {
 
   /** The format of the record that stands in for the hard state while {@code rafty migrate} exchanges the files. */
-  static final int MIGRATING = 0xff;
+  static final int MIGRATING_FORMAT = 0xff;
 
-  private static final int RECORDS = 4;
-  private static final int EMPTY_SESSIONS = 25;
+  private static final int STATE_RECORD_COUNT = 4;
+  private static final int EMPTY_SESSIONS_BYTES = 25;
 
   private LegacyFormatDetector() {
   }
@@ -30,7 +30,7 @@ public final class LegacyFormatDetector {
       return;
     }
     try (Disk.DiskFile file = disk.open(HardStateFile.NAME)) {
-      if (file.size() == (long) RECORDS * StateRecord.SIZE) {
+      if (file.size() == (long) STATE_RECORD_COUNT * StateRecord.SIZE) {
         throw new UnknownFormatException("The log in " + disk.describe() + " was written by release af37554, and needs"
           + " a migration. Keep it as it is: stop all servers, and run 'rafty migrate' on the data folder of each");
       }
@@ -50,7 +50,7 @@ public final class LegacyFormatDetector {
     ByteBuffer head = ByteBuffer.allocate(Integer.BYTES + 1);
     file.read(dataAt, head);
     int length = head.getInt(0);
-    if (length >= EMPTY_SESSIONS && length < file.size() - dataAt && head.get(Integer.BYTES) == 1) {
+    if (length >= EMPTY_SESSIONS_BYTES && length < file.size() - dataAt && head.get(Integer.BYTES) == 1) {
       throw new UnknownFormatException("The file " + name + " in " + disk.describe() + " was written by release"
         + " af37554, and needs a migration. Keep it as it is: run 'rafty migrate' on it if it is a backup, and"
         + " otherwise on the data folder, with --snapshots if the snapshots are elsewhere");

@@ -133,7 +133,7 @@ public record StateRecord(long number, HardState hardState, long durableIndex, l
     if (magic >>> 8 != MAGIC >>> 8 || format < 1) {
       return Optional.empty();
     }
-    if (format == LegacyFormatDetector.MIGRATING) {
+    if (format == LegacyFormatDetector.MIGRATING_FORMAT) {
       throw LegacyFormatDetector.interrupted(file);
     }
     if (format > NEWEST_FORMAT) {

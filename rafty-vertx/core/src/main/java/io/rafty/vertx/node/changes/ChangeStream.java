@@ -39,7 +39,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
 
   /** A reader that is behind and never pauses gets ever more pages at once, or a burst of events would outrun it. */
   private static final int MAX_PAGES = 64;
-  private static final int PAGES_GROWTH = 4;
+  private static final int PAGES_GROWTH_FACTOR = 4;
 
   private final Env env;
   private final NodeExecutor onNode;
@@ -197,7 +197,7 @@ public final class ChangeStream<E> implements ReadStream<NumberedChange<E>> {
         if (end.succeeded()) {
           page = end.result().events().iterator();
           boolean behind = after + end.result().events().size() < end.result().last();
-          pages = behind && demand.get() == Long.MAX_VALUE ? Math.min(MAX_PAGES, PAGES_GROWTH * pages) : pages;
+          pages = behind && demand.get() == Long.MAX_VALUE ? Math.min(MAX_PAGES, PAGES_GROWTH_FACTOR * pages) : pages;
           work();
         } else {
           fail(end.cause());

@@ -18,14 +18,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class CommandBatcher {
 
   /** With fewer leaders at work, it is faster not to wait for a commit. */
-  private static final int CROWD = 16;
+  private static final int MIN_BUSY_LEADERS = 16;
 
   /** Behind a longer write, commands go ahead: the followers then store them meanwhile. */
   private static final int WRITE_MILLIS = 2;
 
   /** So many commands, or bytes, are worth their own messages in a crowd. */
-  private static final int ENOUGH_COMMANDS = 64;
-  private static final int ENOUGH_BYTES = 64 << 10;
+  private static final int FULL_BATCH_COMMANDS = 64;
+  private static final int FULL_BATCH_BYTES = 64 << 10;
 
   /** A command that is held. */
   record Command(Envelope envelope, int hops, Completable<Answer> handler) {
@@ -61,7 +61,7 @@ final class CommandBatcher {
       return !held.isEmpty();
     }
     if (isCrowded()) {
-      return held.size() >= ENOUGH_COMMANDS || bytes >= ENOUGH_BYTES;
+      return held.size() >= FULL_BATCH_COMMANDS || bytes >= FULL_BATCH_BYTES;
     }
     return !writing || now - since >= WRITE_MILLIS || held.size() >= options.getMaxEntriesPerAppend()
       || bytes >= options.getMaxBytesPerAppend();
@@ -74,7 +74,7 @@ final class CommandBatcher {
 
   /** True if commands wait for the commit. That causes a turn, and so does the next heartbeat, which ends the wait. */
   boolean isCrowded() {
-    return busy && busyLeaders.get() >= CROWD;
+    return busy && busyLeaders.get() >= MIN_BUSY_LEADERS;
   }
 
   /** Sets whether this leader waits for a commit. */

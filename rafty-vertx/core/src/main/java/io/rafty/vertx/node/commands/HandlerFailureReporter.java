@@ -13,7 +13,7 @@ public final class HandlerFailureReporter {
 
   /** A bug in a frequent command must not flood the log. The meter counts all failures. */
   private static final int STACK_TRACES_PER_SECOND = 10;
-  private static final long SECOND = 1000;
+  private static final long MILLIS_PER_SECOND = 1000;
   private static final long TIMER_CONDITION_MILLIS = 15 * 60_000;
 
   private final NodeContext context;
@@ -33,7 +33,7 @@ public final class HandlerFailureReporter {
     instrumentation.handlerFailed();
     long now = context.now();
     if (now >= secondEnds) {
-      secondEnds = now + SECOND;
+      secondEnds = now + MILLIS_PER_SECOND;
       stackTraces = 0;
     }
     if (stackTraces++ < STACK_TRACES_PER_SECOND) {

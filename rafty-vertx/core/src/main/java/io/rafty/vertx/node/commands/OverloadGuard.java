@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 final class OverloadGuard {
 
   /** This part of the timeout is left for the other queue, and for errors of the estimate. */
-  private static final int SPARE = 10;
+  private static final int TIMEOUT_MARGIN_DIVISOR = 10;
   /** The state machine must not run dry, however slow it is. */
-  private static final int ALWAYS = 2;
+  private static final int MIN_BACKLOG_ENTRIES = 2;
   private static final long SHORT_QUEUE_MILLIS = 500;
   /** An overload is over when nothing was rejected for so long. */
   private static final long CALM_MILLIS = 1000;
@@ -51,7 +51,7 @@ final class OverloadGuard {
     this.urgent = urgent;
     this.nodeId = options.getNodeId();
     this.timeout = options.getRequestTimeout();
-    this.shortQueue = Math.min(SHORT_QUEUE_MILLIS, timeout / SPARE);
+    this.shortQueue = Math.min(SHORT_QUEUE_MILLIS, timeout / TIMEOUT_MARGIN_DIVISOR);
   }
 
   /**
@@ -61,10 +61,10 @@ final class OverloadGuard {
    */
   void admitToMachine(long now, long backlog, long oldestDeadline, Envelope command) {
     long wait = stopwatch.waitBehind(backlog);
-    if (backlog < ALWAYS || wait <= shortQueue) {
+    if (backlog < MIN_BACKLOG_ENTRIES || wait <= shortQueue) {
       return;
     }
-    long spare = timeout / SPARE;
+    long spare = timeout / TIMEOUT_MARGIN_DIVISOR;
     long worst = stopwatch.worstWaitBehind(backlog);
     // if even the worst estimate was too low, the oldest command is about to time out
     boolean full = worst > timeout - spare || oldestDeadline - now < spare / 2;
@@ -90,14 +90,16 @@ final class OverloadGuard {
     moved = false;
     // a small command that has not waited says nothing about the speed for large ones
     boolean queued = Math.max(took, index == 0 ? 0 : now - since) - unqueued > shortQueue / 4;
-    boolean overloaded = queued && (now - commitsFullAt < CALM_MILLIS || took > timeout - timeout / SPARE);
+    boolean overloaded = queued
+      && (now - commitsFullAt < CALM_MILLIS || took > timeout - timeout / TIMEOUT_MARGIN_DIVISOR);
     boolean slowing = took > shortQueue && index != 0 && now - since > Math.max(took, timeout / 4)
       && now - movedAt < timeout / 5 && waiting > bytes;
     if (inTerm != term || carried == 0 || !(overloaded || slowing)) {
       return;
     }
     long wait = overloaded ? waiting * took / carried : waiting * (now - since) / Math.max(1, bytes + behind - waiting);
-    long most = overloaded ? Math.min(Math.max(shortQueue, 2 * unqueued), timeout / 2) : timeout - timeout / SPARE;
+    long most = overloaded ? Math.min(Math.max(shortQueue, 2 * unqueued), timeout / 2)
+      : timeout - timeout / TIMEOUT_MARGIN_DIVISOR;
     if (wait > most && !urgent.test(command)) {
       commitsFullAt = now;
       throw new RejectedException(RejectedException.Reason.OVERLOADED, "the links or disks are overloaded: " + waiting

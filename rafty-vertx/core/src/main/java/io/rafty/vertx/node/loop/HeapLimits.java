@@ -7,9 +7,9 @@ import io.rafty.vertx.options.HeapShare;
 public final class HeapLimits {
 
   /** Of five servers, so many can lag while commands are committed. The others are sent what is in memory anyway. */
-  private static final int LAGGING = 2;
+  private static final int LAGGING_FOLLOWERS = 2;
   /** With one message in flight, a leader would wait for each answer. */
-  private static final int FEWEST_APPENDS = 2;
+  private static final int MIN_APPENDS_IN_FLIGHT = 2;
 
   private HeapLimits() {
   }
@@ -22,8 +22,9 @@ public final class HeapLimits {
       .setTailBytes(HeapShare.TAIL.limit(heap, options.getTailBytes(), RaftOptions.DEFAULT_TAIL_BYTES));
     if (options.getMaxAppendsInFlight() == RaftOptions.DEFAULT_MAX_APPENDS_IN_FLIGHT
       && options.getMaxBytesPerAppend() == RaftOptions.DEFAULT_MAX_BYTES_PER_APPEND) {
-      long fitting = HeapShare.IN_FLIGHT.of(heap) / LAGGING / options.getMaxBytesPerAppend();
-      fitted.setMaxAppendsInFlight((int) Math.max(FEWEST_APPENDS, Math.min(options.getMaxAppendsInFlight(), fitting)));
+      long fitting = HeapShare.IN_FLIGHT.of(heap) / LAGGING_FOLLOWERS / options.getMaxBytesPerAppend();
+      fitted.setMaxAppendsInFlight((int) Math.max(MIN_APPENDS_IN_FLIGHT,
+        Math.min(options.getMaxAppendsInFlight(), fitting)));
     }
     return fitted;
   }

@@ -200,7 +200,8 @@ final class Inbox {
     }
 
     private boolean takes(Request request) {
-      Request before = caller.equals(Thread.currentThread()) && size < InboxPacing.BATCH_REQUESTS ? newest.get() : null;
+      Request before = caller.equals(Thread.currentThread()) && size < InboxPacing.MAX_REQUESTS_PER_TASK
+        ? newest.get() : null;
       request.next = before;
       if (before != null && newest.compareAndSet(before, request)) {
         size++;

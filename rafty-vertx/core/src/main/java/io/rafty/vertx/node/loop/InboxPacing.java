@@ -12,7 +12,7 @@ import java.util.Deque;
 final class InboxPacing {
 
   /** The maximum number of requests in one task. A timer is set after as many. */
-  static final int BATCH_REQUESTS = 1024;
+  static final int MAX_REQUESTS_PER_TASK = 1024;
   private static final int MAX_TIMER_DELAY_MILLIS = 10;
 
   private final Env env;
@@ -43,7 +43,7 @@ final class InboxPacing {
       return;
     }
     requestsSinceTimer += requests;
-    if (requestsSinceTimer >= BATCH_REQUESTS && !ended) {
+    if (requestsSinceTimer >= MAX_REQUESTS_PER_TASK && !ended) {
       requestsSinceTimer = 0;
       awaitsTimer = true;
       timerSetAt = now;

@@ -22,7 +22,7 @@ final class AlarmScheduler {
    * The time since the last entry is only in memory. While an alarm is set, it is stored so often, or restarts could
    * keep the alarm of a quiet cluster from ever ringing.
    */
-  private static final long STORED_EACH = 60_000;
+  private static final long STORE_INTERVAL_MILLIS = 60_000;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -113,7 +113,7 @@ final class AlarmScheduler {
 
     /** The cluster time of the next entry. */
     private long wanted() {
-      return Math.min(alarm.orElseThrow().clusterMillis(), context.machine().time() + STORED_EACH);
+      return Math.min(alarm.orElseThrow().clusterMillis(), context.machine().time() + STORE_INTERVAL_MILLIS);
     }
 
     private void ring(long now) {

@@ -35,7 +35,7 @@ final class ReplicaCheck {
   private static final String OTHERS = "compare";
   private static final String SETTLED = "settled";
   /** Groups that agree are compared less often, since a server may have thousands. */
-  private static final int TIMEOUTS_OF_GROUPS = 5;
+  private static final int GROUP_INTERVAL_TIMEOUTS = 5;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -193,7 +193,7 @@ final class ReplicaCheck {
       others.clear();
       agreedAt = complete ? index : 0;
       if (!told && Beat.of(context.options()).shared()) {
-        next += (TIMEOUTS_OF_GROUPS - 1) * context.options().getMaxElectionTimeout();
+        next += (GROUP_INTERVAL_TIMEOUTS - 1) * context.options().getMaxElectionTimeout();
       }
     }
     context.wake();

@@ -22,8 +22,8 @@ import java.util.OptionalLong;
  */
 final class StateDigests {
 
-  private static final long SECOND = 1000;
-  private static final int KEPT = 8;
+  private static final long MILLIS_PER_SECOND = 1000;
+  private static final int DIGESTS_KEPT_PER_MACHINE = 8;
   private static final int PERIODS_PER_DIGEST = 10;
   private static final String DIGEST = "stateDigest() of the state machine";
 
@@ -33,7 +33,7 @@ final class StateDigests {
   /** The state machines that may have a digest. */
   private final List<String> names;
   private final Map<DigestKey, Long> recent = new LinkedHashMap<>();
-  private long period = SECOND;
+  private long period = MILLIS_PER_SECOND;
   private long lastIndex;
   private long nextInLog = Long.MIN_VALUE;
   private long nextWhenIdle = Long.MIN_VALUE;
@@ -102,7 +102,8 @@ final class StateDigests {
     Runnable end = () -> {
       lastIndex = index;
       asked.forEach((name, digest) -> keep(new DigestKey(index, name, machines.named(name).machineVersion()), digest));
-      period = SECOND * Long.highestOneBit(2 * (PERIODS_PER_DIGEST * (context.now() - began) / SECOND) + 1);
+      period = MILLIS_PER_SECOND
+        * Long.highestOneBit(2 * (PERIODS_PER_DIGEST * (context.now() - began) / MILLIS_PER_SECOND) + 1);
       taken.complete();
     };
     if (asked.values().stream().allMatch(Future::isComplete)) {
@@ -123,7 +124,7 @@ final class StateDigests {
       names.remove(key.machine());
     } else {
       recent.put(key, digest.result().getAsLong());
-      while (recent.size() > KEPT * names.size()) {
+      while (recent.size() > DIGESTS_KEPT_PER_MACHINE * names.size()) {
         recent.remove(recent.keySet().iterator().next());
       }
     }

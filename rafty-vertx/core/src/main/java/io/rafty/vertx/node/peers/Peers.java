@@ -42,7 +42,7 @@ import java.util.function.Supplier;
  */
 public final class Peers implements Feature {
 
-  private static final int UNUSED_TIMEOUTS = 100;
+  private static final int CLOSE_IDLE_AFTER_TIMEOUTS = 100;
 
   private final NodeContext context;
   private final Env env;
@@ -89,7 +89,7 @@ public final class Peers implements Feature {
     this.discovery = new Discovery(context, peerCache.provider(), conditions, addresses -> {
       core.seeds(env.now(), addresses);
       watch.discovered(addresses);
-      peerCache.closeUnusedSince(env.now() - UNUSED_TIMEOUTS * options.getMaxElectionTimeout());
+      peerCache.closeUnusedSince(env.now() - CLOSE_IDLE_AFTER_TIMEOUTS * options.getMaxElectionTimeout());
       discovered.run();
     });
   }

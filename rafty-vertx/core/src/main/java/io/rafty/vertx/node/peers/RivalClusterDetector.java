@@ -31,9 +31,9 @@ import java.util.stream.Stream;
  */
 final class RivalClusterDetector {
 
-  private static final int MOST_RIVALS = 16;
+  private static final int MAX_RIVALS = 16;
   /** A log without commands grows by an entry or two with each start. */
-  private static final int FEW_ENTRIES = 256;
+  private static final int MAX_UNUSED_LOG_ENTRIES = 256;
 
   private record Rival(String clusterId, boolean led) {
   }
@@ -155,8 +155,8 @@ final class RivalClusterDetector {
       && peers.stream().anyMatch(peer -> MemberManager.samePlace(peer, request.address()))) {
       join.accept(new SecondClusterException(theirs, request.address(), false));
     } else if (conditions.all().stream().anyMatch(ConditionKind.FOUNDED_SECOND_CLUSTER::is)
-      && core.snapshots().baseIndex() == 0 && last <= FEW_ENTRIES) {
-      context.ask(() -> context.log().read(1, FEW_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
+      && core.snapshots().baseIndex() == 0 && last <= MAX_UNUSED_LOG_ENTRIES) {
+      context.ask(() -> context.log().read(1, MAX_UNUSED_LOG_ENTRIES, options.getMaxBytesPerAppend()), entries -> {
         if (entries.size() == last && entries.stream().noneMatch(entry -> entry.type() == EntryType.COMMAND)) {
           join.accept(new SecondClusterException(theirs, request.address(), false));
         }
@@ -199,7 +199,7 @@ final class RivalClusterDetector {
     boolean related = ClusterLineage.of(theirs.clusterId(), core.clusterId()) != ClusterLineage.UNRELATED;
     if (gaveWay || !(related ? named || naming : named && naming)) {
       silent(address);
-    } else if (rivals.size() < MOST_RIVALS || rivals.containsKey(address)) {
+    } else if (rivals.size() < MAX_RIVALS || rivals.containsKey(address)) {
       rivals.put(address, new Rival(theirs.clusterId(), !answer.leaderAddress().isEmpty()));
       conditions.set(ConditionKind.OTHER_CLUSTER, address, "this server belongs to cluster " + core.clusterId()
         + ", but " + address + " to cluster " + theirs.clusterId()

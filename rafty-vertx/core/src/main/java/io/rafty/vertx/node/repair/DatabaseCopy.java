@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** Writes a snapshot of a database to a store of its own, while no node runs. It gives up before the disk is full. */
 final class DatabaseCopy {
 
-  private static final long MEASURE_EVERY = 16 << 20;
+  private static final long SPACE_CHECK_INTERVAL_BYTES = 16 << 20;
 
   private final NodeContext context;
   private final DataFolder folder;
@@ -57,7 +57,7 @@ final class DatabaseCopy {
   private Future<Void> write(Buffer chunk) {
     bytes += chunk.length();
     Future<Void> written = step(() -> writer.orElseThrow().write(chunk));
-    if (bytes - measuredAt < MEASURE_EVERY) {
+    if (bytes - measuredAt < SPACE_CHECK_INTERVAL_BYTES) {
       return written;
     }
     measuredAt = bytes;

@@ -32,11 +32,11 @@ public record RepairReason(Cause cause, String what, String clusterId, List<Stri
   }
 
   /** A state machine may pass a failure on as a cause of its own, and causes may form a circle. */
-  private static final int MOST_CAUSES = 16;
+  private static final int MAX_CAUSE_DEPTH = 16;
 
   /** The bad copy behind a failure; empty if a new copy of the data would not cure that. */
   public static Optional<RepairReason> of(Throwable failure, boolean hasState) {
-    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MOST_CAUSES)
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSE_DEPTH)
       .flatMap(cause -> itself(cause, hasState).stream()).findFirst();
   }
 

@@ -24,17 +24,17 @@ import java.util.function.Consumer;
  */
 final class SnapshotDelivery {
 
-  static final int PATIENCE_IN_ELECTIONS = 10;
+  static final int MAX_STALL_TIMEOUTS = 10;
   static final String UNREADABLE = "the snapshot cannot be read";
 
   /** The most chunks in flight. A follower lets as many wait for its disk. */
-  static final int MOST_CHUNKS = 32;
+  static final int MAX_CHUNKS_IN_FLIGHT = 32;
 
   /**
    * Some followers drop a chunk that arrives while they store another, and some transports reorder chunks. So after one
    * was dropped they are sent singly, with one more in flight for every so many that are taken.
    */
-  private static final int TRUST = 16;
+  private static final int ACKS_PER_EXTRA_CHUNK = 16;
 
   private record Chunk(long end, FlowControlWindow.InFlightMessage flight) {
   }
@@ -61,7 +61,7 @@ final class SnapshotDelivery {
   private long stored;
   private long next;
   private long sent;
-  private int trust = MOST_CHUNKS * TRUST;
+  private int trust = MAX_CHUNKS_IN_FLIGHT * ACKS_PER_EXTRA_CHUNK;
   /** Counts how often the chunks in flight were given up: what has become of earlier ones is no news. */
   private int attempt;
   /** Whether the follower has said how much it has. Until then no data is sent, which might be in vain. */
@@ -107,7 +107,7 @@ final class SnapshotDelivery {
     }
     if (!protocol.wanted(install)) {
       end();
-    } else if (context.now() - lastProgress > PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout()) {
+    } else if (context.now() - lastProgress > MAX_STALL_TIMEOUTS * options.getMaxElectionTimeout()) {
       giveUp();
     } else {
       timer = context.after(options.getHeartbeatInterval(), this::watch);
@@ -119,7 +119,7 @@ final class SnapshotDelivery {
 
   private void fill() {
     if (over || !agreed || reading || pausing || next == reader.size() || !window.hasRoom()
-      || inFlight.size() >= trust / TRUST || next - stored >= mostBytes() || !protocol.wanted(install)) {
+      || inFlight.size() >= trust / ACKS_PER_EXTRA_CHUNK || next - stored >= mostBytes() || !protocol.wanted(install)) {
       return;
     }
     long early = began + sent * 1000 / options.getSnapshots().getMaxBytesPerSecond() - context.now();
@@ -216,14 +216,14 @@ final class SnapshotDelivery {
     }
     while (!inFlight.isEmpty() && inFlight.element().end() <= stored) {
       window.arrived(context.now(), inFlight.remove().flight());
-      trust = Math.min(trust + 1, MOST_CHUNKS * TRUST);
+      trust = Math.min(trust + 1, MAX_CHUNKS_IN_FLIGHT * ACKS_PER_EXTRA_CHUNK);
     }
   }
 
   /** If the chunk was sent singly, the follower is busy with something else, and is asked only after a pause. */
   private void dropped() {
-    boolean singly = trust < 2 * TRUST;
-    trust = TRUST;
+    boolean singly = trust < 2 * ACKS_PER_EXTRA_CHUNK;
+    trust = ACKS_PER_EXTRA_CHUNK;
     goBack();
     if (!singly) {
       send(Buffer.buffer());

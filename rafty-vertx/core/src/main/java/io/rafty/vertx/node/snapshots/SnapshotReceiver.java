@@ -58,7 +58,7 @@ final class SnapshotReceiver {
 
   /** A chunk has arrived. The protocol judges it when its turn comes, since the term may end while it waits. */
   void receive(long call, InstallSnapshot piece) {
-    if (busy && waiting.size() < SnapshotDelivery.MOST_CHUNKS) {
+    if (busy && waiting.size() < SnapshotDelivery.MAX_CHUNKS_IN_FLIGHT) {
       waiting.add(new Waiting(call, piece));
     } else if (core.snapshots().receive(context.now(), call, piece)) {
       accept(call, piece);

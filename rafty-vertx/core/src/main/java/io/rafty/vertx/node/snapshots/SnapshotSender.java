@@ -92,7 +92,7 @@ final class SnapshotSender {
     }
     Future<SnapshotStore.Reader> taken = taker.request();
     context.back(taken, reader -> deliver(deliveries, install, reader, () -> { }), failed ->
-      context.after(SnapshotDelivery.PATIENCE_IN_ELECTIONS * options.getMaxElectionTimeout(), () -> {
+      context.after(SnapshotDelivery.MAX_STALL_TIMEOUTS * options.getMaxElectionTimeout(), () -> {
         core.snapshots().undelivered(context.now(), install);
         context.wake();
       }));

@@ -289,7 +289,7 @@ final class SnapshotTaker {
   private static final class Spacing {
 
     /** A smaller snapshot costs too little to wait for. */
-    private static final long SMALL = 1 << 20;
+    private static final long SMALL_SNAPSHOT_BYTES = 1 << 20;
 
     private final long logBytes;
     private final boolean stretches;
@@ -316,7 +316,7 @@ final class SnapshotTaker {
     }
 
     void stored(long size) {
-      lastSize = stretches && size >= SMALL ? size : 0;
+      lastSize = stretches && size >= SMALL_SNAPSHOT_BYTES ? size : 0;
     }
   }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /** What a running node does with snapshots: it takes, sends and receives them, and compacts the log afterwards. */
 public final class Snapshots implements Feature {
 
-  private static final int SILENCE_IN_ELECTIONS = 10;
+  private static final int MAX_SILENCE_TIMEOUTS = 10;
 
   private final NodeContext context;
   private final RaftCore core;
@@ -239,7 +239,7 @@ public final class Snapshots implements Feature {
 
   @Override
   public void tick(long now) {
-    receiver.giveUpAfter(now, SILENCE_IN_ELECTIONS * context.options().getMaxElectionTimeout());
+    receiver.giveUpAfter(now, MAX_SILENCE_TIMEOUTS * context.options().getMaxElectionTimeout());
   }
 
   /** A leader's snapshot has replaced the log, durably. */

@@ -25,7 +25,7 @@ final class AddressProbes {
   /** Servers answer a stranger with their cluster. A member's request would also change its entry in the log. */
   private static final String NO_SUCH_CLUSTER = "?";
   /** The most probes of one question that others can prompt: a flood of addresses must not open connections. */
-  private static final int MOST_PROMPTED = 64;
+  private static final int MAX_PROMPTED_PROBES = 64;
 
   /** Why an address is asked. */
   enum Purpose {
@@ -118,7 +118,7 @@ final class AddressProbes {
     if (probe == null) {
       probes.removeIf(this::isForgotten);
       if ((purpose == Purpose.CLAIMED_ADDRESS || purpose == Purpose.CALLER)
-        && all(purpose).size() >= MOST_PROMPTED) {
+        && all(purpose).size() >= MAX_PROMPTED_PROBES) {
         return;
       }
       probe = new Probe(address, purpose, about, replica.now());

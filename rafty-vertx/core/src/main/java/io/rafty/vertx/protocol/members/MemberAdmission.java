@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class MemberAdmission {
 
   /** The most new servers that are remembered. The others ask again. */
-  private static final int MOST_APPLICANTS = 256;
+  private static final int MAX_APPLICANTS = 256;
 
   private record Applicant(JoinRequest request, long askedAt) {
   }
@@ -143,7 +143,7 @@ final class MemberAdmission {
   /** Checks the address of a new server even during another change, so that the next one can add all that wait. */
   private void remember(JoinRequest request, Leadership leadership) {
     applicants.remove(request.server().name());
-    if (isWelcome(request, leadership) && applicants.size() < MOST_APPLICANTS) {
+    if (isWelcome(request, leadership) && applicants.size() < MAX_APPLICANTS) {
       applicants.put(request.server().name(), new Applicant(request, replica.now()));
       addressCheck.found(request.server(), request.address());
     }

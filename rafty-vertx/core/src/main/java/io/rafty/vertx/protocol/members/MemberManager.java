@@ -98,7 +98,7 @@ public final class MemberManager {
 
   /** The milliseconds within which any leader calls a member that has started. */
   public static long calledWithin(RaftOptions options) {
-    return (SingleNodeBootstrap.HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
+    return (SingleNodeBootstrap.WAIT_HEARTBEATS + options.getIdleSlowdown()) * options.getHeartbeatInterval();
   }
 
   /** True if both addresses lead to the same place, as far as their text shows. */

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class SingleNodeBootstrap {
 
   /** A leader calls its members once a heartbeat, and may need a few to connect. */
-  static final int HEARTBEATS = 5;
+  static final int WAIT_HEARTBEATS = 5;
 
   static final String REJOINING = "waiting for the leader of the cluster whose data this server has set aside: if this"
     + " lasts, restart it with the other servers in its peers";
@@ -78,7 +78,7 @@ final class SingleNodeBootstrap {
         + " restart this server with the other servers in its peers";
     }
     long heartbeats = (replica.now() - began) / options.getHeartbeatInterval();
-    boolean mayBeCalled = heartbeats < HEARTBEATS + (idleLeaders ? options.getIdleSlowdown() : 0)
+    boolean mayBeCalled = heartbeats < WAIT_HEARTBEATS + (idleLeaders ? options.getIdleSlowdown() : 0)
       || probes.all(Purpose.CALLER).stream().anyMatch(probe -> !probe.isSettled());
     return state == State.LISTENING && mayBeCalled
       ? "listening for a cluster that has this server as a member, before founding one" : "";

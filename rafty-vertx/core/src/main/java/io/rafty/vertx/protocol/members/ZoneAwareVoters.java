@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 /** The part that zones have in the choice of voters, for {@link Promotion} and {@link Seats} alike. */
 final class ZoneAwareVoters {
 
-  private static final int FEWEST = 3;
+  private static final int MIN_VOTERS = 3;
 
   /** So many voters must be able to lead, if so many servers are. */
-  private static final int WITH_STATE = 2;
+  private static final int MIN_VOTERS_WITH_STATE = 2;
 
   private ZoneAwareVoters() {
   }
@@ -31,8 +31,8 @@ final class ZoneAwareVoters {
     if (bestFirst.stream().allMatch(member -> member.zone().isEmpty())) {
       return Optional.empty();
     }
-    long leaders = Math.min(WITH_STATE, withState(bestFirst));
-    for (int count = most; count >= FEWEST; count -= 1 + count % 2) {
+    long leaders = Math.min(MIN_VOTERS_WITH_STATE, withState(bestFirst));
+    for (int count = most; count >= MIN_VOTERS; count -= 1 + count % 2) {
       List<Member> chosen = choose(bestFirst, count);
       if (withState(chosen) < leaders) {
         chosen = choose(witnessesLast(bestFirst), count);

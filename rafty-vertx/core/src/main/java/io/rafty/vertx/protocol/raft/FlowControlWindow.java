@@ -19,19 +19,19 @@ public final class FlowControlWindow {
   }
 
   /** So little delays nothing on any usable link. */
-  private static final long LEAST = 64 << 10;
+  private static final long MIN_WINDOW_BYTES = 64 << 10;
 
   /** Links are taken to be fast until they prove slow: to start small would add to the slow start of TCP. */
-  private static final long FIRST = 4 << 20;
+  private static final long INITIAL_WINDOW_BYTES = 4 << 20;
 
   /** A window is filled with at least so many messages, so that answers come while the link is still busy. */
-  private static final int PARTS = 4;
+  private static final int MIN_MESSAGES_PER_WINDOW = 4;
 
   /** An answer is prompt if it takes less than this fraction of the tolerated delay. */
-  private static final int PROMPT = 10;
+  private static final int PROMPT_DELAY_DIVISOR = 10;
 
   private final long tolerated;
-  private long limit = FIRST;
+  private long limit = INITIAL_WINDOW_BYTES;
   /** How long an answer takes without any queue; negative until one has come. */
   private long roundTrip = -1;
   private long bytes;
@@ -62,7 +62,7 @@ public final class FlowControlWindow {
 
   /** The size for the next message, if the options allow {@code most}. */
   public int messageBytes(int most) {
-    return (int) Math.min(most, limit / PARTS);
+    return (int) Math.min(most, limit / MIN_MESSAGES_PER_WINDOW);
   }
 
   /** A message is sent. */
@@ -72,7 +72,7 @@ public final class FlowControlWindow {
     }
     messages++;
     bytes += size;
-    return new InFlightMessage(now, size, bytes, limit <= Math.max(LEAST, size));
+    return new InFlightMessage(now, size, bytes, limit <= Math.max(MIN_WINDOW_BYTES, size));
   }
 
   /** A message has arrived, and with it all that was sent before. */
@@ -84,11 +84,11 @@ public final class FlowControlWindow {
     if (took > target() && (flight.tight() || shrunkInVain(flight, took))) {
       // to send less does not help: the way has become longer, the disk slower, or single entries take that long
       roundTrip = took / 2;
-    } else if (roundTrip >= 0 || flight.queued() <= LEAST) {
+    } else if (roundTrip >= 0 || flight.queued() <= MIN_WINDOW_BYTES) {
       roundTrip = roundTrip < 0 ? took : Math.min(roundTrip, took);
     }
     long measured = flight.queued() * target() / took;
-    limit = took > target() ? Math.max(LEAST, measured) : Math.max(limit, measured);
+    limit = took > target() ? Math.max(MIN_WINDOW_BYTES, measured) : Math.max(limit, measured);
   }
 
   /** True if a late message has taken about as long as an earlier one that had twice as much in front of it. */
@@ -113,14 +113,14 @@ public final class FlowControlWindow {
    * they should take. The question restarts that time. For a few bytes it is asked sooner: to repeat them costs little.
    */
   public boolean asks(long now) {
-    boolean overdue = messages > 0 && now - quietSince >= (bytes > LEAST ? 2 * target() : tolerated / 4);
+    boolean overdue = messages > 0 && now - quietSince >= (bytes > MIN_WINDOW_BYTES ? 2 * target() : tolerated / 4);
     quietSince = overdue ? now : quietSince;
     return overdue;
   }
 
   /** True if a message would be delayed behind those in flight, of which this one is the oldest. */
   boolean holdsUp(long now, InFlightMessage oldest) {
-    return bytes > LEAST || now - oldest.sentAt() >= tolerated / PROMPT;
+    return bytes > MIN_WINDOW_BYTES || now - oldest.sentAt() >= tolerated / PROMPT_DELAY_DIVISOR;
   }
 
   private long target() {

@@ -18,9 +18,9 @@ import java.util.TreeMap;
  */
 public final class FollowerHealth {
 
-  private static final long ENDLESS = Long.MAX_VALUE;
+  private static final long INFINITE_MILLIS = Long.MAX_VALUE;
   /** A follower is responsive until it has missed so many heartbeats. */
-  private static final int MISSED_HEARTBEATS = 3;
+  private static final int MAX_MISSED_HEARTBEATS = 3;
 
   private final Replica replica;
   private final RaftOptions options;
@@ -59,13 +59,13 @@ public final class FollowerHealth {
   private long silence(String id) {
     Optional<Progress> follower = followers.progress(id);
     return follower.isPresent() ? quiescence.since(follower.get().lastHeard())
-      : id.equals(replica.selfId()) ? 0 : ENDLESS;
+      : id.equals(replica.selfId()) ? 0 : INFINITE_MILLIS;
   }
 
   /** The lag is endless while a follower lacks an entry of an earlier leader, or one that it has lost. */
   private long lag(Progress follower) {
     if (follower.matchIndex() < inherited || follower.hasLostEntries()) {
-      return ENDLESS;
+      return INFINITE_MILLIS;
     }
     if (follower.matchIndex() >= lastNoted) {
       return 0;
@@ -80,7 +80,7 @@ public final class FollowerHealth {
 
   /** For how long this leader could have heard from a follower. */
   private long watched(String id) {
-    return followers.progress(id).map(follower -> quiescence.since(follower.added())).orElse(ENDLESS);
+    return followers.progress(id).map(follower -> quiescence.since(follower.added())).orElse(INFINITE_MILLIS);
   }
 
   /** How long a member needs to apply its log, by its last answer. */
@@ -124,7 +124,7 @@ public final class FollowerHealth {
 
   /** True if a member has answered the last few heartbeats, and no message to it has failed since. */
   public boolean isResponsive(String id) {
-    return silence(id) <= MISSED_HEARTBEATS * options.getHeartbeatInterval() && !isUnreachable(id);
+    return silence(id) <= MAX_MISSED_HEARTBEATS * options.getHeartbeatInterval() && !isUnreachable(id);
   }
 
   /** True if a message to a member has failed since its last answer. */
@@ -134,7 +134,7 @@ public final class FollowerHealth {
 
   /** True if the leader has had only a few heartbeats to bring a member up to date, and has not done so yet. */
   public boolean isNew(String id) {
-    return watched(id) <= MISSED_HEARTBEATS * options.getHeartbeatInterval() && lag(id) == ENDLESS;
+    return watched(id) <= MAX_MISSED_HEARTBEATS * options.getHeartbeatInterval() && lag(id) == INFINITE_MILLIS;
   }
 
   /** True if a member's silence and lag are both within an election timeout. */

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class LeaderPreference {
 
   /** A voter outranks a leader that is slow to apply if it needs less than this part of its time. */
-  private static final int MUCH_SOONER = 4;
+  private static final int APPLY_DELAY_DIVISOR = 4;
 
   /** Why a voter outranks the leader, the most urgent first. */
   private enum Reason {
@@ -148,8 +148,8 @@ public final class LeaderPreference {
       case UNREADABLE -> replica.isUnreadableAsLeader() && health.isHealthy(id) && !own.hasDiverged(id);
       case SLOW_DISK -> replica.diskSilentFor(waitFor(reason)) && isInTime(new Offer(voter, reason))
         && leader.matchIndex(id) > replica.log().durableIndex() && !health.appliesSlowly(id) && !own.hasDiverged(id);
-      case SLOW_APPLY -> own.farBehind() && health.isHealthy(id) && health.applyDelay(id) < own.delay() / MUCH_SOONER
-        && !own.hasDiverged(id);
+      case SLOW_APPLY -> own.farBehind() && health.isHealthy(id)
+        && health.applyDelay(id) < own.delay() / APPLY_DELAY_DIVISOR && !own.hasDiverged(id);
       case PRIORITY -> voter.priority() > ownPriority() && isAsFit(id);
       case BALANCE -> id.equals(lessBusy) && voter.priority() == ownPriority() && isAsFit(id)
         && !health.isUnreachable(id);

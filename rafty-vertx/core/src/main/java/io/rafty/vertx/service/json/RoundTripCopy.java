@@ -32,8 +32,8 @@ public final class RoundTripCopy {
     Map.of(1, 1), Collections.emptyList(), Collections.emptySet(), Collections.emptyMap(), Collections.singletonList(1),
     Collections.singleton(1), Collections.singletonMap(1, 1)).stream().map(Object::getClass).toList());
 
-  private static final int SAMPLED_AT_EACH_END = 250;
-  private static final int SAMPLED_OBJECTS = 5_000;
+  private static final int SAMPLED_ELEMENTS_PER_END = 250;
+  private static final int MAX_SAMPLED_OBJECTS = 5_000;
 
   private final int version;
   private final boolean initial;
@@ -64,22 +64,24 @@ public final class RoundTripCopy {
 
   /** The elements to copy. */
   Collection<?> elementsOf(Collection<?> all) {
-    if (!sample || all.size() <= 2 * SAMPLED_AT_EACH_END) {
+    if (!sample || all.size() <= 2 * SAMPLED_ELEMENTS_PER_END) {
       return all;
     }
-    Stream<?> last = all instanceof List<?> list ? list.subList(list.size() - SAMPLED_AT_EACH_END, list.size()).stream()
+    Stream<?> last = all instanceof List<?> list ? list.subList(list.size() - SAMPLED_ELEMENTS_PER_END, list.size())
+      .stream()
       : Stream.empty();
-    return Stream.concat(all.stream().limit(SAMPLED_AT_EACH_END), last).toList();
+    return Stream.concat(all.stream().limit(SAMPLED_ELEMENTS_PER_END), last).toList();
   }
 
   /** The entries to copy. */
   Map<?, ?> entriesOf(Map<?, ?> all) {
-    if (!sample || all.size() <= 2 * SAMPLED_AT_EACH_END) {
+    if (!sample || all.size() <= 2 * SAMPLED_ELEMENTS_PER_END) {
       return all;
     }
     Map<Object, @Nullable Object> ends = new HashMap<>();
     Stream.of(all, all instanceof NavigableMap<?, ?> sorted ? sorted.descendingMap() : all).forEach(end ->
-      end.entrySet().stream().limit(SAMPLED_AT_EACH_END).forEach(each -> ends.put(each.getKey(), each.getValue())));
+      end.entrySet().stream().limit(SAMPLED_ELEMENTS_PER_END)
+        .forEach(each -> ends.put(each.getKey(), each.getValue())));
     return ends;
   }
 
@@ -93,7 +95,7 @@ public final class RoundTripCopy {
 
   /** Copies a value. It is of no use unless {@link #requireFaithful} passes. */
   public @Nullable Object of(Shape shape, @Nullable Object value) {
-    if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > SAMPLED_OBJECTS)) {
+    if (value == null || !shape.needsCopy(this) || flaw.isPresent() || (sample && seen.size() > MAX_SAMPLED_OBJECTS)) {
       return value;
     }
     boolean changes = !(value instanceof Record || value instanceof Optional || value instanceof Enum

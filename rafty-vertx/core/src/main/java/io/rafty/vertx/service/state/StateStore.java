@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateStore {
 
   private static final long ROOT_ID = 1;
-  private static final int SWEPT_PER_ENTRY = 1000;
+  private static final int MIN_SWEEP_PER_ENTRY = 1000;
   /** Half of what a generator allows, so that each value of an entry also fits at its place in a snapshot. */
   private static final int MAX_ENTRY_NESTING = 500;
   /** Only the names of fields are names in this JSON, so the parser may keep them. */
@@ -305,7 +305,7 @@ public final class StateStore {
         sweeper.add(write.target().shape, write.target().removedBy(write));
       }
     }
-    sweeper.sweep(SWEPT_PER_ENTRY + entryBytes);
+    sweeper.sweep(MIN_SWEEP_PER_ENTRY + entryBytes);
   }
 
   /** Gives each collection that the writes have stored its owner, and returns those that are no longer in the state. */

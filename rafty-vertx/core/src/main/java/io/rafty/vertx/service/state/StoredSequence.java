@@ -239,7 +239,7 @@ final class StoredSequence extends StoredCollection {
   /** Reads the buffer itself, except for the pages that were copied before a write. */
   private static final class FrozenElements implements Frozen {
 
-    private static final int PAGE = 256;
+    private static final int ELEMENTS_PER_PAGE = 256;
 
     private final CollectionShape shape;
     private final Content content;
@@ -255,9 +255,9 @@ final class StoredSequence extends StoredCollection {
       int length = content.array.length;
       for (int done = 0; done < count; ) {
         int at = (position + done) % length;
-        int start = at / PAGE * PAGE;
-        int end = Math.min(length, start + PAGE);
-        pages.computeIfAbsent(at / PAGE, page -> Arrays.copyOfRange(content.array, start, end));
+        int start = at / ELEMENTS_PER_PAGE * ELEMENTS_PER_PAGE;
+        int end = Math.min(length, start + ELEMENTS_PER_PAGE);
+        pages.computeIfAbsent(at / ELEMENTS_PER_PAGE, page -> Arrays.copyOfRange(content.array, start, end));
         done += end - at;
       }
     }
@@ -268,8 +268,8 @@ final class StoredSequence extends StoredCollection {
         return false;
       }
       int at = (content.head + next++) % content.array.length;
-      @Nullable Object[] page = pages.isEmpty() ? null : pages.get(at / PAGE);
-      shape.element().write(out, page == null ? content.array[at] : page[at % PAGE], rules);
+      @Nullable Object[] page = pages.isEmpty() ? null : pages.get(at / ELEMENTS_PER_PAGE);
+      shape.element().write(out, page == null ? content.array[at] : page[at % ELEMENTS_PER_PAGE], rules);
       return true;
     }
   }

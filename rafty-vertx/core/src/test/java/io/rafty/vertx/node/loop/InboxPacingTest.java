@@ -25,7 +25,7 @@ class InboxPacingTest implements Env {
     IntStream.range(0, tasks).forEach(number -> {
       pacing.run(() -> {
         done.add(number);
-        pacing.begun(now, InboxPacing.BATCH_REQUESTS);
+        pacing.begun(now, InboxPacing.MAX_REQUESTS_PER_TASK);
         now += 4;
       });
       if (timersRun) {

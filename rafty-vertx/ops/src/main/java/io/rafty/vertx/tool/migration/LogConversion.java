@@ -26,8 +26,8 @@ import java.util.Optional;
 final class LogConversion {
 
   private static final int BATCH_BYTES = 4 << 20;
-  private static final int ENTRY_OVERHEAD = 200;
-  private static final int SMALLEST_SEGMENT = 64 << 10;
+  private static final int ENTRY_OVERHEAD_BYTES = 200;
+  private static final int MIN_SEGMENT_BYTES = 64 << 10;
 
   private final Disk from;
   private final OldHardState state;
@@ -59,7 +59,7 @@ final class LogConversion {
         bytes += OldSegment.isName(name) ? Files.size(folder.resolve(name)) : 0;
       }
       progress.begin("Converting the log", 3 * bytes);
-      int segmentBytes = (int) Math.max(SMALLEST_SEGMENT, Math.min(bytes, RaftOptions.DEFAULT_SEGMENT_BYTES));
+      int segmentBytes = (int) Math.max(MIN_SEGMENT_BYTES, Math.min(bytes, RaftOptions.DEFAULT_SEGMENT_BYTES));
       Log log = FileLog.create(FolderDisk.of(into), segmentBytes);
       check(written, new LogConversion(from, state, snapshot).write(log));
     } finally {
@@ -114,7 +114,7 @@ final class LogConversion {
 
   private void add(LogEntry entry, Log log, HardState hard) {
     batch.add(entry);
-    batchBytes += entry.data().length() + ENTRY_OVERHEAD;
+    batchBytes += entry.data().length() + ENTRY_OVERHEAD_BYTES;
     if (batchBytes >= BATCH_BYTES) {
       log.append(hard, batch).await();
       batch.clear();

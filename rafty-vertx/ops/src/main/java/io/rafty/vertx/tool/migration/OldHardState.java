@@ -28,21 +28,21 @@ record OldHardState(long number, long durableIndex, long cutIndex, long cutWrite
 
   static final String NAME = "hard-state";
 
-  private static final int RECORD = 4096;
-  private static final int SIZE = 4 * RECORD;
-  private static final int PREFIX = 8;
+  private static final int RECORD_BYTES = 4096;
+  private static final int FILE_BYTES = 4 * RECORD_BYTES;
+  private static final int PREFIX_BYTES = 8;
   private static final int MAGIC = 0x52414601;
   private static final int MAGIC_WITH_BASE = 0x52414602;
   private static final int MAGIC_OF_MARKER = 0x524146ff;
 
   static boolean isIn(Disk disk) throws IOException {
     List<String> names = disk.list();
-    return names.contains(NAME) && !names.contains(NAME + "-copy") && content(disk).length == SIZE;
+    return names.contains(NAME) && !names.contains(NAME + "-copy") && content(disk).length == FILE_BYTES;
   }
 
   /** What stands in for the hard state while files are exchanged: a record of a format that every release refuses. */
   static byte[] marker() {
-    ByteBuffer marker = ByteBuffer.allocate(3 * RECORD).putInt(0).putInt(Integer.BYTES).putInt(MAGIC_OF_MARKER);
+    ByteBuffer marker = ByteBuffer.allocate(3 * RECORD_BYTES).putInt(0).putInt(Integer.BYTES).putInt(MAGIC_OF_MARKER);
     return marker.putInt(0, crc(marker, Integer.BYTES)).array();
   }
 
@@ -52,7 +52,7 @@ record OldHardState(long number, long durableIndex, long cutIndex, long cutWrite
 
   /** The newest record. */
   static OldHardState read(Disk disk) throws IOException {
-    ByteBuffer content = ByteBuffer.wrap(Arrays.copyOf(content(disk), SIZE));
+    ByteBuffer content = ByteBuffer.wrap(Arrays.copyOf(content(disk), FILE_BYTES));
     List<OldHardState> slots = IntStream.range(0, 2).mapToObj(slot -> newest(content, slot)).flatMap(Optional::stream)
       .sorted(Comparator.comparingLong(OldHardState::number).reversed()).toList();
     if (slots.isEmpty()) {
@@ -68,14 +68,14 @@ record OldHardState(long number, long durableIndex, long cutIndex, long cutWrite
   /** The file, or one byte more than it should have. */
   private static byte[] content(Disk disk) throws IOException {
     try (Disk.DiskFile file = disk.open(NAME)) {
-      ByteBuffer content = ByteBuffer.allocate((int) Math.min(file.size(), SIZE + 1));
+      ByteBuffer content = ByteBuffer.allocate((int) Math.min(file.size(), FILE_BYTES + 1));
       file.read(0, content);
       return content.array();
     }
   }
 
   private static Optional<OldHardState> newest(ByteBuffer content, int slot) {
-    return IntStream.range(0, 2).mapToObj(copy -> decode(content.slice((2 * slot + copy) * RECORD, RECORD)))
+    return IntStream.range(0, 2).mapToObj(copy -> decode(content.slice((2 * slot + copy) * RECORD_BYTES, RECORD_BYTES)))
       .flatMap(Optional::stream).filter(found -> found.number % 2 == slot)
       .max(Comparator.comparingLong(OldHardState::number));
   }
@@ -84,7 +84,7 @@ record OldHardState(long number, long durableIndex, long cutIndex, long cutWrite
     int crc = from.getInt();
     int length = from.getInt();
     int magic = from.getInt();
-    if (length < Integer.BYTES || length > RECORD - PREFIX || crc != crc(from, length)
+    if (length < Integer.BYTES || length > RECORD_BYTES - PREFIX_BYTES || crc != crc(from, length)
       || (magic != MAGIC && magic != MAGIC_WITH_BASE)) {
       return Optional.empty();
     }

@@ -65,12 +65,12 @@ final class OldLog {
         boolean headerDamaged = next && !segment.hasHeader();
         if (next) {
           lastFile = name;
-          lastOffset = headerDamaged ? 0 : OldSegment.HEADER;
+          lastOffset = headerDamaged ? 0 : OldSegment.HEADER_BYTES;
         }
         if (next && !headerDamaged) {
           follow(segment, first);
         }
-        refuseLater(segment, name, lastIndex > before ? lastOffset : OldSegment.HEADER, headerDamaged);
+        refuseLater(segment, name, lastIndex > before ? lastOffset : OldSegment.HEADER_BYTES, headerDamaged);
       }
       ended = lastIndex == before;
     }
@@ -83,7 +83,8 @@ final class OldLog {
   }
 
   private void follow(OldSegment segment, long first) throws IOException {
-    Optional<Frame> frame = first <= lastIndex ? segment.search(OldSegment.HEADER) : segment.at(OldSegment.HEADER);
+    Optional<Frame> frame = first <= lastIndex ? segment.search(OldSegment.HEADER_BYTES)
+      : segment.at(OldSegment.HEADER_BYTES);
     while (first <= lastIndex && frame.isPresent() && frame.get().entry().index() <= lastIndex) {
       frame = segment.search(frame.get().end());
     }

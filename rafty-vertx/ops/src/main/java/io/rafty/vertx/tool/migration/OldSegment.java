@@ -18,13 +18,13 @@ import java.util.zip.CRC32C;
  */
 final class OldSegment implements Closeable {
 
-  static final int HEADER = 32;
+  static final int HEADER_BYTES = 32;
 
   private static final long MAGIC = 0x5241465459_4C4F47L;
-  private static final int HEADER_CRC_AT = 20;
-  private static final int FRAME_HEADER = 40;
-  private static final int ALIGNMENT = 8;
-  private static final int WINDOW = 1 << 20;
+  private static final int HEADER_CRC_OFFSET = 20;
+  private static final int FRAME_HEADER_BYTES = 40;
+  private static final int ALIGNMENT_BYTES = 8;
+  private static final int READ_WINDOW_BYTES = 1 << 20;
   private static final List<EntryType> TYPES = List.of(EntryType.COMMAND, EntryType.CONFIGURATION, EntryType.NO_OP);
 
   /**
@@ -58,22 +58,22 @@ final class OldSegment implements Closeable {
   }
 
   boolean hasHeader() throws IOException {
-    if (size < HEADER) {
+    if (size < HEADER_BYTES) {
       return false;
     }
-    int at = load(0, HEADER);
+    int at = load(0, HEADER_BYTES);
     return window.getLong(at) == MAGIC && window.getLong(at + 12) == first
-      && window.getInt(at + HEADER_CRC_AT) == crc(at, HEADER_CRC_AT);
+      && window.getInt(at + HEADER_CRC_OFFSET) == crc(at, HEADER_CRC_OFFSET);
   }
 
   /** The frame that begins at an offset, if it is intact. */
   Optional<Frame> at(long offset) throws IOException {
-    if (offset + FRAME_HEADER > size) {
+    if (offset + FRAME_HEADER_BYTES > size) {
       return Optional.empty();
     }
-    int at = load(offset, FRAME_HEADER);
+    int at = load(offset, FRAME_HEADER_BYTES);
     int length = window.getInt(at + 4);
-    long frameSize = (FRAME_HEADER + (long) length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+    long frameSize = (FRAME_HEADER_BYTES + (long) length + ALIGNMENT_BYTES - 1) / ALIGNMENT_BYTES * ALIGNMENT_BYTES;
     if (length < 0 || offset + frameSize > size || !plausible(at)) {
       return Optional.empty();
     }
@@ -85,14 +85,14 @@ final class OldSegment implements Closeable {
     }
     long index = window.getLong(at + 8);
     LogEntry entry = new LogEntry(index, window.getLong(at + 16), TYPES.get(window.get(at + 36)),
-      Buffer.buffer(length).appendBytes(window.array(), at + FRAME_HEADER, length));
+      Buffer.buffer(length).appendBytes(window.array(), at + FRAME_HEADER_BYTES, length));
     return Optional.of(new Frame(entry, window.getLong(at + 24), index - window.getInt(at + 32),
       window.get(at + 37) == 1, offset + frameSize));
   }
 
   /** The first intact frame at or after an offset. A damaged frame does not say where the next one begins. */
   Optional<Frame> search(long from) throws IOException {
-    for (long offset = from; offset < size; offset += ALIGNMENT) {
+    for (long offset = from; offset < size; offset += ALIGNMENT_BYTES) {
       Optional<Frame> frame = at(offset);
       if (frame.isPresent()) {
         return frame;
@@ -112,7 +112,7 @@ final class OldSegment implements Closeable {
   /** Has these bytes of the file in the window, and returns where they begin in it. */
   private int load(long offset, int length) throws IOException {
     if (offset < windowStart || offset + length > windowStart + window.limit()) {
-      int wanted = (int) Math.min(size - offset, Math.max(length, WINDOW));
+      int wanted = (int) Math.min(size - offset, Math.max(length, READ_WINDOW_BYTES));
       window = window.capacity() >= wanted ? window.clear().limit(wanted) : ByteBuffer.allocate(wanted);
       file.read(offset, window);
       windowStart = offset;

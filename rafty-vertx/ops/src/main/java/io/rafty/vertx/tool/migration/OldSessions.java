@@ -22,12 +22,12 @@ import java.util.function.Consumer;
  */
 final class OldSessions {
 
-  private static final int MOST_SESSIONS = 10_000;
-  private static final int MOST_KEYS = 100_000;
-  private static final int MOST_NUMBERS = 1 << 20;
-  private static final int WINDOW = 1 << 16;
-  private static final int BODY = 9;
-  private static final int KEY = 26;
+  private static final int MAX_SESSIONS = 10_000;
+  private static final int MAX_KEYS = 100_000;
+  private static final int MAX_SEQUENCE_NUMBERS = 1 << 20;
+  private static final int SEQUENCE_WINDOW = 1 << 16;
+  private static final int BODY_OFFSET = 9;
+  private static final int KEY_OFFSET = 26;
   private static final MigratedCommand NOT_APPLIED = new MigratedCommand(Optional.empty(), Optional.empty());
 
   private static final class Session {
@@ -105,36 +105,36 @@ final class OldSessions {
     if (valid(data)) {
       advance(data.getLong(1));
       decided = switch (data.getByte(0)) {
-        case 1 -> register(index, data.getLong(BODY));
+        case 1 -> register(index, data.getLong(BODY_OFFSET));
         case 2 -> numbered(data);
         case 3 -> keyed(index, data);
-        default -> new MigratedCommand(Optional.empty(), after(data, BODY));
+        default -> new MigratedCommand(Optional.empty(), after(data, BODY_OFFSET));
       };
     }
     return decided.envelope(time);
   }
 
   private static boolean valid(Buffer data) {
-    if (data.length() < BODY || data.getLong(1) < 0) {
+    if (data.length() < BODY_OFFSET || data.getLong(1) < 0) {
       return false;
     }
     return switch (data.getByte(0)) {
       case 0 -> true;
-      case 1 -> data.length() == 17 && data.getLong(BODY) >= 0;
+      case 1 -> data.length() == 17 && data.getLong(BODY_OFFSET) >= 0;
       case 2 -> data.length() >= 33 && data.getLong(25) > 0 && data.getLong(25) <= data.getLong(17)
         && data.getLong(17) <= 1L << 62;
-      case 3 -> data.length() >= KEY && data.getLong(BODY) >= 0 && data.getLong(17) >= 0
+      case 3 -> data.length() >= KEY_OFFSET && data.getLong(BODY_OFFSET) >= 0 && data.getLong(17) >= 0
         && data.length() >= keyEnd(data) && key(data).matches("[!-~]+");
       default -> false;
     };
   }
 
   private static int keyEnd(Buffer data) {
-    return KEY + data.getUnsignedByte(KEY - 1);
+    return KEY_OFFSET + data.getUnsignedByte(KEY_OFFSET - 1);
   }
 
   private static String key(Buffer data) {
-    return new String(data.getBytes(KEY, keyEnd(data)), StandardCharsets.ISO_8859_1);
+    return new String(data.getBytes(KEY_OFFSET, keyEnd(data)), StandardCharsets.ISO_8859_1);
   }
 
   private static Optional<Buffer> after(Buffer data, int start) {
@@ -174,7 +174,7 @@ final class OldSessions {
   }
 
   private MigratedCommand numbered(Buffer data) {
-    long id = data.getLong(BODY);
+    long id = data.getLong(BODY_OFFSET);
     Session session = sessions.get(id);
     if (session == null || expired(session)) {
       dropSession(id);
@@ -184,12 +184,12 @@ final class OldSessions {
     long lowest = data.getLong(25);
     if (lowest > session.lowest) {
       numbers -= session.applied.cardinality();
-      session.applied = session.applied.get((int) Math.min(lowest - session.lowest, WINDOW), WINDOW);
+      session.applied = session.applied.get((int) Math.min(lowest - session.lowest, SEQUENCE_WINDOW), SEQUENCE_WINDOW);
       numbers += session.applied.cardinality();
       session.lowest = lowest;
     }
     long above = data.getLong(17) - session.lowest;
-    if (above < 0 || above >= WINDOW || session.applied.get((int) above)) {
+    if (above < 0 || above >= SEQUENCE_WINDOW || session.applied.get((int) above)) {
       return NOT_APPLIED;
     }
     session.applied.set((int) above);
@@ -200,7 +200,7 @@ final class OldSessions {
 
   /** The session in use is the youngest, and never alone beyond a limit. */
   private void makeRoom() {
-    while (sessions.size() > MOST_SESSIONS || numbers > MOST_NUMBERS) {
+    while (sessions.size() > MAX_SESSIONS || numbers > MAX_SEQUENCE_NUMBERS) {
       dropSession(sessions.keySet().iterator().next());
     }
   }
@@ -212,13 +212,13 @@ final class OldSessions {
       return NOT_APPLIED;
     }
     dropKey(id);
-    long expires = time + data.getLong(BODY);
+    long expires = time + data.getLong(BODY_OFFSET);
     Optional<MigratedCommand.Key> key = Optional.of(new MigratedCommand.Key(id, expires));
     if (data.getLong(17) < forgotten) {
       return new MigratedCommand(key, Optional.empty());
     }
     keys.put(id, new Key(index, expires));
-    if (keys.size() > MOST_KEYS) {
+    if (keys.size() > MAX_KEYS) {
       dropKey(keys.keySet().iterator().next());
     }
     return new MigratedCommand(key, after(data, keyEnd(data)));

@@ -11,24 +11,24 @@ import java.util.zip.CRC32C;
 
 /**
  * The data of a snapshot or backup of af37554, checked as it is read. Header: magic (8 bytes), version (4), length of
- * the JSON (4), last index, its term and the index of the configuration (8 each), the configuration as JSON, CRC (4).
- * Then blocks of 64 KiB, each after its CRC (4); then the length of the data (8) and its CRC (4).
+ * the JSON (4), last index, its term and the index of the configuration (8 each), the configuration as JSON, CRC_BYTES
+ * (4). Then blocks of 64 KiB, each after its CRC_BYTES (4); then the length of the data (8) and its CRC_BYTES (4).
  */
 final class OldSnapshot extends InputStream {
 
   private static final long MAGIC = 0x5241465459_534E50L;
-  private static final int FIXED = 40;
-  private static final int LARGEST_JSON = 16 << 20;
-  private static final int CRC = 4;
-  private static final int BLOCK = 64 << 10;
-  private static final int TRAILER = 12;
-  private static final int EMPTY_SESSIONS = 25;
+  private static final int FIXED_HEADER_BYTES = 40;
+  private static final int MAX_JSON_BYTES = 16 << 20;
+  private static final int CRC_BYTES = 4;
+  private static final int BLOCK_BYTES = 64 << 10;
+  private static final int TRAILER_BYTES = 12;
+  private static final int EMPTY_SESSIONS_BYTES = 25;
 
   private final Disk disk;
   private final String name;
   private final Disk.DiskFile file;
   private final ByteBuffer header;
-  private final ByteBuffer block = ByteBuffer.allocate(CRC + BLOCK).limit(0);
+  private final ByteBuffer block = ByteBuffer.allocate(CRC_BYTES + BLOCK_BYTES).limit(0);
   private final long length;
   private long blocks;
 
@@ -37,11 +37,11 @@ final class OldSnapshot extends InputStream {
     this.name = name;
     this.file = file;
     this.header = header;
-    long at = Math.max(header.limit(), file.size() - TRAILER);
-    ByteBuffer trailer = bytes(file, at, TRAILER);
+    long at = Math.max(header.limit(), file.size() - TRAILER_BYTES);
+    ByteBuffer trailer = bytes(file, at, TRAILER_BYTES);
     this.length = trailer.getLong(0);
     if (trailer.getInt(Long.BYTES) != crc(-1, trailer.slice(0, Long.BYTES))
-      || at != header.limit() + length + (length + BLOCK - 1) / BLOCK * CRC) {
+      || at != header.limit() + length + (length + BLOCK_BYTES - 1) / BLOCK_BYTES * CRC_BYTES) {
       throw LegacyDamageMessage.at(disk, name, at, "the end is damaged or missing");
     }
   }
@@ -69,15 +69,15 @@ final class OldSnapshot extends InputStream {
 
   /** The header, if it is intact. */
   private static Optional<ByteBuffer> header(Disk.DiskFile file) throws IOException {
-    ByteBuffer fixed = bytes(file, 0, FIXED);
+    ByteBuffer fixed = bytes(file, 0, FIXED_HEADER_BYTES);
     int json = fixed.getInt(12);
-    if (fixed.getLong(0) != MAGIC || fixed.getInt(8) != 1 || json < 0 || json > LARGEST_JSON) {
+    if (fixed.getLong(0) != MAGIC || fixed.getInt(8) != 1 || json < 0 || json > MAX_JSON_BYTES) {
       return Optional.empty();
     }
-    ByteBuffer header = bytes(file, 0, FIXED + json + CRC);
+    ByteBuffer header = bytes(file, 0, FIXED_HEADER_BYTES + json + CRC_BYTES);
     CRC32C crc = new CRC32C();
-    crc.update(header.slice(0, FIXED + json));
-    return header.getInt(FIXED + json) == (int) crc.getValue() ? Optional.of(header) : Optional.empty();
+    crc.update(header.slice(0, FIXED_HEADER_BYTES + json));
+    return header.getInt(FIXED_HEADER_BYTES + json) == (int) crc.getValue() ? Optional.of(header) : Optional.empty();
   }
 
   private static boolean hasIncarnations(ByteBuffer header) {
@@ -86,14 +86,15 @@ final class OldSnapshot extends InputStream {
 
   /** The sessions of af37554 begin with their length, and then their format. */
   private static boolean beginsWithLength(Disk.DiskFile file, ByteBuffer header) throws IOException {
-    long dataAt = (long) header.limit() + CRC;
+    long dataAt = (long) header.limit() + CRC_BYTES;
     ByteBuffer data = bytes(file, dataAt, Integer.BYTES + 1);
-    return data.getInt(0) >= EMPTY_SESSIONS && data.getInt(0) < file.size() - dataAt && data.get(Integer.BYTES) == 1;
+    return data.getInt(0) >= EMPTY_SESSIONS_BYTES && data.getInt(0) < file.size() - dataAt
+      && data.get(Integer.BYTES) == 1;
   }
 
   private static Buffer members(ByteBuffer header) {
-    byte[] json = new byte[header.limit() - FIXED - CRC];
-    header.get(FIXED, json);
+    byte[] json = new byte[header.limit() - FIXED_HEADER_BYTES - CRC_BYTES];
+    header.get(FIXED_HEADER_BYTES, json);
     return Buffer.buffer(json);
   }
 
@@ -125,14 +126,14 @@ final class OldSnapshot extends InputStream {
   }
 
   private boolean more() throws IOException {
-    if (!block.hasRemaining() && blocks * BLOCK < length) {
-      int size = (int) Math.min(BLOCK, length - blocks * BLOCK);
-      long offset = header.limit() + blocks * (CRC + BLOCK);
-      file.read(offset, block.clear().limit(CRC + size));
-      if (block.hasRemaining() || block.getInt(0) != crc(blocks, block.slice(CRC, size))) {
+    if (!block.hasRemaining() && blocks * BLOCK_BYTES < length) {
+      int size = (int) Math.min(BLOCK_BYTES, length - blocks * BLOCK_BYTES);
+      long offset = header.limit() + blocks * (CRC_BYTES + BLOCK_BYTES);
+      file.read(offset, block.clear().limit(CRC_BYTES + size));
+      if (block.hasRemaining() || block.getInt(0) != crc(blocks, block.slice(CRC_BYTES, size))) {
         throw LegacyDamageMessage.at(disk, name, offset, "durable data has changed here");
       }
-      block.position(CRC);
+      block.position(CRC_BYTES);
       blocks++;
     }
     return block.hasRemaining();
@@ -140,8 +141,8 @@ final class OldSnapshot extends InputStream {
 
   private int crc(long number, ByteBuffer data) {
     CRC32C crc = new CRC32C();
-    int headerCrc = header.getInt(header.limit() - CRC);
-    crc.update(ByteBuffer.allocate(CRC + Long.BYTES).putInt(headerCrc).putLong(number).flip());
+    int headerCrc = header.getInt(header.limit() - CRC_BYTES);
+    crc.update(ByteBuffer.allocate(CRC_BYTES + Long.BYTES).putInt(headerCrc).putLong(number).flip());
     crc.update(data);
     return (int) crc.getValue();
   }

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 record SnapshotConversion(Path file, SnapshotMeta meta, OldSessions sessions) {
 
-  private static final int PIECE = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
 
   /**
    * Converts a file.
@@ -58,7 +58,7 @@ record SnapshotConversion(Path file, SnapshotMeta meta, OldSessions sessions) {
     sessions.convertSnapshot(new DataInputStream(old), piece -> writer.write(piece).await());
     int namedMachines = 0;
     writer.write(Buffer.buffer().appendInt(namedMachines)).await();
-    for (byte[] piece = old.readNBytes(PIECE); piece.length > 0; piece = old.readNBytes(PIECE)) {
+    for (byte[] piece = old.readNBytes(CHUNK_BYTES); piece.length > 0; piece = old.readNBytes(CHUNK_BYTES)) {
       writer.write(Buffer.buffer(piece)).await();
     }
     writer.commit().await();

@@ -51,19 +51,20 @@ public final class AddCommand implements Callable<Integer> {
       return addTo(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(leaving, true);
-      return new AllGroupsRunner(context, format).run(groups, AllGroupsRunner.MANY, "Changed the members of", name -> {
-        Cluster cluster = groups.settled(name);
-        Configuration members = cluster.members();
-        Map<String, String> added = added(cluster, GroupName.path(name));
-        List<String> present = RemoveCommand.among(leaving, members);
-        boolean changes = !present.isEmpty() || !added.entrySet().stream().allMatch(server -> members
-          .member(server.getKey()).filter(known -> known.role().votes())
-          .filter(known -> Addresses.same(known.address(), server.getValue())).isPresent());
-        if (changes) {
-          cluster.changeMembers(added, present, force);
-        }
-        return changes;
-      });
+      return new AllGroupsRunner(context, format)
+        .run(groups, AllGroupsRunner.LIGHT_WORK_CONCURRENCY, "Changed the members of", name -> {
+          Cluster cluster = groups.settled(name);
+          Configuration members = cluster.members();
+          Map<String, String> added = added(cluster, GroupName.path(name));
+          List<String> present = RemoveCommand.among(leaving, members);
+          boolean changes = !present.isEmpty() || !added.entrySet().stream().allMatch(server -> members
+            .member(server.getKey()).filter(known -> known.role().votes())
+            .filter(known -> Addresses.same(known.address(), server.getValue())).isPresent());
+          if (changes) {
+            cluster.changeMembers(added, present, force);
+          }
+          return changes;
+        });
     }
   }
 

@@ -22,13 +22,13 @@ import java.util.concurrent.Executors;
 public final class AllGroupsRunner {
 
   /** For changes that are small for the servers. */
-  static final int MANY = 16;
+  static final int LIGHT_WORK_CONCURRENCY = 16;
 
   /** For work with the whole state of a group. */
-  public static final int FEW = 4;
+  public static final int HEAVY_WORK_CONCURRENCY = 4;
 
   /** Without a terminal, progress is a line after so many groups. */
-  private static final int LINE_EVERY = 100;
+  private static final int GROUPS_PER_PROGRESS_LINE = 100;
 
   /** The command for one group. */
   public interface Work {
@@ -111,7 +111,7 @@ public final class AllGroupsRunner {
     outcome.failure().forEach(failure -> context.err().println("rafty: group " + group + ": " + failure.getMessage()));
     if (context.terminal() && count < total) {
       context.err().print(line);
-    } else if (count % LINE_EVERY == 0 && count < total) {
+    } else if (count % GROUPS_PER_PROGRESS_LINE == 0 && count < total) {
       context.err().println("rafty: " + line);
     }
     context.err().flush();

@@ -47,7 +47,8 @@ public final class LeadCommand implements Callable<Integer> {
       Map<String, Integer> counts = new HashMap<>();
       groups.leaders.values().forEach(leader -> counts.merge(leader, 1, Integer::sum));
       // each choice of a less busy server depends on those before it
-      return new AllGroupsRunner(context, format).run(groups, id.isPresent() ? AllGroupsRunner.FEW : 1,
+      return new AllGroupsRunner(context, format)
+        .run(groups, id.isPresent() ? AllGroupsRunner.HEAVY_WORK_CONCURRENCY : 1,
         "Moved the leader of", name -> {
           Cluster cluster = groups.settled(name);
           Configuration members = cluster.members();

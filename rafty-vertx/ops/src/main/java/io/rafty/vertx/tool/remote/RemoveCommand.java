@@ -43,7 +43,7 @@ public final class RemoveCommand implements Callable<Integer> {
       return removeFrom(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(ids, true);
-      return new AllGroupsRunner(context, format).run(groups, AllGroupsRunner.MANY,
+      return new AllGroupsRunner(context, format).run(groups, AllGroupsRunner.LIGHT_WORK_CONCURRENCY,
         "Removed " + String.join(", ", ids) + " from", name -> {
           Cluster cluster = groups.settled(name);
           List<String> present = among(ids, cluster.members());

@@ -45,7 +45,8 @@ public final class SnapshotCommand implements Callable<Integer> {
       return takeIn(options.cluster());
     } catch (Cluster.HasGroups groups) {
       groups.mustKnow(ids, false);
-      return new AllGroupsRunner(context, format).run(groups, AllGroupsRunner.FEW, "Took snapshots of",
+      return new AllGroupsRunner(context, format)
+        .run(groups, AllGroupsRunner.HEAVY_WORK_CONCURRENCY, "Took snapshots of",
         name -> takeInGroup(groups.cluster(name)));
     }
   }

@@ -24,15 +24,15 @@ final class CapacityPolicy {
   static final long NOTICE_MILLIS = 60_000;
 
   /** A server gives notice when the state takes this fraction of its share. */
-  private static final int NOTICE_AT = 4;
+  private static final int NOTICE_DIVISOR = 4;
 
   /** The reserve is this fraction of the limits, but no less than the two numbers below. */
-  private static final int RESERVE = 8;
-  private static final int LEAST_RESERVED_ITEMS = 128;
-  private static final long LEAST_RESERVED_BYTES = 64 << 10;
+  private static final int RESERVE_DIVISOR = 8;
+  private static final int MIN_RESERVED_ITEMS = 128;
+  private static final long MIN_RESERVED_BYTES = 64 << 10;
 
   /** A usage that is out of date still leaves this fraction of the heap's share. */
-  private static final int LEAST_LEFT = 16;
+  private static final int MIN_SHARE_DIVISOR = 16;
 
   private final SharedDataOptions options;
   private final long ownShare;
@@ -52,7 +52,7 @@ final class CapacityPolicy {
   Optional<Command> notice() {
     boolean unknown = ownShare < usage.noticedShare()
       || (ownShare == usage.noticedShare() && usage.noticedMillis() < NOTICE_MILLIS / 2);
-    return unknown && usage.heapBytes() > ownShare / NOTICE_AT
+    return unknown && usage.heapBytes() > ownShare / NOTICE_DIVISOR
       ? Optional.of(new Command.Put(StateUsage.NOTICES, "", Condition.ANY, NOTICE_MILLIS, 0,
         Buffer.buffer().appendLong(ownShare)))
       : Optional.empty();
@@ -64,7 +64,8 @@ final class CapacityPolicy {
 
   /** The size of all items at which the state takes its share of the heap, or reaches option {@code maxBytes}. */
   private long bytes() {
-    return Math.min(options.getMaxBytes(), Math.max(share() - Math.max(0, usage.uncounted()), share() / LEAST_LEFT));
+    return Math.min(options.getMaxBytes(),
+      Math.max(share() - Math.max(0, usage.uncounted()), share() / MIN_SHARE_DIVISOR));
   }
 
   Capacity capacityFor(Command command) {
@@ -72,8 +73,8 @@ final class CapacityPolicy {
       return new Capacity(options.getMaxItems(), bytes(), options.getMaxWaiting());
     }
     int part = command instanceof Command.Add || command instanceof Command.Swap ? 2 : 1;
-    int moreItems = Math.max(LEAST_RESERVED_ITEMS, options.getMaxItems() / RESERVE) / part;
-    long moreBytes = Math.max(LEAST_RESERVED_BYTES, Math.min(options.getMaxBytes(), share()) / RESERVE) / part;
+    int moreItems = Math.max(MIN_RESERVED_ITEMS, options.getMaxItems() / RESERVE_DIVISOR) / part;
+    long moreBytes = Math.max(MIN_RESERVED_BYTES, Math.min(options.getMaxBytes(), share()) / RESERVE_DIVISOR) / part;
     return new Capacity(Math.max(options.getMaxItems(), usage.entries()) + moreItems,
       Math.max(bytes(), usage.entryBytes()) + moreBytes, options.getMaxWaiting());
   }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 public final class LockRequestThrottle {
 
-  static final int AT_ONCE = 512;
+  static final int MAX_OPEN_COMMANDS = 512;
 
   private final Deque<Runnable> releases = new ArrayDeque<>();
   private final Deque<Runnable> claims = new ArrayDeque<>();
@@ -45,7 +45,7 @@ public final class LockRequestThrottle {
   private void turn() {
     if (!turning) {
       turning = true;
-      while (open < AT_ONCE && backlog() > 0) {
+      while (open < MAX_OPEN_COMMANDS && backlog() > 0) {
         open++;
         (releases.isEmpty() ? claims : releases).remove().run();
       }

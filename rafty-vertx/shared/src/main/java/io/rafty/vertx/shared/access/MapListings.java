@@ -25,10 +25,10 @@ import java.util.function.Function;
  */
 final class MapListings {
 
-  static final int AT_ONCE = 32;
+  static final int MAX_CONCURRENT_LISTINGS = 32;
 
   /** A reader may take so long for a page. Other listings wait for it. */
-  static final long PATIENCE_MILLIS = 10_000;
+  static final long READER_TIMEOUT_MILLIS = 10_000;
 
   private static final class Listing {
 
@@ -75,7 +75,7 @@ final class MapListings {
   }
 
   private void beginNext() {
-    if (begun.size() < AT_ONCE && !waiting.isEmpty()) {
+    if (begun.size() < MAX_CONCURRENT_LISTINGS && !waiting.isEmpty()) {
       Listing listing = waiting.remove();
       begun.add(listing);
       // those that wait would meet the same trouble, each after a timeout of its own
@@ -108,7 +108,7 @@ final class MapListings {
   private Future<Boolean> take(Listing listing, Future<SharedReply> answer) {
     return answer.compose(page -> {
       if (page.status() == Status.LOST) {
-        throw overloaded("more than " + MapPager.CURSORS + " large maps are being read on this server");
+        throw overloaded("more than " + MapPager.MAX_OPEN_CURSORS + " large maps are being read on this server");
       }
       listing.cursor = page.value().map(number -> number.getLong(0)).orElse(0L);
       if (listing.done.future().isComplete()) {
@@ -130,8 +130,9 @@ final class MapListings {
       return Future.succeededFuture();
     }
     Promise<Void> back = access.env().promise();
-    Env.Timer limit = access.env().schedule(PATIENCE_MILLIS, () -> back.tryFail(overloaded("the reader of a map has"
-      + " not taken a page for " + PATIENCE_MILLIS + " ms, so its thread is blocked or too busy")));
+    Env.Timer limit = access.env().schedule(READER_TIMEOUT_MILLIS,
+      () -> back.tryFail(overloaded("the reader of a map has"
+      + " not taken a page for " + READER_TIMEOUT_MILLIS + " ms, so its thread is blocked or too busy")));
     taken.onComplete(result -> back.tryComplete(), back::tryFail);
     return back.future().andThen(over -> limit.cancel());
   }

@@ -14,7 +14,7 @@ import io.vertx.core.Future;
 public final class StateMaintenance {
 
   /** It looks once in so many ticks, and stands in once something is overdue by that time. */
-  private static final int TICKS = 5;
+  private static final int INTERVAL_TICKS = 5;
 
   private final StateAccess access;
   private final long millis;
@@ -24,7 +24,7 @@ public final class StateMaintenance {
 
   public StateMaintenance(StateAccess access, long tickMillis) {
     this.access = access;
-    this.millis = TICKS * tickMillis;
+    this.millis = INTERVAL_TICKS * tickMillis;
   }
 
   public void begin() {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImmutableSortedTree<T> implements Iterable<T> {
 
-  private static final int DELTA = 3;
-  private static final int GAMMA = 2;
+  private static final int MAX_WEIGHT_RATIO = 3;
+  private static final int SINGLE_ROTATION_RATIO = 2;
 
   private record Node<T>(@Nullable Node<T> left, T element, @Nullable Node<T> right, int size) {
   }
@@ -88,15 +88,15 @@ public final class ImmutableSortedTree<T> implements Iterable<T> {
 
   /** Joins two trees that were in balance before one element came or went. */
   private static <T> Node<T> balanced(@Nullable Node<T> left, T element, @Nullable Node<T> right) {
-    if (right != null && right.size + 1 > DELTA * (size(left) + 1)) {
+    if (right != null && right.size + 1 > MAX_WEIGHT_RATIO * (size(left) + 1)) {
       Node<T> inner = right.left;
-      return inner == null || inner.size + 1 < GAMMA * (size(right.right) + 1)
+      return inner == null || inner.size + 1 < SINGLE_ROTATION_RATIO * (size(right.right) + 1)
         ? node(node(left, element, inner), right.element, right.right)
         : node(node(left, element, inner.left), inner.element, node(inner.right, right.element, right.right));
     }
-    if (left != null && left.size + 1 > DELTA * (size(right) + 1)) {
+    if (left != null && left.size + 1 > MAX_WEIGHT_RATIO * (size(right) + 1)) {
       Node<T> inner = left.right;
-      return inner == null || inner.size + 1 < GAMMA * (size(left.left) + 1)
+      return inner == null || inner.size + 1 < SINGLE_ROTATION_RATIO * (size(left.left) + 1)
         ? node(left.left, left.element, node(inner, element, right))
         : node(node(left.left, left.element, inner.left), inner.element, node(inner.right, element, right));
     }

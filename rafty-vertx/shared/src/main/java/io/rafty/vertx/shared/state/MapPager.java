@@ -24,7 +24,7 @@ public final class MapPager {
   static final int PAGE_BYTES = 64 << 10;
 
   /** The most cursors that are open. Each may keep entries in memory that are gone from the state. */
-  public static final int CURSORS = 256;
+  public static final int MAX_OPEN_CURSORS = 256;
 
   private record Cursor(String map, String prefix, boolean values, long revision, Iterator<Entry> rest) {
   }
@@ -58,7 +58,7 @@ public final class MapPager {
       found.add(change);
       bytes += change.size();
     }
-    if (cursors.size() >= CURSORS) {
+    if (cursors.size() >= MAX_OPEN_CURSORS) {
       cursors.remove(cursors.keySet().iterator().next());
     }
     lastCursor++;

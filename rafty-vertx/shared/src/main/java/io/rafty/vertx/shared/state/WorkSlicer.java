@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public final class WorkSlicer {
 
   /** The units of work between two pauses. */
-  public static final int SLICE = 4_096;
+  public static final int UNITS_PER_SLICE = 4_096;
 
   private static final int BYTES_PER_UNIT = 256;
 
@@ -40,7 +40,7 @@ public final class WorkSlicer {
   /** Counts work that was done. Completes at once, unless that has used up the slice. */
   public Future<Void> spend(int units) {
     spent += units;
-    if (spent < SLICE) {
+    if (spent < UNITS_PER_SLICE) {
       return Future.succeededFuture();
     }
     spent = 0;

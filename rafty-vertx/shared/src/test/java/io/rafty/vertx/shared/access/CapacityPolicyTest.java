@@ -190,11 +190,11 @@ class CapacityPolicyTest {
   @Test
   void aBurstOfRequestsReachesTheNodeAFewAtATime() {
     Locks locks = Solo.locks(solo.access(options()), options());
-    List<Future<Void>> uses = IntStream.range(0, 4 * LockRequestThrottle.AT_ONCE)
+    List<Future<Void>> uses = IntStream.range(0, 4 * LockRequestThrottle.MAX_OPEN_COMMANDS)
       .mapToObj(i -> locks.lock("l" + i % 100, HOUR).compose(FencedLock::unlock)).toList();
 
     assertTrue(solo.ended(Future.all(uses)).succeeded());
-    assertEquals(LockRequestThrottle.AT_ONCE, solo.mostOpenCommands);
+    assertEquals(LockRequestThrottle.MAX_OPEN_COMMANDS, solo.mostOpenCommands);
   }
 
   @Test

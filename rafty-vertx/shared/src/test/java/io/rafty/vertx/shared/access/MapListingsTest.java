@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /** A whole map is read in pages. */
 class MapListingsTest {
 
-  private static final int ENTRIES = 3 * WorkSlicer.SLICE;
+  private static final int ENTRIES = 3 * WorkSlicer.UNITS_PER_SLICE;
 
   private final Solo solo = new Solo();
   private final StateAccess access = solo.access(new SharedDataOptions());
@@ -111,7 +111,7 @@ class MapListingsTest {
     });
     Future<List<String>> next = map("b").values();
 
-    solo.clock.pass(MapListings.PATIENCE_MILLIS + 100);
+    solo.clock.pass(MapListings.READER_TIMEOUT_MILLIS + 100);
 
     assertEquals(RejectedException.Reason.OVERLOADED, assertInstanceOf(RejectedException.class, scan.cause()).reason());
     assertEquals(ENTRIES, solo.ended(next).result().size());
@@ -130,8 +130,8 @@ class MapListingsTest {
   @Test
   void withoutAMajorityThoseThatWaitFailWithTheFirst() {
     solo.outage = Optional.of(new RejectedException(RejectedException.Reason.NO_LEADER, "no leader"));
-    List<Future<Set<String>>> calls = Stream.generate(map("a")::keys).limit(MapListings.AT_ONCE + Limits.REQUESTS + 1)
-      .toList();
+    List<Future<Set<String>>> calls = Stream.generate(map("a")::keys)
+      .limit(MapListings.MAX_CONCURRENT_LISTINGS + Limits.REQUESTS + 1).toList();
     assertEquals(RejectedException.Reason.OVERLOADED,
       assertInstanceOf(RejectedException.class, calls.get(calls.size() - 1).cause()).reason());
 
@@ -154,7 +154,7 @@ class MapListingsTest {
   @Test
   void theOldestCursorMakesRoomForANewOne() {
     List<Long> cursors = Stream.generate(() -> solo.state.ask(new Query.Keys("m")).result().value().orElseThrow())
-      .limit(MapPager.CURSORS + 1).map(number -> number.getLong(0)).toList();
+      .limit(MapPager.MAX_OPEN_CURSORS + 1).map(number -> number.getLong(0)).toList();
 
     assertEquals(Status.LOST, solo.state.ask(new Query.More(cursors.get(0), true)).result().status());
     assertEquals(Status.WAITING, solo.state.ask(new Query.More(cursors.get(1), true)).result().status());

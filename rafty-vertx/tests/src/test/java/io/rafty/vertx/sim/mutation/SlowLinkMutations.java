@@ -28,12 +28,13 @@ final class SlowLinkMutations {
         .by(LARGE_COMMANDS),
       edit("Nobody asks what has become of entries", FIELD, "protocol/raft/Leadership",
         "if (follower.bytes().asks(replica.now())) {", "if (false) {", "liveness"),
-      edit("The window does not follow the link", FIELD, "protocol/raft/FlowControlWindow", "Math.max(LEAST, measured)",
-        "limit", FAIR_SHARE).by((seed, plant) -> new SlowLinks(seed, plant).limit(10, 0).keepsTheQueueShort()),
+      edit("The window does not follow the link", FIELD, "protocol/raft/FlowControlWindow",
+        "Math.max(MIN_WINDOW_BYTES, measured)", "limit",
+        FAIR_SHARE).by((seed, plant) -> new SlowLinks(seed, plant).limit(10, 0).keepsTheQueueShort()),
       edit("A snapshot is sent one chunk at a time", FIELD, "node/snapshots/SnapshotDelivery",
-        "inFlight.size() >= trust / TRUST", "!inFlight.isEmpty()", FAIR_SHARE).by(FAR_SNAPSHOT),
+        "inFlight.size() >= trust / ACKS_PER_EXTRA_CHUNK", "!inFlight.isEmpty()", FAIR_SHARE).by(FAR_SNAPSHOT),
       edit("A chunk is dropped while another is stored", FIELD, "node/snapshots/SnapshotReceiver",
-        "busy && waiting.size() < SnapshotDelivery.MOST_CHUNKS", "false", FAIR_SHARE)
+        "busy && waiting.size() < SnapshotDelivery.MAX_CHUNKS_IN_FLIGHT", "false", FAIR_SHARE)
         .by((seed, plant) -> SlowLinks.snapshotting(seed, plant, 12 << 20, 64 << 20).followerReturns(20, 100)
           .withAHiccup().snapshot(12 << 20)),
       edit("The log does not wait for a follower that gains ground", FIELD, "node/snapshots/Compaction",

@@ -32,7 +32,8 @@ final class TransportMutations {
       edit("An exchange is late while it owes nothing", SOURCE, "http/link/ReconnectingStream",
         " && !exchange.isUnused()", "", STEADY_LEADER).by(ExtremeRun::run),
       edit("A result is no larger than an append", SOURCE, "http/wire/WireLimits",
-        "return Math.max(message, HeapShare.AMPLE + SLACK);", "return message;", SAME_OUTCOME).by(ExtremeRun::run),
+        "return Math.max(message, HeapShare.AMPLE_BYTES + SLACK);", "return message;", SAME_OUTCOME)
+          .by(ExtremeRun::run),
       edit("Nothing is written after a full queue has drained", SOURCE, "http/exchange/ServerExchange",
         "response.drainHandler(drained -> scheduleFlush());", "response.drainHandler(drained -> over = true);",
         SAME_OUTCOME).by(ExtremeRun::run),

@@ -16,7 +16,7 @@ import java.util.Set;
 public final class ProcessExitWatcher {
 
   /** The least milliseconds between two questions to one node, unless the node timeout is short. */
-  private static final long PAUSE = 500;
+  private static final long MIN_POLL_INTERVAL_MILLIS = 500;
 
   private final Self self;
   private final Host host;
@@ -38,7 +38,7 @@ public final class ProcessExitWatcher {
   }
 
   private void watch(String nodeId) {
-    long next = host.env().now() + Math.min(PAUSE, self.timing().contact());
+    long next = host.env().now() + Math.min(MIN_POLL_INTERVAL_MILLIS, self.timing().contact());
     view.directory().node(nodeId).map(node -> node.enrolled().address()).ifPresentOrElse(address -> ask(nodeId, address)
       .onComplete(over -> host.env().schedule(Math.max(1, next - host.env().now()), () -> watch(nodeId))),
       () -> watched.remove(nodeId));

@@ -16,7 +16,7 @@ final class SharedDataSession {
   private static final long TOKENS_PER_MILLI = 1000;
 
   /** Wall clocks may differ by this many milliseconds, and a node still knows that a gap is recent. */
-  private static final long CLOCK_SKEW = 60_000;
+  private static final long MAX_CLOCK_SKEW_MILLIS = 60_000;
 
   private final Self self;
   private final ClusterId cluster;
@@ -40,7 +40,7 @@ final class SharedDataSession {
     this.raised = raiseTokens();
     long lease = options.getLeaseMillis();
     this.locksFrom = self.host().env().now() + cluster.gap()
-      .map(gap -> Math.min(lease, gap + lease + CLOCK_SKEW - self.host().wallClock())).orElse(0L);
+      .map(gap -> Math.min(lease, gap + lease + MAX_CLOCK_SKEW_MILLIS - self.host().wallClock())).orElse(0L);
   }
 
   /** The milliseconds until locks have run out that were granted or renewed in entries which are missing. */

@@ -32,7 +32,7 @@ public final class ClusterData {
   private static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
 
   private static final long WAITING_BYTES =
-    Math.min(HeapShare.AMPLE, Math.min(HeapShare.CLUSTER_CALLS.bytes(), HeapShare.CLUSTER_ANSWERS.bytes()));
+    Math.min(HeapShare.AMPLE_BYTES, Math.min(HeapShare.CLUSTER_CALLS.bytes(), HeapShare.CLUSTER_ANSWERS.bytes()));
 
   private final Vertx application;
   private final SharedDataThrottle intake;

@@ -21,17 +21,17 @@ import java.util.function.Supplier;
 final class SharedDataThrottle {
 
   /** So many calls on maps and counters are with Raft at a time, with about so many bytes in both directions. */
-  static final int OPEN_CALLS = 2_048;
-  static final int OPEN_BYTES = 2 << 20;
+  static final int MAX_OPEN_CALLS = 2_048;
+  static final int MAX_OPEN_BYTES = 2 << 20;
 
   /** What a call takes of the heap besides its key and values. */
   static final int CALL_BYTES = 512;
 
   /** A call is refused if it has waited for so long, and no other has succeeded meanwhile. Slow is not dead. */
-  static final long PATIENCE_MILLIS = 10_000;
+  static final long MAX_STALL_MILLIS = 10_000;
 
   /** An answer of up to so many bytes is never refused: small calls go on beside a caller that is blocked. */
-  static final int SMALL_ANSWER = 4 << 10;
+  static final int SMALL_RESPONSE_BYTES = 4 << 10;
 
   private static final int CALLS_PER_TURN = 500;
 
@@ -126,7 +126,7 @@ final class SharedDataThrottle {
         if (waiting.isEmpty() || !awake.compareAndSet(false, true)) {
           return;
         }
-      } else if (next.kind == Kind.DATA && (openCalls >= OPEN_CALLS || openBytes >= OPEN_BYTES)) {
+      } else if (next.kind == Kind.DATA && (openCalls >= MAX_OPEN_CALLS || openBytes >= MAX_OPEN_BYTES)) {
         blocked = true;
         return;
       } else {
@@ -142,12 +142,12 @@ final class SharedDataThrottle {
 
   private <T> void begin(Call<T> call) {
     waitingBytes.addAndGet(-call.size.whileWaiting());
-    if (call.kind != Kind.RELEASE && env.now() - Math.max(call.since, lastSuccess) > PATIENCE_MILLIS) {
-      call.result.fail(overloaded("this call has waited behind others for more than " + PATIENCE_MILLIS + " ms"));
+    if (call.kind != Kind.RELEASE && env.now() - Math.max(call.since, lastSuccess) > MAX_STALL_MILLIS) {
+      call.result.fail(overloaded("this call has waited behind others for more than " + MAX_STALL_MILLIS + " ms"));
       return;
     }
     long answer = call.size.answer.getAsLong();
-    if (answer > SMALL_ANSWER && unreadBytes.get() > room) {
+    if (answer > SMALL_RESPONSE_BYTES && unreadBytes.get() > room) {
       call.result.fail(overloaded("answers of more than " + room + " bytes wait for callers whose threads are busy"));
       return;
     }

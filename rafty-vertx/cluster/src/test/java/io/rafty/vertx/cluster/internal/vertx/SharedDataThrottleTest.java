@@ -58,9 +58,9 @@ class SharedDataThrottleTest {
   void aBurstReachesRaftInOrderAndOnlyAsFastAsItIsAnswered() {
     List<Future<Integer>> calls = burst(Kind.DATA, ROOM_FOR_CALLS, 0);
     time.pass(0);
-    assertTrue(begun.size() < SharedDataThrottle.OPEN_CALLS, "sockets and timers have their turn");
+    assertTrue(begun.size() < SharedDataThrottle.MAX_OPEN_CALLS, "sockets and timers have their turn");
     time.pass(100);
-    assertEquals(SharedDataThrottle.OPEN_CALLS, begun.size());
+    assertEquals(SharedDataThrottle.MAX_OPEN_CALLS, begun.size());
 
     answerAll();
 
@@ -69,7 +69,7 @@ class SharedDataThrottleTest {
 
   @Test
   void fewerLargeCallsAreOpenAtATime() {
-    burst(Kind.DATA, 4, SharedDataThrottle.OPEN_BYTES / 4);
+    burst(Kind.DATA, 4, SharedDataThrottle.MAX_OPEN_BYTES / 4);
     time.pass(100);
     burst(Kind.DATA, 1, 0);
     time.pass(100);
@@ -79,7 +79,7 @@ class SharedDataThrottleTest {
 
   @Test
   void fewerCallsWithLargeAnswersAreOpenAtATime() {
-    burst(Kind.DATA, 100, new CallSize(0, () -> SharedDataThrottle.OPEN_BYTES / 4));
+    burst(Kind.DATA, 100, new CallSize(0, () -> SharedDataThrottle.MAX_OPEN_BYTES / 4));
     time.pass(100);
 
     assertEquals(4, begun.size());
@@ -87,10 +87,10 @@ class SharedDataThrottleTest {
 
   @Test
   void largeAnswersAreRefusedWhileCallersDoNotTakeThem() {
-    CallSize large = new CallSize(0, () -> SharedDataThrottle.SMALL_ANSWER + 1);
+    CallSize large = new CallSize(0, () -> SharedDataThrottle.SMALL_RESPONSE_BYTES + 1);
     throttle.unread(Integer.MAX_VALUE);
     Future<Integer> refused = burst(Kind.DATA, 1, large).get(0);
-    burst(Kind.DATA, 1, new CallSize(0, () -> SharedDataThrottle.SMALL_ANSWER));
+    burst(Kind.DATA, 1, new CallSize(0, () -> SharedDataThrottle.SMALL_RESPONSE_BYTES));
     time.pass(100);
     assertOverloaded(refused);
 
@@ -116,18 +116,18 @@ class SharedDataThrottleTest {
 
   @Test
   void requestsThatWaitForALockDoNotHoldUpOtherCalls() {
-    burst(Kind.LOCK, 2 * SharedDataThrottle.OPEN_CALLS, 0);
+    burst(Kind.LOCK, 2 * SharedDataThrottle.MAX_OPEN_CALLS, 0);
     burst(Kind.DATA, 1, 0);
     time.pass(100);
 
-    assertEquals(2 * SharedDataThrottle.OPEN_CALLS + 1, begun.size());
+    assertEquals(2 * SharedDataThrottle.MAX_OPEN_CALLS + 1, begun.size());
   }
 
   @Test
   void aBurstWaitsForAsLongAsTheClusterWorksThroughIt() {
-    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.OPEN_CALLS + 10, 0);
+    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.MAX_OPEN_CALLS + 10, 0);
     for (int i = 0; i < 10; i++) {
-      time.pass(SharedDataThrottle.PATIENCE_MILLIS / 2);
+      time.pass(SharedDataThrottle.MAX_STALL_MILLIS / 2);
       begun.get(i).complete(i);
     }
 
@@ -138,21 +138,22 @@ class SharedDataThrottleTest {
 
   @Test
   void aCallThatHasWaitedTooLongWhileNoneSucceedsIsRefused() {
-    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.OPEN_CALLS + 1, 0);
+    List<Future<Integer>> calls = burst(Kind.DATA, SharedDataThrottle.MAX_OPEN_CALLS + 1, 0);
     Future<Integer> release = burst(Kind.RELEASE, 1, 0).get(0);
-    time.pass(SharedDataThrottle.PATIENCE_MILLIS + 1);
+    time.pass(SharedDataThrottle.MAX_STALL_MILLIS + 1);
 
     List.copyOf(begun).forEach(open -> open.fail("no answer"));
     time.pass(10);
     answerAll();
 
-    assertOverloaded(calls.get(SharedDataThrottle.OPEN_CALLS));
-    assertEquals(SharedDataThrottle.OPEN_CALLS, release.result());
+    assertOverloaded(calls.get(SharedDataThrottle.MAX_OPEN_CALLS));
+    assertEquals(SharedDataThrottle.MAX_OPEN_CALLS, release.result());
   }
 
   @Test
   void waitingAndLaterCallsFailWhenTheNodeHasLeft() {
-    Future<Integer> waiting = burst(Kind.DATA, SharedDataThrottle.OPEN_CALLS + 1, 0).get(SharedDataThrottle.OPEN_CALLS);
+    Future<Integer> waiting = burst(Kind.DATA, SharedDataThrottle.MAX_OPEN_CALLS + 1, 0)
+      .get(SharedDataThrottle.MAX_OPEN_CALLS);
     time.pass(100);
 
     whenOver.forEach(Runnable::run);
