@@ -239,7 +239,7 @@ public final class RaftGroups extends VerticleBase {
         journal, deletionHandlers);
       journal.damage().onSuccess(found -> context.runOnContext(hop ->
         DamagedJournal.handle(vertx, bound, found, roster.conditions(), roster.sharedGroupHasLeader())));
-      router.answerAsServer(roster::answer);
+      router.answerAsServer(roster::respond);
       router.listAlso(roster::names, roster::servers);
       shared = Optional.of(new Shared(bound, router, peers, disks, journal, roster,
         RepairSpace.shared(env::now)));
@@ -255,7 +255,7 @@ public final class RaftGroups extends VerticleBase {
 
   /** Not at a fixed rate: after a pause of this process, that would leave the other servers no time to answer. */
   private void repeat(Runnable pulse) {
-    vertx.setTimer(shared.map(open -> open.roster.patience()).orElse(1) * options.getMaxElectionTimeout(), due -> {
+    vertx.setTimer(shared.map(open -> open.roster.timeoutFactor()).orElse(1) * options.getMaxElectionTimeout(), due -> {
       repeat(pulse);
       pulse.run();
     });
@@ -334,7 +334,7 @@ public final class RaftGroups extends VerticleBase {
       Routers routers = Routers.apart(onVertx);
       seated = Promise.promise();
       Future<?> own = onCaller(onVertx, server.roster.admit(name, seated.future())).compose(turn -> server.disks
-        .executeBlocking(() -> FolderNameCheck.inItsOwnCase("the group's folder", bound.getDataFolder()), false));
+        .executeBlocking(() -> FolderNameCheck.requireExactCase("the group's folder", bound.getDataFolder()), false));
       int segmentBytes = bound.getSegmentBytes();
       return own.map(folder -> new NodeResources(bound, ports.security(), routers, guardedByTheServer -> { },
         new StorageOrigin<>(bound.getDataFolder(), path -> server.journal.log(name, server.disks, path, segmentBytes),
@@ -347,10 +347,10 @@ public final class RaftGroups extends VerticleBase {
 
     /** A limit that was chosen holds as it is, so only the groups with the default share one. */
     private HostContext hosting(Shared server) {
-      HostContext among = HostContext.among(busyLeaders, () -> mayBeCalled(server))
+      HostContext among = HostContext.forGroup(busyLeaders, () -> mayBeCalled(server))
         .withRegistry(() -> server.roster.registeredClusters(name));
       return groupOptions.getMaxPendingBytes() == RaftOptions.DEFAULT_MAX_PENDING_BYTES
-        ? among.sharing(memory.join(HeapShare.heap())) : among;
+        ? among.withSharedMemory(memory.join(HeapShare.heap())) : among;
     }
 
     private RaftOptions bound(RaftOptions server) {

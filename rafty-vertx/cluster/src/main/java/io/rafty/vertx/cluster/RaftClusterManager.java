@@ -98,7 +98,7 @@ public final class RaftClusterManager implements ClusterManager {
    * @throws IllegalStateException    if Vert.x is too old
    */
   public static RaftClusterManager create(RaftClusterOptions options) {
-    return VertxVersion.naming(() -> new RaftClusterManager(options));
+    return VertxVersion.withVersionCheck(() -> new RaftClusterManager(options));
   }
 
   /**

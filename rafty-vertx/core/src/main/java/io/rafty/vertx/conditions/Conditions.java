@@ -63,7 +63,7 @@ public final class Conditions {
   }
 
   /** Drops all conditions but those of the server around the node. */
-  public void forgetLife() {
+  public void clearNodeConditions() {
     List.copyOf(details.keySet()).stream().filter(kind -> !kind.isOfServer())
       .forEach(kind -> forget(kind, any -> true));
   }

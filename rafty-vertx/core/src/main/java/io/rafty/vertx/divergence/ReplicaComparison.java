@@ -59,7 +59,7 @@ public final class ReplicaComparison {
   }
 
   /** The entry for a new {@link DivergenceLabel}, if the server differs and its label does not tell so yet. */
-  public OptionalLong needsBranch(String id) {
+  public OptionalLong entryForNewLabel(String id) {
     StateFingerprint mine = fingerprints.get(id);
     if (mine == null || !outvoted(id)) {
       return OptionalLong.empty();

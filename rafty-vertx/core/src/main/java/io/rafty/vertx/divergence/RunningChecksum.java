@@ -79,7 +79,7 @@ public final class RunningChecksum {
   }
 
   /** The command was refused. The reason does not count: messages of parsers and of the JVM vary between versions. */
-  public void refusal(long entry) {
+  public void recordRefusal(long entry) {
     refusals.add(entry);
     if (refusals.size() > MARKS_PER_LEVEL) {
       listedAfter = refusals.remove();
@@ -98,7 +98,7 @@ public final class RunningChecksum {
     if (unreadable.size() > MARKS_PER_LEVEL) {
       unreadable.remove();
     }
-    refusal(entry);
+    recordRefusal(entry);
   }
 
   private void add(long entry, long outcome) {
@@ -168,7 +168,7 @@ public final class RunningChecksum {
   }
 
   /** This server's state is known to differ from that of others since {@code entry}. */
-  public void branchAt(long entry, String serverId) {
+  public void markDivergedAt(long entry, String serverId) {
     label = new DivergenceLabel(entry, mix(sum + serverId.hashCode()) | 1);
   }
 

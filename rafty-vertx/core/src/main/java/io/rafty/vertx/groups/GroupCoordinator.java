@@ -82,7 +82,7 @@ public final class GroupCoordinator {
 
   private volatile Set<String> servers = Set.of();
   private int leaderless;
-  private volatile int patience = 1;
+  private volatile int timeoutFactor = 1;
   private volatile int leads;
   private volatile int groups;
   private volatile boolean closed;
@@ -104,7 +104,7 @@ public final class GroupCoordinator {
     this.neighbours = new NeighbourPoller(env, options, others, new Answers());
     this.deletions = new GroupDeletions(options, lifecycle, neighbours);
     this.balancer = new LeaderBalancer(options.getMaxElectionTimeout());
-    this.startQueue = new GroupStartQueue(vertx, () -> patience * options.getMaxElectionTimeout());
+    this.startQueue = new GroupStartQueue(vertx, () -> timeoutFactor * options.getMaxElectionTimeout());
     this.timeoutScaler = new ElectionTimeoutScaler(options.getMinElectionTimeout());
     this.opened = lifecycle.open().otherwiseEmpty();
     opened.onComplete(open -> {
@@ -154,10 +154,10 @@ public final class GroupCoordinator {
     }
     env.schedule(options.getMaxElectionTimeout(), this::round);
     count();
-    int before = patience;
-    patience = timeoutScaler.round(groups);
-    if (patience != before) {
-      deployedGroups.values().forEach(group -> group.node().stretch(patience));
+    int before = timeoutFactor;
+    timeoutFactor = timeoutScaler.round(groups);
+    if (timeoutFactor != before) {
+      deployedGroups.values().forEach(group -> group.node().stretch(timeoutFactor));
     }
     Set<String> all = new HashSet<>(options.getPeers());
     for (DeployedGroup group : List.copyOf(deployedGroups.values())) {
@@ -171,8 +171,8 @@ public final class GroupCoordinator {
   }
 
   /** By which factor the timeouts of groups are stretched, because the server is overloaded. */
-  public int patience() {
-    return patience;
+  public int timeoutFactor() {
+    return timeoutFactor;
   }
 
   private void count() {
@@ -194,7 +194,7 @@ public final class GroupCoordinator {
   }
 
   private boolean balances() {
-    return options.isBalanceLeaders() && !closed && !startQueue.isBusy() && patience <= 2
+    return options.isBalanceLeaders() && !closed && !startQueue.isBusy() && timeoutFactor <= 2
       && leaderless <= Math.max(1, groups / GROUPS_PER_LEADERLESS);
   }
 
@@ -202,21 +202,21 @@ public final class GroupCoordinator {
     if (!group.clusterId().isEmpty()) {
       waiting.remove(group.name());
     } else {
-      boolean due = waiting.merge(group.name(), 1, Integer::sum) > BOOTSTRAP_WAIT_ROUNDS * patience
+      boolean due = waiting.merge(group.name(), 1, Integer::sum) > BOOTSTRAP_WAIT_ROUNDS * timeoutFactor
         || group.options().getPeers().stream().anyMatch(neighbours::isAway);
       group.node().vouch(due && lifecycle.works() ? lifecycle.registry().vouchesAmong(group.name(), peers) : List.of());
     }
   }
 
   /** Answers another server. */
-  public Future<Buffer> answer(Buffer bytes) {
+  public Future<Buffer> respond(Buffer bytes) {
     Request question = Request.of(bytes);
     return call(() -> (question.order().isEmpty() ? Future.succeededFuture() : lifecycle.obey(question.order()))
-      .compose(done -> lifecycle.works() ? Future.succeededFuture(answer(question).toBuffer()) : Future.failedFuture(
+      .compose(done -> lifecycle.works() ? Future.succeededFuture(respond(question).toBuffer()) : Future.failedFuture(
         new RejectedException(Reason.STOPPED, "server '" + options.getNodeId() + "' cannot use its register"))));
   }
 
-  private Response answer(Request question) {
+  private Response respond(Request question) {
     GroupRegistry registry = lifecycle.registry();
     int from = question.process() == process ? Math.min(question.from(), registry.size()) : 0;
     if (from == 0) {
@@ -259,10 +259,10 @@ public final class GroupCoordinator {
 
   private void sit(DeployedGroup group, Promise<Void> started) {
     deployedGroups.put(group.name(), group);
-    conditions.tell(group);
+    conditions.reportTo(group);
     groups = deployedGroups.size();
-    if (patience > 1) {
-      group.node().stretch(patience);
+    if (timeoutFactor > 1) {
+      group.node().stretch(timeoutFactor);
     }
     group.node().amongGroups(() -> new JsonObject().put("led", leads).put("all", groups));
     group.node().whenStarted().onComplete(end -> context.runOnContext(hop -> started.tryComplete()));
@@ -343,8 +343,8 @@ public final class GroupCoordinator {
     }
 
     @Override
-    public int patience() {
-      return patience;
+    public int timeoutFactor() {
+      return timeoutFactor;
     }
 
     @Override

@@ -35,7 +35,7 @@ final class NeighbourPoller {
     void silent(String server);
 
     /** By which factor timeouts are stretched now. */
-    int patience();
+    int timeoutFactor();
 
     /** A server answers again, after it has not for a while. */
     void isBack(String server);
@@ -117,7 +117,7 @@ final class NeighbourPoller {
   private Future<?> ask(String server, Neighbour neighbour, List<RegistryEntry> order, String about) {
     long began = env.now();
     Promise<Response> answered = Promise.promise();
-    Env.Timer patience = env.schedule(listener.patience() * ElectionTimeoutMultiple.UNCALLABLE.millis(options),
+    Env.Timer patience = env.schedule(listener.timeoutFactor() * ElectionTimeoutMultiple.UNCALLABLE.millis(options),
       () -> answered.tryFail("no answer in time"));
     Request question = new Request(neighbour.process, neighbour.next, order, about);
     CommandRequest request = new CommandRequest("", CommandRequest.Kind.INSPECT, question.toBuffer(), 0);

@@ -40,7 +40,7 @@ public final class ServerConditions {
   }
 
   /** A group was deployed. */
-  void tell(DeployedGroup group) {
+  void reportTo(DeployedGroup group) {
     details.forEach((key, detail) -> group.node().tell(key.kind, key.subject, detail));
   }
 }

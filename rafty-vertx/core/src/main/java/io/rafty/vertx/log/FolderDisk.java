@@ -89,7 +89,7 @@ public class FolderDisk implements Disk {
 
   @Override
   public void lock() throws IOException {
-    FolderNameCheck.mistake(OPTION, written).ifPresent(why -> {
+    FolderNameCheck.likelyMistake(OPTION, written).ifPresent(why -> {
       throw new LogUnavailableException(why);
     });
     if (written.toString().isEmpty() && !Files.exists(folder.resolve(FolderLock.NAME))) {

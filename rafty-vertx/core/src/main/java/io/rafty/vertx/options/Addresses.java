@@ -77,7 +77,7 @@ public final class Addresses {
   }
 
   /** True if the address means the local machine on every server. */
-  public static boolean meansHere(String address) {
+  public static boolean isLocalEverywhere(String address) {
     return HERE.matcher(address).matches() || HERE.matcher(normal(address)).matches();
   }
 }

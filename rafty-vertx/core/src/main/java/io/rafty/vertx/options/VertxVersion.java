@@ -24,11 +24,11 @@ public record VertxVersion(String text) {
    * the version: that may be of another Vert.x, beside a relocated one.
    */
   public static void requireFive() {
-    naming(() -> VerticleBase.class);
+    withVersionCheck(() -> VerticleBase.class);
   }
 
   /** Does work that needs a recent Vert.x. Throws an {@link IllegalStateException} if this one is too old for it. */
-  public static <T> T naming(Supplier<T> work) {
+  public static <T> T withVersionCheck(Supplier<T> work) {
     try {
       return work.get();
     } catch (LinkageError missing) {

@@ -96,7 +96,7 @@ public final class RaftCore {
     } else if (electionTimer.lost()) {
       if (!electionTimer.asksInDoubt()) {
         replica.leaderId(Member.NO_ID);
-        members.missLeader();
+        members.onElectionTimeout();
         electionTimer.backOff();
       }
       if (replica.mayCampaign()) {
@@ -115,7 +115,7 @@ public final class RaftCore {
       // with the longest log, this server would win again
       electionTimer.postpone();
     } else {
-      members.tend(leader);
+      members.onLeaderTick(leader);
       handover.toPreferred(leader);
     }
   }
@@ -143,7 +143,7 @@ public final class RaftCore {
     }
     electionTimer.stretch(request.timeoutFactor());
     following.receive(call, request);
-    replica.hearsay().heard(request);
+    replica.hearsay().onLeaderMessage(request);
     if (handover.takesOver(request)) {
       election = Optional.of(Election.begin(replica, true));
     }
@@ -225,7 +225,7 @@ public final class RaftCore {
         electionTimer.askAgainSoon();
       }
       if (granted && election.isEmpty()) {
-        members.giveWay();
+        members.onPreVoteGranted();
       }
     } else {
       observeTerm(request.term());

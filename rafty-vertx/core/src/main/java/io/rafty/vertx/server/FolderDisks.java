@@ -40,7 +40,7 @@ record FolderDisks(Vertx vertx, String log, StorageOrigin<SnapshotStore> snapsho
 
   @Override
   public SnapshotStore store(String path) {
-    return path.equals(RepairableFolder.SNAPSHOTS) ? snapshots.again()
+    return path.equals(RepairableFolder.SNAPSHOTS) ? snapshots.newInstance()
       : FileSnapshots.create(vertx, log + "/" + path);
   }
 

@@ -27,7 +27,7 @@ public final class NodeAssembly {
 
     /** A new instance. */
     public static <T> Part<T> from(StorageOrigin<T> origin) {
-      return new Part<>(origin.again(), Optional.of(origin));
+      return new Part<>(origin.newInstance(), Optional.of(origin));
     }
 
     /** A log that the application has created. */
@@ -62,7 +62,7 @@ public final class NodeAssembly {
   /** Creates a node that the application serves itself. */
   public static RaftNode createEmbedded(Vertx vertx, RaftOptions options, Log log, SnapshotStore snapshots,
                                         StateMachines machines, PeersProvider peers) {
-    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, HostContext.alone(),
+    LocalNode node = create(vertx, options, Part.of(log), Part.of(snapshots), machines, peers, HostContext.standalone(),
       RepairSpace.UNSHARED);
     IgnoredOptions.ofEmbeddedNode(options).forEach(node::advise);
     node.adviseUnlessRouted(IgnoredOptions.withoutRoutes(options));

@@ -43,7 +43,7 @@ public interface NodeHost {
       return new NodeResources(options, security, routers, clients -> Routers.guard(clients, options, security),
         new StorageOrigin<>(folder, path -> FileLog.create(vertx, path, segmentBytes), segmentBytes),
         new StorageOrigin<>(folder + "/" + RepairableFolder.SNAPSHOTS, path -> FileSnapshots.create(vertx, path), 0),
-        peers, HostContext.alone(), RepairSpace.UNSHARED, serve);
+        peers, HostContext.standalone(), RepairSpace.UNSHARED, serve);
     }
   }
 

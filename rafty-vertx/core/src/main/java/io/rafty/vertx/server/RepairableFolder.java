@@ -80,7 +80,7 @@ public final class RepairableFolder implements DataFolder {
   /** The folders of a log and of its snapshots in the file system. */
   public static RepairableFolder of(Vertx vertx, StorageOrigin<Log> log, StorageOrigin<SnapshotStore> snapshots,
                                     RepairSpace space) {
-    return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::again, space);
+    return new RepairableFolder(new FolderDisks(vertx, log.folder(), snapshots), log::newInstance, space);
   }
 
   /** A data folder with the snapshots in its subfolder. */
@@ -125,7 +125,7 @@ public final class RepairableFolder implements DataFolder {
   }
 
   @Override
-  public Future<SalvagedState> remains() {
+  public Future<SalvagedState> salvage() {
     Disk disk = disks.at("");
     return disks.run(disk, () -> Verifier.verify(disk, Optional.of(SNAPSHOTS).filter(disks::exists).map(disks::at), ""))
       .map(report -> new SalvagedState(report.hardState(), report.configuration().clusterId().isEmpty()

@@ -36,7 +36,7 @@ public final class CommandCheck {
   }
 
   /** The data for the first entry of each term that this server leads. */
-  public Buffer opening() {
+  public Buffer firstEntryData() {
     JsonObject names = new JsonObject().put(CHECKED, new JsonArray(checked));
     if (!machines.transactional().isEmpty()) {
       names.put(TRANSACTIONAL, new JsonArray(List.copyOf(machines.transactional().keySet())));
@@ -45,12 +45,12 @@ public final class CommandCheck {
   }
 
   /** The data for an entry which says that all members have these versions, by name. Older releases ignore that. */
-  public Buffer reaching(JsonObject versions) {
-    return read(opening()).put(REACHED, versions).toBuffer();
+  public Buffer versionsReachedData(JsonObject versions) {
+    return read(firstEntryData()).put(REACHED, versions).toBuffer();
   }
 
   /** The first entry of a term is being applied, or another one without a command. */
-  public void opened(LogEntry first) {
+  public void onEntryWithoutCommand(LogEntry first) {
     openedTerm = first.term();
     openedIndex = first.index();
     JsonObject said = read(first.data());

@@ -30,7 +30,7 @@ final class OutcomeTracker {
     } else if (unreadable) {
       checksum.unreadable(index);
     } else {
-      checksum.refusal(index);
+      checksum.recordRefusal(index);
     }
   }
 

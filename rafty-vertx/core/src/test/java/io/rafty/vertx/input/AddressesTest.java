@@ -21,7 +21,7 @@ class AddressesTest {
     "[::1]:1, true", "0.0.0.0:8081, true", "[::]:1, true", "localhost, true", "localhost.example:1, false",
     "10.0.0.1:8081, false", "[fe80::1]:1, false", "my-localhost:1, false", "1, false", "'', false"})
   void addressesOfTheLocalMachineAreRecognized(String address, boolean here) {
-    assertEquals(here, Addresses.meansHere(address));
+    assertEquals(here, Addresses.isLocalEverywhere(address));
   }
 
   @ParameterizedTest

@@ -132,10 +132,10 @@ class WrittenInputTest {
   @Test
   void onlyAShellKnowsTheTildeAndQuotes() {
     for (String name : List.of("~/rafty", "\"data\"", "'data'")) {
-      assertTrue(FolderNameCheck.mistake("--data", Path.of(name)).orElseThrow().contains("only a shell"), name);
+      assertTrue(FolderNameCheck.likelyMistake("--data", Path.of(name)).orElseThrow().contains("only a shell"), name);
     }
     for (String name : List.of("my data/a~1", "Shop$Orders", "Shop$1", "disk #2", "share$")) {
-      assertEquals(Optional.empty(), FolderNameCheck.mistake("--data", place.resolve(name)), name);
+      assertEquals(Optional.empty(), FolderNameCheck.likelyMistake("--data", place.resolve(name)), name);
     }
   }
 

@@ -76,7 +76,8 @@ class NotesFormatTest {
   }
 
   private Buffer snapshotAtFive(boolean whole) {
-    machine.commandCheck().opened(new LogEntry(2, 1, EntryType.NO_OP, machine.commandCheck().opening()));
+    machine.commandCheck()
+      .onEntryWithoutCommand(new LogEntry(2, 1, EntryType.NO_OP, machine.commandCheck().firstEntryData()));
     machine.apply(3, new Envelope.Writer().keyed(SessionId.ofKey("order-17"), 2, 600_000, Buffer.buffer("command"))
       .toBuffer());
     Buffer all = Buffer.buffer();
@@ -94,7 +95,7 @@ class NotesFormatTest {
   @Test
   void theyKeepTheirFormat() throws IOException {
     try (Golden golden = Golden.open("sessions-2.txt")) {
-      golden.check("first entry of a term", machine.commandCheck().opening());
+      golden.check("first entry of a term", machine.commandCheck().firstEntryData());
       Buffer whole = golden.check("whole snapshot with notes", snapshotAtFive(true));
       Buffer synced = golden.check("snapshot without the state on disk", snapshotAtFive(false));
 

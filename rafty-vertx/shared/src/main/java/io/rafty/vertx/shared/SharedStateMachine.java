@@ -63,7 +63,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
 
   private SharedStateMachine(WorkSlicer pace) {
     this.pace = pace;
-    this.snapshotPace = pace.another();
+    this.snapshotPace = pace.newSlicer();
     this.state = new State(pace, polls);
   }
 
@@ -89,7 +89,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
 
   @Override
   public Future<Buffer> apply(long index, long clusterMillis, Buffer command) {
-    snapshotPace.hurry(WorkSlicer.units(0, SNAPSHOT_SPEED * Math.min(command.length(), Limits.VALUE_BYTES)));
+    snapshotPace.extendSlice(WorkSlicer.units(0, SNAPSHOT_SPEED * Math.min(command.length(), Limits.VALUE_BYTES)));
     polls.begin(state);
     return decode(command).map(readable -> state.apply(clusterMillis, readable))
       .orElseGet(() -> state.advance(clusterMillis).map(SharedReply.of(Status.BAD_COMMAND)))
@@ -212,7 +212,7 @@ public final class SharedStateMachine implements StateMachine, ThreadSafeUrgency
   @Override
   public Future<Optional<ChunkSource>> snapshot() {
     peakBytes = state.common().heapBytes();
-    snapshotPace = pace.another();
+    snapshotPace = pace.newSlicer();
     return Future.succeededFuture(Optional.of(SharedSnapshot.of(state, snapshotPace)));
   }
 

@@ -91,16 +91,16 @@ final class SimulatedServer {
   }
 
   private void found(String what, Throwable cause) {
-    simulation.found(DetectedBug.of(what + ": " + cause.getMessage(), cause));
+    simulation.reportBug(DetectedBug.of(what + ": " + cause.getMessage(), cause));
   }
 
   /** A node goes on after these, but the simulated disks never fail: the state machine is at fault. */
   private void told(RaftEvent event) {
     if (event instanceof RaftEvent.SnapshotsFailing failing && !failing.why().isEmpty()
       && running() && machines().stream().noneMatch(SimulatedMachine::takesNoSnapshots)) {
-      simulation.found(DetectedBug.of("On " + id + ", " + failing.why()));
+      simulation.reportBug(DetectedBug.of("On " + id + ", " + failing.why()));
     } else if (event instanceof RaftEvent.StateMachineFailed failed) {
-      simulation.found(DetectedBug.of(id + " has stopped applying commands at entry " + failed.index() + ": "
+      simulation.reportBug(DetectedBug.of(id + " has stopped applying commands at entry " + failed.index() + ": "
         + failed.cause().getMessage(), failed.cause()));
     }
   }

@@ -94,7 +94,7 @@ final class Simulation implements AutoCloseable {
 
   void handlerFailed(DetectedBug failure) {
     if (reportsHandlerFailures) {
-      found(failure);
+      reportBug(failure);
     }
   }
 
@@ -294,7 +294,7 @@ final class Simulation implements AutoCloseable {
         return result;
       }
     } catch (DetectedBug found) {
-      found(found);
+      reportBug(found);
     } finally {
       stepping.set(null);
     }
@@ -307,7 +307,7 @@ final class Simulation implements AutoCloseable {
     return Thread.currentThread().equals(stepping.get());
   }
 
-  void found(DetectedBug found) {
+  void reportBug(DetectedBug found) {
     finding = finding.or(() -> Optional.of(found));
   }
 
@@ -319,7 +319,7 @@ final class Simulation implements AutoCloseable {
     try {
       return call.get();
     } catch (DetectedBug found) {
-      found(found);
+      reportBug(found);
       throw found;
     }
   }

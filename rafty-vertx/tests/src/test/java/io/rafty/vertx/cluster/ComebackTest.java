@@ -195,9 +195,9 @@ class ComebackTest {
     fleet.isolate(five.subList(0, 2));
     fleet.run(4 * NODE_TIMEOUT);
 
-    ReplicaInfo shown = splinter.manager.presence("old", true).seat(Directory.GROUP).orElseThrow();
+    ReplicaInfo shown = splinter.manager.presence("old", true).replicaIn(Directory.GROUP).orElseThrow();
 
-    assertTrue(splinter.manager.presence("new", false).seat(Directory.GROUP).orElseThrow().hasLeader());
+    assertTrue(splinter.manager.presence("new", false).replicaIn(Directory.GROUP).orElseThrow().hasLeader());
     assertEquals(List.of("", 0L), List.of(shown.leader(), shown.size()));
   }
 
@@ -208,7 +208,7 @@ class ComebackTest {
     kill(three.subList(1, 3));
     fleet.operator.declareDead(survivor, three.subList(1, 3)).await();
 
-    fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presence("old", true).seat(Directory.GROUP)
+    fleet.runUntil(8 * NODE_TIMEOUT, () -> survivor.manager.presence("old", true).replicaIn(Directory.GROUP)
       .filter(replica -> replica.inDoubt() && replica.hasLeader()).isPresent());
 
     assertTrue(survivor.manager.cluster().isEmpty(), "the doubt must not have to end first");

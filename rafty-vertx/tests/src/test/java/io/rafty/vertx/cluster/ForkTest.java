@@ -77,7 +77,7 @@ class ForkTest {
   void aNodeOfTheLastReleaseIsShownNoForkToYieldTo() {
     Fork fork = oneOfThreeGetsTwoMore();
 
-    ReplicaInfo shown = fork.mistaken.get(0).manager.presence("old", true).seat(DataGroup.NAME).orElseThrow();
+    ReplicaInfo shown = fork.mistaken.get(0).manager.presence("old", true).replicaIn(DataGroup.NAME).orElseThrow();
 
     assertEquals(0, shown.size());
     assertTrue(shown.hasLeader(), "an old node without a majority must still find the data");

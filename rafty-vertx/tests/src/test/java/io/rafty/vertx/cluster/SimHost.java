@@ -99,7 +99,8 @@ final class SimHost implements Host {
     }
     if (fleet.isForeign(address)) {
       return Future.future(answer -> env.schedule(1,
-        () -> answer.complete(RollCallResponse.ofStranger(new ApplicationIdentity("another", "", "", false)))));
+        () -> answer.complete(RollCallResponse.forOtherApplication(new ApplicationIdentity("another", "", "",
+          false)))));
     }
     return call(address, there -> Future.succeededFuture(presenceOf(there)));
   }

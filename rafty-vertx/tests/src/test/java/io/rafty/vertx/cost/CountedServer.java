@@ -45,7 +45,7 @@ final class CountedServer {
     this.peers = HttpPeers.create(process.vertx(), options);
     if (groups == 1) {
       LocalNode node = start(options, FileLog.create(disks.get(), options.getSegmentBytes()), peers,
-        HostContext.alone());
+        HostContext.standalone());
       RaftRouter.create(process.vertx(), node, options).mountPeers(process.router());
     } else {
       startGroups(groups);
@@ -63,7 +63,7 @@ final class CountedServer {
         .setAddress(options.getAddress() + GroupName.path(name))
         .setPeers(options.getPeers().stream().map(peer -> peer + GroupName.path(name)).toList());
       LocalNode node = start(own, logs.of(name, disks.get(), options.getSegmentBytes()),
-        peers.group(name, options.getPeers()), HostContext.among(busyLeaders, () -> false));
+        peers.group(name, options.getPeers()), HostContext.forGroup(busyLeaders, () -> false));
       router.mount(name, node, process.router(), process.router());
     }
     Runnable pulse = peers.pulse(silent -> {

@@ -160,7 +160,7 @@ final class Machine {
   Step start(String address, List<String> seeds, boolean greets, int placement) {
     return step(boots + 1, () -> {
       Process started = new Process(this, address, seeds, placement);
-      started.take(greets ? first -> first.core().members().greet() : nothing -> { });
+      started.take(greets ? first -> first.core().members().announce() : nothing -> { });
       return started;
     });
   }

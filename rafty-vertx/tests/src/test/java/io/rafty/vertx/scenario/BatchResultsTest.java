@@ -39,7 +39,7 @@ class BatchResultsTest {
   private final SimCluster cluster = SimCluster.of(3).plant(new Plant() {
     @Override
     public Nodes nodes() {
-      return new InHeap(HEAP, id -> HostContext.alone());
+      return new InHeap(HEAP, id -> HostContext.standalone());
     }
 
     @Override

@@ -47,7 +47,7 @@ class CrowdedServerTest {
     public RaftNode node(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachine machine,
                          PeersProvider peers) {
       return LocalNode.create(env, options, log, snapshots, StateMachines.of(machine), peers,
-        HostContext.among(busyLeaders, () -> true));
+        HostContext.forGroup(busyLeaders, () -> true));
     }
 
     @Override

@@ -33,7 +33,7 @@ class GroupMemoryTest {
 
   private SimCluster group(int seed) {
     SimCluster group = SimCluster.of(seed)
-      .plant(new InHeap(HEAP, id -> HostContext.alone().sharing(memory(id).join(HEAP))))
+      .plant(new InHeap(HEAP, id -> HostContext.standalone().withSharedMemory(memory(id).join(HEAP))))
       .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer()))
       .limits(options -> new RaftOptions().setNodeId(options.getNodeId()).setAddress(options.getAddress())
         .setPriority(options.getNodeId().equals("1") ? 1 : 0));

@@ -19,7 +19,7 @@ class LargestResultTest {
 
   private static final int LARGEST = 3 << 20;
 
-  private final SimCluster cluster = SimCluster.of(5).plant(new InHeap(8L * LARGEST, id -> HostContext.alone()))
+  private final SimCluster cluster = SimCluster.of(5).plant(new InHeap(8L * LARGEST, id -> HostContext.standalone()))
     .machines(() -> (index, command) -> Future.succeededFuture(Buffer.buffer(new byte[command.getInt(0)])));
 
   @BeforeEach

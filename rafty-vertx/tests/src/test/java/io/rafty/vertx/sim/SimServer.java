@@ -239,7 +239,7 @@ public final class SimServer {
     SnapshotStore store = plant.nodes().snapshots(disks.snapshots());
     node = plant.node(this, !cluster.repairs() ? plant.nodes().node(env, options, observed, store, applier, peers())
       : LocalNode.create(env, options, observed, store, StateMachines.of(applier), peers(),
-        HostContext.alone().withRegistry(registeredClusters).in(new RepairableFolder(
+        HostContext.standalone().withRegistry(registeredClusters).in(new RepairableFolder(
           new SimFolder(disks, cluster.hasTwoFileSystems()), () -> newLog(plant), RepairSpace.UNSHARED))));
     transport.serve(node);
     node.onEvent(event -> cluster.judges().told(this, event));

@@ -128,7 +128,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
       return CommonFailures.left().getMessage();
     }
     if (view.connected()) {
-      return !data.ready() ? data.unavailable().getMessage() : certainty.doubt()
+      return !data.ready() ? data.unavailable().getMessage() : certainty.splitBrainRisk()
         .filter(why -> view.directory().maps().getOrDefault(Directory.HA_GROUPS, Map.of()).containsKey(self.id()))
         .orElse("");
     }
@@ -166,7 +166,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
 
   /** Only if the reason stays the same for a while: most doubts end with the next roll call. */
   private void reportDoubt() {
-    Optional<String> latest = certainty.doubt().or(data.group()::obstacle);
+    Optional<String> latest = certainty.splitBrainRisk().or(data.group()::obstacle);
     ticksInDoubt = latest.equals(doubt) ? ticksInDoubt + 1 : 0;
     doubt = latest;
     if (ticksInDoubt == options.getNodeTimeout() / self.timing().tick() && (doubt.isPresent() || warnedOfDoubt)) {
@@ -192,7 +192,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     if (left) {
       return;
     }
-    certainty.follow(group.replica());
+    certainty.onReplicaChanged(group.replica());
     if (group.hasMajority()) {
       enrollment.maintain(group.replica().orElseThrow());
     } else if (ticksWithoutMajority > 1 && !isMerelyBusy()
@@ -276,7 +276,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
     Future<?> discovery = host.discover().onSuccess(self.fates()::discovered)
       .andThen((addresses, failure) -> discoveryFailure = failure == null ? "" : String.valueOf(failure.getMessage()));
     return (listedSince.isEmpty() ? discovery : host.atMost(self.timing().tick(), discovery))
-      .map(over -> Stream.concat(Stream.concat(self.fates().listing().stream(), lastMet.stream()),
+      .map(over -> Stream.concat(Stream.concat(self.fates().discoveredAddresses().stream(), lastMet.stream()),
         view.directory().nodes().stream().map(node -> node.enrolled().address())).toList());
   }
 
@@ -305,7 +305,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   @Override
   public void surveyed(RollCall roll) {
     founding.surveyed(roll);
-    certainty.called(roll);
+    certainty.onRollCall(roll);
     if (cluster().isPresent() && data.ready()) {
       self.fates().keepOnly(replicas().map(Replica::configuration));
     }
@@ -342,7 +342,7 @@ public final class ClusterNode implements Group.Owner<Directory> {
   public RollCallResponse presence(String callerHost, boolean olderRelease) {
     self.fates().heardFrom(callerHost);
     return new RollCallResponse(ApplicationIdentity.of(options), self.id(), callerHost, !left, self.durable(),
-      data.holdsOtherData(), certainty.lastCertain(), Stream.concat(group.seat().stream(), data.seat().stream())
+      data.holdsOtherData(), certainty.lastCertainCluster(), Stream.concat(group.seat().stream(), data.seat().stream())
       .map(seat -> olderRelease ? seat.forOlderRelease(certainty.isGathering()) : seat).toList(),
       self.fates().lastMissing(), self.fates().declaredDead());
   }

@@ -179,7 +179,7 @@ public final class HttpHost implements Host {
     Optional.ofNullable(query.get(CLUSTER_NAME)).map(name -> new ApplicationIdentity(name,
         Objects.requireNonNullElse(query.get(DNS), ""), Objects.requireNonNullElse(query.get(PROGRAM), ""), false))
       .filter(caller -> own.reasonToIgnore(caller).isPresent())
-      .ifPresentOrElse(caller -> context.json(RollCallResponse.ofStranger(own.maskedFor(caller)).toJson()),
+      .ifPresentOrElse(caller -> context.json(RollCallResponse.forOtherApplication(own.maskedFor(caller)).toJson()),
         context::next);
   }
 

@@ -30,7 +30,7 @@ public final class FolderNameCheck {
    * Why a folder that is about to be created is probably not the intended one. Folders that exist are accepted as they
    * are named, since they may hold data. Blocks.
    */
-  public static Optional<String> mistake(String option, Path written) {
+  public static Optional<String> likelyMistake(String option, Path written) {
     if (Files.exists(written)) {
       return Optional.empty();
     }
@@ -56,7 +56,7 @@ public final class FolderNameCheck {
    * Refuses a folder that exists under another case of its name, as on macOS and Windows: it belongs to another group.
    * Blocks.
    */
-  public static Path inItsOwnCase(String option, String written) throws IOException {
+  public static Path requireExactCase(String option, String written) throws IOException {
     Path folder = of(option, written);
     String name = String.valueOf(folder.getFileName());
     String real = Files.exists(folder) ? String.valueOf(folder.toRealPath().getFileName()) : name;

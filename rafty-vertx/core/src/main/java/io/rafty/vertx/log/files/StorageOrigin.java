@@ -11,7 +11,7 @@ import java.util.function.Function;
 public record StorageOrigin<T>(String folder, Function<String, T> create, int segmentBytes) {
 
   /** A new instance in the same folder, which is not open yet. */
-  public T again() {
+  public T newInstance() {
     return create.apply(folder);
   }
 }

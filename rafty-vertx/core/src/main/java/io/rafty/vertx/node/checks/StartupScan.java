@@ -24,14 +24,14 @@ final class StartupScan {
 
   /** Takes the next entries of the log. */
   void add(List<LogEntry> entries) {
-    text.see(entries);
+    text.inspect(entries);
     found = lastTwo(Stream.concat(found.stream(),
       entries.stream().filter(entry -> entry.type() == EntryType.CONFIGURATION)));
   }
 
   /** Throws if the entries show that the log is faulty. */
   void finish() {
-    text.converted().ifPresent(entry -> {
+    text.firstCorrupted().ifPresent(entry -> {
       throw LogContract.violation(LogContract.READ, LogContract.BYTES_RULE,
         LogContract.describe(entry) + " has been converted to text");
     });

@@ -22,7 +22,7 @@ public final class TextCorruptionDetector {
   }
 
   /** Looks at more entries from the same source. */
-  public TextCorruptionDetector see(List<LogEntry> entries) {
+  public TextCorruptionDetector inspect(List<LogEntry> entries) {
     if (!keepsBinaryData) {
       keepsBinaryData = entries.stream().anyMatch(TextCorruptionDetector::isBinaryCommand);
       suspect = keepsBinaryData ? Optional.empty() : suspect.or(() -> entries.stream()
@@ -33,7 +33,7 @@ public final class TextCorruptionDetector {
   }
 
   /** The first command with traces of a conversion; empty once any command has arrived with binary data. */
-  public Optional<LogEntry> converted() {
+  public Optional<LogEntry> firstCorrupted() {
     return suspect;
   }
 }

@@ -120,7 +120,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
   }
 
   /** A request of an operator. */
-  public Future<Buffer> operate(Kind kind, Buffer body) {
+  public Future<Buffer> handleOperation(Kind kind, Buffer body) {
     limits.admit(Priority.OPERATOR, body);
     return operations.request(kind, body);
   }
@@ -145,7 +145,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
         (answer, failure) -> outcome.complete(failure == null ? answer.toBuffer() : null, failure));
     } else {
       limits.admit(request.kind() == Kind.READ_INDEX ? Priority.READ_INDEX : Priority.OPERATOR, body);
-      operate(context.now(), request.kind(), body, request.hops(), outcome);
+      handleOperation(context.now(), request.kind(), body, request.hops(), outcome);
     }
     int readIndex = request.kind() == Kind.READ_INDEX ? 1 : 0;
     limits.enter(body);
@@ -239,7 +239,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
   }
 
   /** Carries out a request that is no command, here or on the leader. {@code handler} receives rejections, too. */
-  private void operate(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
+  private void handleOperation(long now, Kind kind, Buffer body, int hops, Completable<Buffer> handler) {
     if (kind == Kind.TRANSFER) {
       // a leader that hands over accepts no more commands
       release(now);
@@ -260,7 +260,7 @@ public final class CommandRouter implements Feature, RequestTable.Performer {
 
   @Override
   public void perform(long now, Kind kind, Buffer body, Completable<Buffer> outcome) {
-    operate(now, kind, body, 0, outcome);
+    handleOperation(now, kind, body, 0, outcome);
   }
 
   @Override

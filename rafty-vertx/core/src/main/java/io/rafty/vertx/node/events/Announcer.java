@@ -142,7 +142,7 @@ public final class Announcer {
 
   /** The node is between two lives. It still runs, so that nobody takes this for its end. */
   public void renewing() {
-    conditions.forgetLife();
+    conditions.clearNodeConditions();
     publish(new NodeState(latest.id(), Role.FOLLOWER, 0, Optional.empty(), Optional.empty(), 0, 0, 0, 0,
       Configuration.NONE, true, "this server is setting its data aside, to join again"));
   }

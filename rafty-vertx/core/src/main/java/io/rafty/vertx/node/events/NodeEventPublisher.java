@@ -92,7 +92,7 @@ public final class NodeEventPublisher implements Feature {
   }
 
   /** The protocol has handled a leader's message. */
-  public void heard(AppendEntries request) {
+  public void onLeaderMessage(AppendEntries request) {
     if (request.clusterId().equals(core.clusterId()) && request.term() == core.term()
       && request.leaderId().name().equals(core.leaderId())) {
       catchUp.heard(request.leaderCommit());

@@ -26,12 +26,12 @@ public record HostContext(AtomicInteger busyLeaders, Optional<BooleanSupplier> i
                           Supplier<List<String>> registeredClusters) {
 
   /** The only node of its server. */
-  public static HostContext alone() {
-    return among(new AtomicInteger(), () -> true);
+  public static HostContext standalone() {
+    return forGroup(new AtomicInteger(), () -> true);
   }
 
   /** One of the groups of a server. */
-  public static HostContext among(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
+  public static HostContext forGroup(AtomicInteger busyLeaders, BooleanSupplier idleLeaders) {
     return new HostContext(busyLeaders, Optional.of(idleLeaders), false, GroupMemory.Parts.ALONE, Optional.empty(),
       List::of);
   }
@@ -43,7 +43,7 @@ public record HostContext(AtomicInteger busyLeaders, Optional<BooleanSupplier> i
   }
 
   /** The same for a group that shares its memory with others. */
-  public HostContext sharing(GroupMemory.Parts parts) {
+  public HostContext withSharedMemory(GroupMemory.Parts parts) {
     return new HostContext(busyLeaders, idleLeaders, quiet, parts, folder, registeredClusters);
   }
 

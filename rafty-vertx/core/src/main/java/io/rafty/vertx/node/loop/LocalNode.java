@@ -101,7 +101,7 @@ public final class LocalNode implements RaftNode {
   /** Creates the only node of a server. */
   public static LocalNode create(Env env, RaftOptions options, Log log, SnapshotStore snapshots, StateMachines machines,
                                  PeersProvider peers) {
-    return create(env, options, log, snapshots, machines, peers, HostContext.alone());
+    return create(env, options, log, snapshots, machines, peers, HostContext.standalone());
   }
 
   /** Creates a node. Every node is made here, whoever serves it. */
@@ -203,7 +203,7 @@ public final class LocalNode implements RaftNode {
     Objects.requireNonNull(memberId, "memberId");
     return inbox.call(() -> {
       refuseUnlessRunning();
-      return ManualRepairRequest.give(this, context, inspection, memberId);
+      return ManualRepairRequest.send(this, context, inspection, memberId);
     });
   }
 
@@ -405,7 +405,7 @@ public final class LocalNode implements RaftNode {
     NodeState now = state();
     if (now.configuration().members().stream().anyMatch(member -> member.address().equals(address)
       && (now.isLeader() || now.leaderId().equals(Optional.of(member.id()))))) {
-      context.later(() -> loop.ifPresent(running -> running.peers().suspect()));
+      context.later(() -> loop.ifPresent(running -> running.peers().suspectLeader()));
     }
   }
 
@@ -489,7 +489,7 @@ public final class LocalNode implements RaftNode {
   }
 
   private Future<Buffer> operate(Kind kind, Buffer body) {
-    return inbox.call(() -> loop().commands().operate(kind, body));
+    return inbox.call(() -> loop().commands().handleOperation(kind, body));
   }
 
   @Override

@@ -62,7 +62,7 @@ record NodeEndpoint(LocalNode node, Inbox inbox, Inspection inspection) implemen
       return inspection.own(loop.vitals()).map(JsonObject::toBuffer);
     }
     JsonObject question = question(request.body());
-    return loop.repair().answer(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)))
+    return loop.repair().respond(question).orElseGet(() -> Future.succeededFuture(loop.applier().compare(question)))
       .map(JsonObject::toBuffer);
   }
 

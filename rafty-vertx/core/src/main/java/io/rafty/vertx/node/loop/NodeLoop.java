@@ -89,7 +89,7 @@ final class NodeLoop {
     });
     this.marks = new AppliedMarks(context, core, beginning.appliedMark());
     context.machine().started();
-    core.appliedState().openWith(context.machine().commandCheck().opening());
+    core.appliedState().openWith(context.machine().commandCheck().firstEntryData());
     ApplyStopwatch stopwatch = new ApplyStopwatch(env, context.options(), context.lines()::advise);
     this.limits = limits;
     this.replies = new PendingReplies(context, core);
@@ -224,12 +224,12 @@ final class NodeLoop {
   Future<AppendEntriesResponse> appendEntries(AppendEntries request) {
     peers.calledByLeader(request);
     Future<AppendEntriesResponse> answer = replies.append(request);
-    events.heard(request);
+    events.onLeaderMessage(request);
     return answer;
   }
 
   Future<RequestVoteResponse> requestVote(RequestVote request) {
-    peers.called(request.clusterId(), request.to());
+    peers.onClusterMessage(request.clusterId(), request.to());
     return replies.vote(request);
   }
 
@@ -237,7 +237,7 @@ final class NodeLoop {
     if (request.fresh() && !context.machine().accepts(request)) {
       return Future.succeededFuture(JoinResponse.otherApplication(context.options().getNodeId()));
     }
-    peers.introduced(request, repair::giveUp);
+    peers.onJoinRequest(request, repair::giveUp);
     return replies.join(request);
   }
 
@@ -257,7 +257,8 @@ final class NodeLoop {
   /** A snapshot that contains every command acknowledged before this call. */
   Future<SnapshotStore.Reader> snapshot() {
     Promise<SnapshotStore.Reader> promise = env.promise();
-    reads.barrier(() -> snapshots.request().map(repair::watched).onComplete(promise)).onFailure(promise::tryFail);
+    reads.barrier(() -> snapshots.request().map(repair::repairingReader).onComplete(promise))
+      .onFailure(promise::tryFail);
     return promise.future();
   }
 

@@ -63,17 +63,17 @@ final class NodeStartup {
   /** The first start of a node. */
   Future<InitialState> first() {
     return watched(open()
-      .recover(cause -> repair.cure(cause, hasState, this::discover).compose(cured -> open())));
+      .recover(cause -> repair.quarantineOrFail(cause, hasState, this::discover).compose(cured -> open())));
   }
 
   /** The start of a node whose last life has ended with that failure. */
   Future<InitialState> after(Throwable failure) {
-    return watched(repair.cure(failure, true, this::discover).compose(cured -> open()));
+    return watched(repair.quarantineOrFail(failure, true, this::discover).compose(cured -> open()));
   }
 
   /** The start of a node whose last life has got the permit to set its data aside. */
   Future<InitialState> with(ApprovedRepair permit) {
-    return watched(repair.setAside(permit, this::discover).compose(cured -> open())
+    return watched(repair.quarantine(permit, this::discover).compose(cured -> open())
       .recover(cause -> Future.failedFuture(new NodeFailedException("this server could not be repaired, and must be"
         + " restarted: " + cause.getMessage(), cause))));
   }
@@ -94,7 +94,7 @@ final class NodeStartup {
             .compose(own -> restore(recovered, snapshot))
             .compose(begin -> services.storeConverted(snapshot).map(begin));
         }))
-      .compose(begin -> repair.sound().map(begin));
+      .compose(begin -> repair.markDataIntact().map(begin));
   }
 
   private void tellIfOverdue(Future<?> steps) {

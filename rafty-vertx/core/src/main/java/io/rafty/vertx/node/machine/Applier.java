@@ -128,7 +128,7 @@ public final class Applier implements Feature {
     }
     advance();
     // otherwise these get their turn at the end of the current batch
-    if (!busy && (snapshots.wanted() || digests.wanted())) {
+    if (!busy && (snapshots.isDue() || digests.wanted())) {
       endBatch();
     }
   }
@@ -210,7 +210,7 @@ public final class Applier implements Feature {
   /** Between two batches, the state stands still for snapshots and digests. */
   private void endBatch() {
     if (context.machines().isAheadOf(core.lastApplied())
-      || !pausesFor(snapshots.consider(appliedBytes))) {
+      || !pausesFor(snapshots.takeIfDue(appliedBytes))) {
       pausesFor(digests.takeIfIdle(appliedTo));
     }
   }
@@ -349,7 +349,7 @@ public final class Applier implements Feature {
       return applyCommand(run, index);
     }
     if (run.type() == EntryType.NO_OP) {
-      context.machine().commandCheck().opened(run.entry(index));
+      context.machine().commandCheck().onEntryWithoutCommand(run.entry(index));
     } else {
       core.appliedState().reached(run);
     }

@@ -112,7 +112,7 @@ final class FailedMachine {
           + " servers with a version that applies the scheduled command, or refuses it with a CommandFailedException",
           state.cure());
       }
-      core.recordFailure(FailureRecords.added(context.machine().commandCheck().opening(), own.get()));
+      core.recordFailure(FailureRecords.added(context.machine().commandCheck().firstEntryData(), own.get()));
       failedInTerm = core.term();
       state.owesRecord(!termsLed.isEmpty());
     }

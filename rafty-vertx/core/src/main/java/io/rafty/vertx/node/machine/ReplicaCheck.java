@@ -119,7 +119,7 @@ final class ReplicaCheck {
     Map<String, Long> diverged = comparison.diverged();
     events.diverged(diverged);
     comparison.needsNewerVersion(self).ifPresentOrElse(failedMachine::outdated,
-      () -> comparison.needsBranch(self).ifPresent(this::branch));
+      () -> comparison.entryForNewLabel(self).ifPresent(this::branch));
     core.appliedState().compared(diverged.isEmpty() || !comparison.hasMajority() ? Map.of()
       : all.keySet().stream().collect(Collectors.toMap(id -> id, diverged::containsKey)));
     return diverged.isEmpty();
@@ -127,7 +127,7 @@ final class ReplicaCheck {
 
   /** A state in memory may be cured by a restart. One on disk stays as it is, so a snapshot must store its label. */
   private void branch(long index) {
-    checksum.orElseThrow().branchAt(index, context.options().getNodeId());
+    checksum.orElseThrow().markDivergedAt(index, context.options().getNodeId());
     if (context.machine().outlivesRestarts()) {
       snapshots.request().onSuccess(SnapshotStore.Reader::close);
     }

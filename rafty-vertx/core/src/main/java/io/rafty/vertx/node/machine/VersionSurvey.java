@@ -109,7 +109,7 @@ final class VersionSurvey {
       }
     }
     if (!reached.isEmpty()) {
-      notedAt = core.note(context.now(), context.machine().commandCheck().reaching(reached));
+      notedAt = core.note(context.now(), context.machine().commandCheck().versionsReachedData(reached));
     }
   }
 

@@ -81,7 +81,7 @@ public final class ClusterCheck {
   }
 
   private Future<JoinResponse> ask(String address) {
-    return peerCache.at(address, context.now()).join(MemberManager.asStranger(context.options()));
+    return peerCache.at(address, context.now()).join(MemberManager.anonymousRequest(context.options()));
   }
 
   private void heard(String address, JoinResponse answer) {

@@ -96,7 +96,7 @@ public final class Peers implements Feature {
 
   /** The server can be reached from now on. */
   public void begin() {
-    core.members().greet();
+    core.members().announce();
     listen();
     watch.begin();
   }
@@ -106,7 +106,7 @@ public final class Peers implements Feature {
   }
 
   /** A leader or candidate of that cluster has sent a message for the member {@code to}. */
-  public void called(String clusterId, ServerId to) {
+  public void onClusterMessage(String clusterId, ServerId to) {
     if (!clusterId.equals(core.clusterId())) {
       core.members().called(clusterId, to);
     }
@@ -116,7 +116,7 @@ public final class Peers implements Feature {
   public void calledByLeader(AppendEntries request) {
     if (!request.clusterId().equals(core.clusterId())) {
       watch.calledByLeaderOf(request.clusterId());
-      called(request.clusterId(), request.to());
+      onClusterMessage(request.clusterId(), request.to());
     } else if (peerCache.hasCustomTransport()) {
       transportCheck.received(request);
     }
@@ -128,7 +128,7 @@ public final class Peers implements Feature {
   }
 
   /** A server introduces itself. Throws if it gets no answer. {@code join} is called if this one should join it. */
-  public void introduced(JoinRequest request, Consumer<SecondClusterException> join) {
+  public void onJoinRequest(JoinRequest request, Consumer<SecondClusterException> join) {
     if (request.clusterId().equals(core.clusterId())) {
       transportCheck.received(request);
     }
@@ -278,7 +278,7 @@ public final class Peers implements Feature {
     promise.future().onComplete((result, failure) -> {
       forwarded -= term == forwardedInTerm ? 1 : 0;
       if (failure != null) {
-        suspect();
+        suspectLeader();
       }
     });
     Calls.Call call = commands.begin(env.now(), () -> promise.fail(new UnknownOutcomeException(
@@ -304,7 +304,7 @@ public final class Peers implements Feature {
   }
 
   /** A failed forward is an early sign that the leader is gone: followers of an idle leader notice that late. */
-  public void suspect() {
+  public void suspectLeader() {
     if (core.suspect(env.now())) {
       context.wake();
     }

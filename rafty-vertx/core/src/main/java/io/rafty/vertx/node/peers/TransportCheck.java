@@ -28,7 +28,7 @@ final class TransportCheck {
     if (request.entries().isEmpty()) {
       return;
     }
-    if (text.see(request.entries()).converted().isPresent()) {
+    if (text.inspect(request.entries()).firstCorrupted().isPresent()) {
       throw new RejectedException(RejectedException.Reason.MALFORMED,
         report(DATA, "converts " + DATA + " to text, so server '" + context.options().getNodeId()
           + "' rejects entries"));

@@ -53,7 +53,7 @@ public interface DataFolder {
 
   Future<Void> stage(Stage next);
 
-  Future<SalvagedState> remains();
+  Future<SalvagedState> salvage();
 
   /**
    * Sets the newest snapshot aside, if the start can do without it. The snapshot store must be closed.

@@ -88,7 +88,7 @@ public final class DiskDamageRepair implements Feature {
   }
 
   /** Answers the question of another server; empty if it is not about a repair. */
-  public Optional<Future<JsonObject>> answer(JsonObject question) {
+  public Optional<Future<JsonObject>> respond(JsonObject question) {
     if (question.containsKey(ManualRepairRequest.ORDER)) {
       return Optional.of(order.answer(question).map(RepairPermit::toJson));
     }
@@ -161,7 +161,7 @@ public final class DiskDamageRepair implements Feature {
   }
 
   /** The same reader, for a backup: damage that it meets is repaired, so that the next backup succeeds. */
-  public SnapshotStore.Reader watched(SnapshotStore.Reader reader) {
+  public SnapshotStore.Reader repairingReader(SnapshotStore.Reader reader) {
     return new SnapshotStore.Reader() {
       @Override
       public SnapshotMeta meta() {

@@ -33,7 +33,7 @@ public final class ManualRepairRequest {
   }
 
   /** Called on the node's thread. Completes when the member has stopped, to move its files. */
-  public static Future<Void> give(RaftNode node, NodeContext context, Inspection inspection, String id) {
+  public static Future<Void> send(RaftNode node, NodeContext context, Inspection inspection, String id) {
     return new ManualRepairRequest(node, context, inspection, id).ask();
   }
 

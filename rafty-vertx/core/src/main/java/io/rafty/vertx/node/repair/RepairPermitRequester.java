@@ -80,7 +80,7 @@ final class RepairPermitRequester {
     if (!granted.future().isComplete()) {
       context.after(options.getMinElectionTimeout(), this::round);
       for (String address : new TreeSet<>(addresses)) {
-        context.ask(() -> peers.at(address, context.now()).join(MemberManager.asStranger(options)),
+        context.ask(() -> peers.at(address, context.now()).join(MemberManager.anonymousRequest(options)),
           answer -> heard(address, answer), silent -> { });
       }
     }

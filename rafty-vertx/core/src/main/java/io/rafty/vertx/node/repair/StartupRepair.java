@@ -136,7 +136,7 @@ public final class StartupRepair {
   }
 
   /** The state is restored. After a start with sound data, the next damage is not the second in a row. */
-  public Future<?> sound() {
+  public Future<?> markDataIntact() {
     if (stage == Stage.NONE) {
       return Future.succeededFuture();
     }
@@ -147,7 +147,7 @@ public final class StartupRepair {
   }
 
   /** Sets the data aside if that cures the failure. Otherwise fails with it, and logs why a bad copy stays. */
-  public Future<?> cure(Throwable failure, boolean hasState, Supplier<Future<List<String>>> discover) {
+  public Future<?> quarantineOrFail(Throwable failure, boolean hasState, Supplier<Future<List<String>>> discover) {
     return RepairReason.of(failure, hasState).map(bad -> readStage().compose(read -> closeIfRepairable())
       .compose(closed -> context.step(() -> folder.orElseThrow().requireRoom(0)))
       .compose(enough -> search(bad, discover))
@@ -172,13 +172,13 @@ public final class StartupRepair {
   }
 
   private Future<Configuration> search(RepairReason bad, Supplier<Future<List<String>>> discover) {
-    return context.step(() -> folder.orElseThrow().remains().otherwise(SalvagedState.NONE))
+    return context.step(() -> folder.orElseThrow().salvage().otherwise(SalvagedState.NONE))
       .compose(known -> discover.get()
       .compose(found -> new RepairPermitRequester(context, peers, inspection, bad, known, false).run(found)));
   }
 
   /** Sets the data of the last life aside, which has got the permit for that. */
-  public Future<?> setAside(ApprovedRepair permit, Supplier<Future<List<String>>> discover) {
+  public Future<?> quarantine(ApprovedRepair permit, Supplier<Future<List<String>>> discover) {
     return closeFiles().compose(closed -> move(permit, discover));
   }
 

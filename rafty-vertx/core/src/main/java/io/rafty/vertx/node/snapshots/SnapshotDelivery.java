@@ -111,7 +111,7 @@ final class SnapshotDelivery {
       giveUp();
     } else {
       timer = context.after(options.getHeartbeatInterval(), this::watch);
-      if (!agreed || window.asks(context.now()) || (next == reader.size() && inFlight.isEmpty())) {
+      if (!agreed || window.shouldProbe(context.now()) || (next == reader.size() && inFlight.isEmpty())) {
         send(Buffer.buffer());
       }
     }

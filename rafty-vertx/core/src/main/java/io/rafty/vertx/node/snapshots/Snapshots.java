@@ -181,7 +181,7 @@ public final class Snapshots implements Feature {
    *
    * @return completes when the next command may be applied
    */
-  public Future<?> consider(long bytes) {
+  public Future<?> takeIfDue(long bytes) {
     appliedBytes = bytes;
     boolean possible = core.snapshots().possible() || (taker.isNoteDue() && core.snapshots().possibleHere());
     if (possible && core.lastApplied() > compaction.newest()) {
@@ -205,7 +205,7 @@ public final class Snapshots implements Feature {
   }
 
   /** True if a snapshot should begin although no command is applied. */
-  public boolean wanted() {
+  public boolean isDue() {
     return requested() || taker.isNoteDue() || taker.isIntervalOver(appliedBytes);
   }
 

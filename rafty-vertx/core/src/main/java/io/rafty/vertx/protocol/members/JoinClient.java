@@ -405,11 +405,11 @@ final class JoinClient {
   }
 
   private String unreachable() {
-    if (Addresses.meansHere(leaderAddress) && !Addresses.meansHere(self())) {
+    if (Addresses.isLocalEverywhere(leaderAddress) && !Addresses.isLocalEverywhere(self())) {
       return "the leader's address is " + leaderAddress + ", which only its own machine can reach: set the"
         + " leader's address to one at which the others reach it";
     }
-    return Addresses.meansHere(self()) && !Addresses.meansHere(leaderAddress)
+    return Addresses.isLocalEverywhere(self()) && !Addresses.isLocalEverywhere(leaderAddress)
       ? "this server's address is " + self() + ", which other machines cannot reach: set it to an address at"
         + " which they reach this server"
       : "the leader does not reach this server at " + self() + ": set its address to one at which the others reach it";

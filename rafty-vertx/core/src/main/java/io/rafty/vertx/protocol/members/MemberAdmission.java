@@ -223,8 +223,8 @@ final class MemberAdmission {
 
   /** True if others can use the address. Members that all use localhost may move away from it, but not back. */
   private boolean reachable(String address, boolean member) {
-    boolean leaderHere = Addresses.meansHere(replica.options().getAddress());
-    return Addresses.meansHere(address) ? leaderHere : member || !leaderHere;
+    boolean leaderHere = Addresses.isLocalEverywhere(replica.options().getAddress());
+    return Addresses.isLocalEverywhere(address) ? leaderHere : member || !leaderHere;
   }
 
   /**

@@ -88,7 +88,7 @@ public final class MemberManager {
   }
 
   /** Asks a server for its cluster, without introducing this one. */
-  public static JoinRequest asStranger(RaftOptions options) {
+  public static JoinRequest anonymousRequest(RaftOptions options) {
     return AddressProbes.asStranger(options);
   }
 
@@ -107,7 +107,7 @@ public final class MemberManager {
   }
 
   /** The server can be reached from now on, and tells the others. */
-  public void greet() {
+  public void announce() {
     restingIn = null;
     greetings.begin();
   }
@@ -276,12 +276,12 @@ public final class MemberManager {
   }
 
   /** This server has granted a pre-vote to another one. */
-  public void giveWay() {
+  public void onPreVoteGranted() {
     greetings.giveWay();
   }
 
   /** The election timeout is over. */
-  public void missLeader() {
+  public void onElectionTimeout() {
     greetings.missLeader();
   }
 
@@ -298,7 +298,7 @@ public final class MemberManager {
   }
 
   /** At each tick of a leader: records its new address, and has the next turn look for better voters. */
-  public void tend(Leadership leader) {
+  public void onLeaderTick(Leadership leader) {
     restingIn = null;
     news = true;
     if (!reconfiguration.busy(leader) && !departures.any()) {

@@ -92,7 +92,7 @@ final class Reconfiguration {
       .filter(member -> !change.remove().contains(member.id()) || leader.health().mayBeAlive(member.id()))
       .forEach(member -> ids.put(Addresses.normal(replica.membership().addressOf(member)), member.id()));
     change.add().forEach((id, address) -> {
-      if (Addresses.meansHere(address) && !Addresses.meansHere(replica.options().getAddress())) {
+      if (Addresses.isLocalEverywhere(address) && !Addresses.isLocalEverywhere(replica.options().getAddress())) {
         throw replica.invalid("server '" + id + "' cannot be at " + address + ": each server takes that for its own"
           + " machine. Name an address at which the others reach '" + id + "'");
       }

@@ -112,7 +112,7 @@ public final class FlowControlWindow {
    * True if it is time to ask what has become of the messages in flight, because none has arrived for twice as long as
    * they should take. The question restarts that time. For a few bytes it is asked sooner: to repeat them costs little.
    */
-  public boolean asks(long now) {
+  public boolean shouldProbe(long now) {
     boolean overdue = messages > 0 && now - quietSince >= (bytes > MIN_WINDOW_BYTES ? 2 * target() : tolerated / 4);
     quietSince = overdue ? now : quietSince;
     return overdue;

@@ -433,7 +433,7 @@ public final class Leadership {
     boolean ripe = transfer.isPresent() && transfer.get().ripe(member.id(), follower);
     if (due || follower.mayProbe() || follower.mayConfirm(confirmation) || ripe) {
       send(member, follower, follower.heartbeatAfter(replica.now()), Entries.NONE);
-      if (follower.bytes().asks(replica.now())) {
+      if (follower.bytes().shouldProbe(replica.now())) {
         send(member, follower, follower.nextIndex() - 1, Entries.NONE);
       }
       follower.sentEmpty(reads.round());

@@ -21,7 +21,7 @@ public final class StaleDiskVoteGuard {
   }
 
   /** Called after a message of the current leader was handled. */
-  public void heard(AppendEntries request) {
+  public void onLeaderMessage(AppendEntries request) {
     ledTerm = request.term();
     if (caughtUp) {
       return;

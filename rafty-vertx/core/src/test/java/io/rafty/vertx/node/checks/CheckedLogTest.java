@@ -208,11 +208,12 @@ class CheckedLogTest {
   void aReplacementCharacterInAHeaderCountsOnlyIfNoCommandIsBinary() {
     Buffer byChance = new Envelope.Writer().plain(Buffer.buffer("text")).stamp(0xEFBFBD).toBuffer();
     TextCorruptionDetector text = new TextCorruptionDetector()
-      .see(List.of(new LogEntry(1, 1, EntryType.COMMAND, byChance)));
-    assertTrue(text.converted().isPresent());
-    assertTrue(text.see(commands(2, 2, 1)).converted().isEmpty());
+      .inspect(List.of(new LogEntry(1, 1, EntryType.COMMAND, byChance)));
+    assertTrue(text.firstCorrupted().isPresent());
+    assertTrue(text.inspect(commands(2, 2, 1)).firstCorrupted().isEmpty());
     Buffer inCommand = new Envelope.Writer().plain(Buffer.buffer("\uFFFD")).toBuffer();
-    assertTrue(new TextCorruptionDetector().see(List.of(new LogEntry(1, 1, EntryType.COMMAND, inCommand))).converted()
+    assertTrue(new TextCorruptionDetector().inspect(List.of(new LogEntry(1, 1, EntryType.COMMAND, inCommand)))
+      .firstCorrupted()
       .isEmpty());
   }
 

@@ -63,10 +63,10 @@ class FlowControlWindowTest {
 
   @Test
   void overdueMessagesAreAskedForOnceInAWhile() {
-    assertFalse(window.asks(1_000), "nothing is in flight");
+    assertFalse(window.shouldProbe(1_000), "nothing is in flight");
     window.sent(1_000, 1 << 20);
-    assertFalse(window.asks(1_499));
-    assertTrue(window.asks(1_500));
-    assertFalse(window.asks(1_600));
+    assertFalse(window.shouldProbe(1_499));
+    assertTrue(window.shouldProbe(1_500));
+    assertFalse(window.shouldProbe(1_600));
   }
 }

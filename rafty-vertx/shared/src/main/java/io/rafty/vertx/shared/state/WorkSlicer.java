@@ -50,12 +50,12 @@ public final class WorkSlicer {
   }
 
   /** Lengthens the current slice. */
-  public void hurry(long units) {
+  public void extendSlice(long units) {
     spent -= units;
   }
 
   /** A pace of its own, with the same pauses. */
-  public WorkSlicer another() {
+  public WorkSlicer newSlicer() {
     return new WorkSlicer(env);
   }
 

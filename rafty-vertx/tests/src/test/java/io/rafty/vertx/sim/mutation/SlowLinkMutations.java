@@ -27,7 +27,7 @@ final class SlowLinkMutations {
         FAIR_SHARE)
         .by(LARGE_COMMANDS),
       edit("Nobody asks what has become of entries", FIELD, "protocol/raft/Leadership",
-        "if (follower.bytes().asks(replica.now())) {", "if (false) {", "liveness"),
+        "if (follower.bytes().shouldProbe(replica.now())) {", "if (false) {", "liveness"),
       edit("The window does not follow the link", FIELD, "protocol/raft/FlowControlWindow",
         "Math.max(MIN_WINDOW_BYTES, measured)", "limit",
         FAIR_SHARE).by((seed, plant) -> new SlowLinks(seed, plant).limit(10, 0).keepsTheQueueShort()),

@@ -33,7 +33,7 @@ final class TurnoverMutations {
         "Configuration committed = committed();", "Configuration committed = configuration();", "true removals",
         "liveness").by(Turnover::stormy),
       calm("A server that was frozen does not ask whether it is a member", "protocol/RaftCore",
-        "        members.missLeader();\n", ""),
+        "        members.onElectionTimeout();\n", ""),
       calm("A learner never forgets its leader", "protocol/RaftCore", "if (!electionTimer.asksInDoubt()) {",
         "if (!electionTimer.asksInDoubt() && replica.mayCampaign()) {"),
       calm("A new server waits a heartbeat for each step", "protocol/members/Greetings",

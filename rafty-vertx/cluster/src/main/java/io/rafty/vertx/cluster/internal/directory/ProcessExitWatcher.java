@@ -49,7 +49,7 @@ public final class ProcessExitWatcher {
     Future<RollCallResponse> response = (gone ? host.ask(address) : host.watch(address, nodeId))
       .andThen((there, failure) -> {
         if (failure == null) {
-          self.fates().answered(address, there, 0);
+          self.fates().onResponse(address, there, 0);
           view.setGone(nodeId, !there.nodeId().equals(nodeId));
         } else if (failure instanceof ConnectException) {
           view.setGone(nodeId, true);

@@ -33,7 +33,7 @@ public final class SplitBrainGuard {
   /** The members of the last cluster of this node that was not in doubt. They may go on without it. */
   private Configuration former = Configuration.NONE;
   private boolean accounted;
-  private boolean endsInTime;
+  private boolean resolvesBeforeTimeout;
   /** The cluster in doubt that only waits for nodes which answer to join it. */
   private Optional<ClusterId> gathering = Optional.empty();
   private String reason = UNSETTLED;
@@ -44,7 +44,7 @@ public final class SplitBrainGuard {
   }
 
   /** Called whenever the replica may have changed. */
-  public void follow(Optional<Replica<Directory>> current) {
+  public void onReplicaChanged(Optional<Replica<Directory>> current) {
     replica = current;
     current.filter(Replica::inDoubt)
       .filter(own -> own.cluster().text().equals(own.machine().maps().getOrDefault(MAP, Map.of()).get(KEY)))
@@ -60,18 +60,18 @@ public final class SplitBrainGuard {
   public void noteRemovals(Replica<Directory> own) {
     Set<String> removed = new HashSet<>(own.nodesEver());
     own.configuration().everybody().forEach(member -> removed.remove(Replica.nodeId(member.id())));
-    own.machine().closedNodes().filter(removed::contains).forEach(id -> self.fates().learn(id, ""));
+    own.machine().closedNodes().filter(removed::contains).forEach(id -> self.fates().restoreMissing(id, ""));
     removed.stream().filter(id -> former.members().isEmpty() && own.weight() == 0).forEach(self.fates()::forget);
   }
 
   /** Why another cluster may be running, with advice; empty if none can. */
-  public Optional<String> doubt() {
+  public Optional<String> splitBrainRisk() {
     return replica.filter(Replica::inDoubt).map(own -> reason);
   }
 
   /** True if the options end the doubt within half of the join timeout. */
-  public boolean endsInTime() {
-    return doubt().isPresent() && (endsInTime || reason.equals(UNSETTLED));
+  public boolean resolvesBeforeTimeout() {
+    return splitBrainRisk().isPresent() && (resolvesBeforeTimeout || reason.equals(UNSETTLED));
   }
 
   /** True if nothing but nodes that answer, and are in another cluster, keeps this one in doubt. */
@@ -79,8 +79,8 @@ public final class SplitBrainGuard {
     return gathering.isPresent() && gathering.equals(replica.map(Replica::cluster));
   }
 
-  public LastCertainCluster lastCertain() {
-    if (doubt().isEmpty() || former.members().isEmpty()) {
+  public LastCertainCluster lastCertainCluster() {
+    if (splitBrainRisk().isEmpty() || former.members().isEmpty()) {
       return LastCertainCluster.NEW;
     }
     List<String> here = replica.orElseThrow().nodesWithAddress();
@@ -89,7 +89,7 @@ public final class SplitBrainGuard {
   }
 
   /** Ends the doubt, if this roll call allows it. */
-  public void called(RollCall roll) {
+  public void onRollCall(RollCall roll) {
     replica.filter(Replica::inDoubt).ifPresent(own -> obstacle(own, roll).ifPresentOrElse(why -> reason = why,
       () -> enrollment.write(new Change.Put(MAP, KEY, Optional.of(own.cluster().text())))));
   }
@@ -98,18 +98,19 @@ public final class SplitBrainGuard {
     accounted = self.fates().missing(roll).isEmpty();
     List<RollCallResponse> alike = roll.answers().values().stream().filter(there -> there.durable() == self.durable())
       .toList();
-    Set<LastCertainCluster> standings = EnumSet.of(lastCertain());
+    Set<LastCertainCluster> standings = EnumSet.of(lastCertainCluster());
     alike.stream().filter(there -> !there.nodeId().equals(self.id()))
       .forEach(there -> standings.add(there.lastCertain()));
     // Former voters that are here have given up their votes there. If they are a majority, nobody else has one.
     boolean outvoted = standings.contains(LastCertainCluster.MAJORITY)
       && !standings.contains(LastCertainCluster.ACCOUNTED);
-    Set<String> silent = self.fates().awaited(roll, false);
+    Set<String> silent = self.fates().addressesToAwait(roll, false);
     RaftClusterOptions options = self.options();
-    endsInTime = !standings.contains(LastCertainCluster.MINORITY) && !silent.isEmpty()
+    resolvesBeforeTimeout = !standings.contains(LastCertainCluster.MINORITY) && !silent.isEmpty()
       && Founding.areTooFewToMatter(options, silent.size(), own.nodesWithAddress().size());
-    boolean waived = outvoted || (endsInTime && self.fates().silentFor(silent, options.getJoinTimeout() / 2));
-    Optional<String> hidden = self.fates().doubt(roll, false);
+    boolean waived = outvoted
+      || (resolvesBeforeTimeout && self.fates().silentFor(silent, options.getJoinTimeout() / 2));
+    Optional<String> hidden = self.fates().splitBrainRisk(roll, false);
     gathering = Optional.of(own.cluster())
       .filter(cluster -> !standings.contains(LastCertainCluster.MINORITY) && (waived || hidden.isEmpty()));
     // A node that brings shared data must offer it first, or the cluster would begin other data.

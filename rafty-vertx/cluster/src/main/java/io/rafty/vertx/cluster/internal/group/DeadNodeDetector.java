@@ -50,7 +50,7 @@ public final class DeadNodeDetector {
   private long declaredAt;
   private Map<String, String> lastMissing = Map.of();
   private final Map<String, LastRollCall> calls = new HashMap<>();
-  private Set<String> listing = Set.of();
+  private Set<String> discoveredAddresses = Set.of();
   /** The addresses at which this node has answered itself, or is a member. */
   private final Set<String> own = new TreeSet<>();
   private long slowestAnswer;
@@ -76,7 +76,7 @@ public final class DeadNodeDetector {
   }
 
   /** Takes an entry of {@link #lastMissing()}. A node without an address has ended. */
-  public void learn(String nodeId, String address) {
+  public void restoreMissing(String nodeId, String address) {
     know(nodeId, address);
     if (address.isEmpty() && nodes.containsKey(nodeId)) {
       nodes.get(nodeId).ended = true;
@@ -113,12 +113,12 @@ public final class DeadNodeDetector {
   }
 
   public void discovered(List<String> addresses) {
-    listing = Set.copyOf(addresses);
+    discoveredAddresses = Set.copyOf(addresses);
   }
 
   /** The last addresses that discovery has listed. */
-  public Set<String> listing() {
-    return listing;
+  public Set<String> discoveredAddresses() {
+    return discoveredAddresses;
   }
 
   /**
@@ -144,11 +144,11 @@ public final class DeadNodeDetector {
       lastMissing = missing(roll);
       nodes.entrySet().stream().filter(at -> at.getValue().ended).forEach(at -> lastMissing.put(at.getKey(), ""));
     }
-    roll.answers().values().forEach(there -> there.missing().forEach(this::learn));
+    roll.answers().values().forEach(there -> there.missing().forEach(this::restoreMissing));
   }
 
   /** A response has come after so many milliseconds, perhaps too late for its roll call. Slow is not dead. */
-  public void answered(String address, RollCallResponse there, long millis) {
+  public void onResponse(String address, RollCallResponse there, long millis) {
     slowestAnswer = Math.max(slowestAnswer, millis);
     calls.computeIfPresent(address, (same, call) -> new LastRollCall(call.time, false, 0));
     declaredDead.remove(address);
@@ -185,7 +185,7 @@ public final class DeadNodeDetector {
 
   /** Where a roll call must ask before anything is concluded from it. */
   public Set<String> addresses() {
-    Set<String> all = new TreeSet<>(listing);
+    Set<String> all = new TreeSet<>(discoveredAddresses);
     nodes.values().stream().filter(node -> !node.ended).forEach(node -> all.add(node.address));
     return all;
   }
@@ -232,8 +232,8 @@ public final class DeadNodeDetector {
    *
    * @param exceptClosed skips the addresses of closed nodes; only safe while the directory would list new nodes there
    */
-  public Set<String> awaited(RollCall roll, boolean exceptClosed) {
-    Set<String> awaited = new TreeSet<>(listing);
+  public Set<String> addressesToAwait(RollCall roll, boolean exceptClosed) {
+    Set<String> awaited = new TreeSet<>(discoveredAddresses);
     awaited.removeIf(address -> own.contains(address) || isDeclaredDead(address, roll)
       || (roll.asked().contains(address) && !roll.unknown().contains(address))
       || (exceptClosed && nodes.values().stream().anyMatch(node -> node.ended && node.address.equals(address))));
@@ -242,8 +242,9 @@ public final class DeadNodeDetector {
   }
 
   /** Why a cluster may run where this node cannot see it, with advice; empty if none can. */
-  public Optional<String> doubt(RollCall roll, boolean exceptClosed) {
-    return Optional.of(awaited(roll, exceptClosed)).filter(silent -> !silent.isEmpty()).map(silent -> "make sure"
+  public Optional<String> splitBrainRisk(RollCall roll, boolean exceptClosed) {
+    return Optional.of(addressesToAwait(roll, exceptClosed)).filter(silent -> !silent.isEmpty())
+      .map(silent -> "make sure"
       + " that these have stopped before you declare them dead: " + silent + ". Shared data and HA verticles wait,"
       + " because a cluster may run there. If any of them runs, or any other node that this node cannot reach, leave it"
       + " running, and repair the network, firewall or network policy. Otherwise pass the addresses to"

@@ -193,7 +193,7 @@ public final class Group<M extends StateMachine> {
       addresses.addAll(all ? self.fates().addresses() : Set.of());
       addresses.remove("");
       return RollCall.take(self, addresses,
-        presence -> caller.isEmpty() && presence.seat(name).filter(this::isOpen).isPresent());
+        presence -> caller.isEmpty() && presence.replicaIn(name).filter(this::isOpen).isPresent());
     }).compose(roll -> self.learnAddress(roll).map(roll)).onSuccess(roll -> {
       calling = false;
       self.fates().called(roll, all);
@@ -251,7 +251,7 @@ public final class Group<M extends StateMachine> {
   /** Two more seeds, in case the leader goes away. */
   private void join(ReplicaInfo seat, RollCall roll) {
     List<String> addresses = Stream.concat(Stream.of(seat.leader()), roll.answers().entrySet().stream()
-      .filter(answer -> answer.getValue().seat(name).filter(other -> other.cluster().equals(seat.cluster()))
+      .filter(answer -> answer.getValue().replicaIn(name).filter(other -> other.cluster().equals(seat.cluster()))
         .isPresent()).map(Map.Entry::getKey)).filter(address -> !address.equals(self.address()))
       .distinct().limit(3).toList();
     // Without seeds, a Raft node would found a cluster.

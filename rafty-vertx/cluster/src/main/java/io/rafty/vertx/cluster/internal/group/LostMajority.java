@@ -124,7 +124,7 @@ final class LostMajority {
     }
     List<String> addresses = members.everybody().stream()
       .filter(member -> members.isVoter(member.id()) && !answers.test(member.id())).map(Replica::nodeAddress).toList();
-    Optional<String> doubt = fates.doubt(roll, false);
+    Optional<String> doubt = fates.splitBrainRisk(roll, false);
     if (doubt.isPresent() && !(lasts() && (continues || expendable && !isMerelySlow(members, answers, roll)))) {
       obstacle = doubt.filter(why -> !continues && !expendable && lasts());
       return Optional.empty();

@@ -25,7 +25,7 @@ final class Merger {
     Map<String, RollCallResponse> alike = new TreeMap<>(roll.answers());
     alike.values().removeIf(other -> other.durable() != self.durable());
     roll.answers().keySet().stream()
-      .filter(address -> !alike.containsKey(address) && roll.answers().get(address).seat(group).isPresent())
+      .filter(address -> !alike.containsKey(address) && roll.answers().get(address).replicaIn(group).isPresent())
       .findFirst().ifPresent(address -> warn(address, "only one of the two has option 'dataFolder': set it on all"
         + " nodes or on none"));
     return new RollCall(roll.begin(), roll.asked(), alike, roll.strangers(), roll.refusals(), roll.silent());
@@ -33,7 +33,7 @@ final class Merger {
 
   /** Nodes of a cluster that should give way may not discover this one, whose nodes need not be among their peers. */
   void invite(Replica<?> own, RollCall roll) {
-    roll.answers().forEach((address, there) -> there.seat(group)
+    roll.answers().forEach((address, there) -> there.replicaIn(group)
       .filter(seat -> own.hasMajority() && accepts.test(seat.cluster()) && own.seat(group).outranks(seat))
       .ifPresent(outranked -> self.host().askThrough(address, self.address())));
   }

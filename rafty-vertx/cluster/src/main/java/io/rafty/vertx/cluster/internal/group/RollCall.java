@@ -49,7 +49,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, RollCallRespon
         roll.strangers.add(address);
       } else if (failure == null) {
         roll.answers.put(address, presence);
-        self.fates().answered(address, presence, host.env().now() - begin);
+        self.fates().onResponse(address, presence, host.env().now() - begin);
         if (enough.test(presence)) {
           decided.tryComplete();
         }
@@ -61,7 +61,7 @@ public record RollCall(long begin, Set<String> asked, Map<String, RollCallRespon
   }
 
   public Stream<ReplicaInfo> seats(String group) {
-    return answers.values().stream().flatMap(presence -> presence.seat(group).stream());
+    return answers.values().stream().flatMap(presence -> presence.replicaIn(group).stream());
   }
 
   List<String> addressesOf(String nodeId) {

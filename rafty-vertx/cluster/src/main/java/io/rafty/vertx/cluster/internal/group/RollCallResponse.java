@@ -115,7 +115,7 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
   }
 
   /** All that a node of another application is told. */
-  public static RollCallResponse ofStranger(ApplicationIdentity masked) {
+  public static RollCallResponse forOtherApplication(ApplicationIdentity masked) {
     return new RollCallResponse(masked, "", "", false, false, false, LastCertainCluster.NEW, List.of(), Map.of(),
       List.of());
   }
@@ -125,13 +125,13 @@ public record RollCallResponse(ApplicationIdentity application, String nodeId, S
     return ApplicationIdentity.of(own).reasonToIgnore(application);
   }
 
-  public Optional<ReplicaInfo> seat(String group) {
+  public Optional<ReplicaInfo> replicaIn(String group) {
     return replicas.stream().filter(replica -> replica.group().equals(group)).findFirst();
   }
 
   /** The id of the first node that used this node's data folder. Only one process at a time can open a folder. */
   Optional<String> folderId() {
-    return seat(Group.DATA).filter(replica -> durable).map(replica -> Replica.nodeId(replica.memberId()))
+    return replicaIn(Group.DATA).filter(replica -> durable).map(replica -> Replica.nodeId(replica.memberId()))
       .filter(id -> !id.isEmpty());
   }
 

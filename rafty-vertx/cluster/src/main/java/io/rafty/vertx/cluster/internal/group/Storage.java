@@ -39,7 +39,7 @@ public record Storage(Log log, SnapshotStore snapshots, Optional<DataFolder> fol
   public Future<HardState> owner() {
     return log.open().map(RecoveredLog::hardState).eventually(log::close).recover(cause ->
       cause instanceof CorruptLogException && folder.isPresent()
-        ? folder.get().remains().map(DataFolder.SalvagedState::owner) : Future.failedFuture(cause));
+        ? folder.get().salvage().map(DataFolder.SalvagedState::owner) : Future.failedFuture(cause));
   }
 
   /** Makes the log, empty or not, that of a new cluster with one member, as {@code rafty recover} does. */

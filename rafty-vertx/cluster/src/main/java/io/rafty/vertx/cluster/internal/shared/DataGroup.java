@@ -194,7 +194,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   /** True if this node has an up-to-date copy; or if there is no shared data, and none is wanted that cannot begin. */
   public boolean ready() {
     return switch (state()) {
-      case UNUSED, FORMING -> stored.isEmpty() && !(wanted && certainty.doubt().isPresent());
+      case UNUSED, FORMING -> stored.isEmpty() && !(wanted && certainty.splitBrainRisk().isPresent());
       case SERVING -> true;
       case WAITING, OFFERING, SET_ASIDE, YIELDING, CLOSED -> false;
     };
@@ -225,7 +225,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     // A verticle that uses the data in its start must not fail shortly before the options allow that: its node would
     // exit, and be one more silent address for which the others wait.
     long patience = 2 * self.options().getNodeTimeout()
-      + (!plan.open() && certainty.endsInTime() ? self.options().getJoinTimeout() / 2 : 0);
+      + (!plan.open() && certainty.resolvesBeforeTimeout() ? self.options().getJoinTimeout() / 2 : 0);
     Caller caller = new Caller(Math.max(startsUntil, host.env().now() + patience), Promise.promise());
     waiting.add(caller);
     changed();
@@ -265,12 +265,13 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   }
 
   private String trouble() {
-    if (!plan.open() && certainty.doubt().isPresent()) {
-      return certainty.doubt().get();
+    if (!plan.open() && certainty.splitBrainRisk().isPresent()) {
+      return certainty.splitBrainRisk().get();
     }
     if (group.replica().isEmpty()) {
       return !obstacle.isEmpty() ? obstacle
-        : certainty.doubt().filter(why -> !durable).orElse(UNAVAILABLE + CommonFailures.noMajority().getMessage());
+        : certainty.splitBrainRisk().filter(why -> !durable)
+          .orElse(UNAVAILABLE + CommonFailures.noMajority().getMessage());
     }
     Replica<SharedStateMachine> own = group.replica().get();
     Configuration members = own.configuration();
@@ -396,7 +397,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       ClusterId cluster = ClusterId.create(host, plan.origin());
       // A node may still hold a lock of the data that this replaces.
       group.found(used.isEmpty() || durable || self.continues() ? cluster : cluster.afterGap());
-    } else if (!plan.open() && certainty.doubt().isPresent()) {
+    } else if (!plan.open() && certainty.splitBrainRisk().isPresent()) {
       // Another cluster may begin or open data of its own.
       plannedAt = host.env().now();
     } else if (!plan.open() && group.replica().filter(own -> isSafe(own, nodes)).isPresent()) {
@@ -447,7 +448,8 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
     roll.answers().values().forEach(handover::heard);
     lookForCompetingData(roll);
     roll.answers().values().stream().filter(there -> there.aside() && !there.durable())
-      .flatMap(there -> there.seat(NAME).stream()).filter(seat -> !seat.leader().isEmpty() && !accepts(seat.cluster()))
+      .flatMap(there -> there.replicaIn(NAME).stream())
+      .filter(seat -> !seat.leader().isEmpty() && !accepts(seat.cluster()))
       .findFirst().filter(seat -> state() == State.SERVING && isEmpty(true))
       .ifPresent(seat -> propose(plan, new DataPlan(seat.cluster().origin(), false)));
   }
@@ -464,7 +466,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
       .or(() -> elder);
     boolean unseen = asksAll() && roll.seats(NAME).map(ReplicaInfo::cluster).noneMatch(other -> otherData().isPresent()
       ? other.origin().equals(plan.origin()) : elder.equals(Optional.of(other)));
-    obstacle = unseen ? certainty.doubt().or(() -> self.fates().doubt(roll, true)).orElse("")
+    obstacle = unseen ? certainty.splitBrainRisk().or(() -> self.fates().splitBrainRisk(roll, true)).orElse("")
       : group.vacant() ? obstacle : "";
     if (unseen && obstacle.isEmpty() && directory.get().isPresent() && roll.begin() > plannedAt) {
       elder = Optional.empty();
@@ -477,13 +479,13 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
   public void called(RollCall roll) {
     if (durable) {
       group.reseed(roll.answers().keySet().stream().filter(address -> !address.equals(self.address())
-        && roll.answers().get(address).seat(NAME).filter(seat -> accepts(seat.cluster())).isPresent()).toList());
+        && roll.answers().get(address).replicaIn(NAME).filter(seat -> accepts(seat.cluster())).isPresent()).toList());
     }
     // A slow node holds the roll call open, while others that have answered may begin the data.
     boolean recent = !plan.open() || roll.begin() > plannedAt;
     boolean nowhere = recent && group.vacant() && stored.isEmpty() && roll.seats(NAME).findAny().isEmpty()
       && directory.get().isPresent() && roll.answers().keySet().containsAll(addresses());
-    obstacle = nowhere ? certainty.doubt().orElseGet(() -> reasonNotToBegin(roll)) : asksAll() ? obstacle : "";
+    obstacle = nowhere ? certainty.splitBrainRisk().orElseGet(() -> reasonNotToBegin(roll)) : asksAll() ? obstacle : "";
     if (nowhere && obstacle.isEmpty() && (plan.open() || needsNewData())) {
       if (plan.open()) {
         host.log(Env.Level.WARNING, "all nodes that had the shared data are gone: it begins empty");
@@ -501,7 +503,7 @@ public final class DataGroup implements Group.Owner<SharedStateMachine> {
         + " again";
     }
     if (plan.open() && !self.continues()) {
-      return self.fates().doubt(roll, true).orElse("");
+      return self.fates().splitBrainRisk(roll, true).orElse("");
     }
     int needed = options.getExpectedNodes() > 0 ? options.getExpectedNodes()
       : Quorum.majority(options.getPeers().size());

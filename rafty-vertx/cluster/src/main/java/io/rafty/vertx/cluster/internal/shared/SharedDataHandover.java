@@ -54,7 +54,7 @@ final class SharedDataHandover {
   /** Runs {@code leave} when all nodes have entered the group, or at the deadline. */
   void await(long deadline, Runnable leave) {
     Set<String> holders = group.replica().map(Replica::nodeAddresses).orElse(Set.of());
-    Stream<String> all = Stream.concat(self.fates().listing().stream().sorted(), directory.get().stream()
+    Stream<String> all = Stream.concat(self.fates().discoveredAddresses().stream().sorted(), directory.get().stream()
       .flatMap(nodes -> nodes.machine().nodes().stream()).map(node -> node.enrolled().address()));
     host.atMost(self.timing().tick(), Future.join(all.distinct()
       .filter(address -> !holders.isEmpty() && !holders.contains(address))
