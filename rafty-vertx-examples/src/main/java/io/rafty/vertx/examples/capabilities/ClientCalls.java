@@ -28,22 +28,22 @@ final class ClientCalls {
 
   static List<Future<Buffer>> calls(RaftClient client, Buffer command, Buffer query) {
     // tag::calls[]
-    return List.of(
-      client.request(command),              // applied once
-      client.read(query),                   // never stale: the leader is asked first
-      client.readStale(query, 5000),        // up to 5 s old: the followers are asked in turn
-      client.readLocal(query),              // of any age, likewise
-      client.within(500).request(command)); // with another deadline
+    Future<Buffer> result = client.request(command);            // applied once, even if the client retries
+    Future<Buffer> latest = client.read(query);                 // linearizable; tries the leader first
+    Future<Buffer> recent = client.readStale(query, 5000);      // at most 5 s old; spread over the followers
+    Future<Buffer> anyAge = client.readLocal(query);            // of any age; spread over the followers
+    Future<Buffer> quick = client.within(500).request(command); // with a timeout of 500 ms
     // end::calls[]
+    return List.of(result, latest, recent, anyAge, quick);
   }
 
+  // tag::key[]
   static Future<Buffer> afterCrash(RaftClient client, String key, Buffer command, LongFunction<Future<Void>> store) {
-    // tag::key[]
     return client.lastApplied()
-      .compose(since -> store.apply(since)                 // on disk, together with the key and the command
-        .compose(stored -> client.request(key, since, command))); // after a restart, only this line
-    // end::key[]
+      .compose(since -> store.apply(since)                        // save the index with the key and the command
+        .compose(stored -> client.request(key, since, command))); // after a restart, repeat only this call
   }
+  // end::key[]
 
   static Future<Void> renew(Vertx vertx, RaftClient client, String folder) {
     ClientSSLOptions tls = new ClientSSLOptions()
@@ -56,7 +56,8 @@ final class ClientCalls {
 
   static Future<String> typed(RaftClient client) {
     // tag::typed[]
-    return client.typed(Codec.text(), Codec.text()).request("ann"); // the same, without bytes
+    Future<String> result = client.typed(Codec.text(), Codec.text()).request("ann");
     // end::typed[]
+    return result;
   }
 }

@@ -15,9 +15,10 @@ final class GroupsInUse {
 
   static RaftOptions server() {
     // tag::options[]
-    return new RaftOptions().setNodeId("1").setHost("0.0.0.0").setPort(8080).setAddress("host1:8080")
+    RaftOptions server = new RaftOptions().setNodeId("1").setHost("0.0.0.0").setPort(8080).setAddress("host1:8080")
       .setPeers(List.of("host1:8080", "host2:8080", "host3:8080")).setDataFolder("data");
     // end::options[]
+    return server;
   }
 
   // tag::groups[]

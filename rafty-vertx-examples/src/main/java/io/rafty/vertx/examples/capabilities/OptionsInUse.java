@@ -43,20 +43,22 @@ final class OptionsInUse {
     // end::deployment[]
   }
 
+  // tag::file[]
   static Future<RaftOptions> read(Vertx vertx, String path) {
-    // tag::file[]
     LoaderOptions strict = new LoaderOptions();
     strict.setAllowDuplicateKeys(false);
     Resolver decimal = new Resolver() {
       @Override
-      public Tag resolve(NodeId kind, String text, boolean plain) { // else 0600 would be 384, and 10:00 would be 600
-        return super.resolve(kind, text, plain && !String.valueOf(text).matches("[-+]?(0[\\d_]+|[\\d_]+:.*)"));
+      public Tag resolve(NodeId kind, String text, boolean plain) {
+        // YAML 1.1 would read 0600 as 384 (octal), and 10:00 as 600 (base 60)
+        boolean ambiguous = String.valueOf(text).matches("[-+]?(0[\\d_]+|[\\d_]+:.*)");
+        return super.resolve(kind, text, plain && !ambiguous);
       }
     };
     DumperOptions unused = new DumperOptions();
     Yaml yaml = new Yaml(new SafeConstructor(strict), new Representer(unused), unused, strict, decimal);
     return vertx.fileSystem().readFile(path).map(file -> WrittenText.ofFile(path, file.getBytes()))
       .map(text -> new RaftOptions(WrittenJson.ofParsed(path, yaml.load(text))));
-    // end::file[]
   }
+  // end::file[]
 }
