@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** "Common errors" quotes what callers really see. */
+/** "Troubleshooting" and "Cluster manager failures" quote what callers really see. */
 class CommonErrorsTest {
 
   private static final Buffer HELLO = Buffer.buffer("hello");
@@ -71,7 +71,10 @@ class CommonErrorsTest {
   private Path folder;
 
   CommonErrorsTest() throws IOException {
-    entries = Stream.of(Files.readString(Path.of("../src-docs/errors.adoc")).split("(?m)^=== ")).skip(1).toList();
+    String manager = Files.readString(Path.of("../src-docs/cluster-manager-failures.adoc"));
+    entries = Stream.of(Files.readString(Path.of("../src-docs/errors.adoc")),
+      manager.substring(manager.indexOf("== Error messages")))
+      .flatMap(page -> Stream.of(page.split("(?m)^=== ")).skip(1)).toList();
     quotes = entries.stream().flatMap(entry -> entry.lines().filter(line -> line.startsWith(" "))
       .map(line -> new Quote(entry.lines().findFirst().orElseThrow(), line.strip()))).toList();
   }
@@ -96,9 +99,9 @@ class CommonErrorsTest {
   }
 
   @Test
-  void everyEntryHasACauseARemedyAndTheStatusOfItsCode() {
+  void everyEntryHasACauseAFixAndTheStatusOfItsCode() {
     for (String entry : entries) {
-      assertTrue(entry.contains("*Cause:* ") && entry.contains("*Remedy:* "), entry);
+      assertTrue(entry.contains("*Cause:* ") && entry.contains("*Fix:* "), entry);
       Stream.of(RejectedException.Reason.values())
         .forEach(reason -> hasStatus(entry, reason.name(), new RejectedException(reason, "")));
       Stream.of(SharedDataException.Reason.values())
