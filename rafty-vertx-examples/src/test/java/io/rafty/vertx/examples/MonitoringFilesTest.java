@@ -48,6 +48,7 @@ class MonitoringFilesTest {
   private static final Path ALERTS = Path.of("src/main/prometheus/rafty-alerts.yml");
   private static final Path ALERT_TESTS = Path.of("src/test/prometheus/rafty-alerts-test.yml");
   private static final Path MANUAL = Path.of("../src-docs/monitoring.adoc");
+  private static final Path METERS = Path.of("../src-docs/metrics.adoc");
 
   @TempDir
   private static Path folder;
@@ -104,6 +105,7 @@ class MonitoringFilesTest {
       assertTrue(text.contains("rafty_quorum_margin"), file::toString);
       assertEquals(List.of(), unknownSeries(text), file::toString);
     }
+    assertEquals(List.of(), unknownSeries(Files.readString(METERS)), METERS::toString);
   }
 
   @Test

@@ -51,7 +51,7 @@ class CommandLineTest {
 
   @Test
   void theManualHasEveryCommandVariableAndExitCode() throws IOException {
-    String page = Files.readString(PROJECT.resolve("src-docs/reference.adoc"));
+    String page = Files.readString(PROJECT.resolve("src-docs/command-line.adoc"));
     List<String> names = Pattern.compile("(?<=-f -a )\\w+|RAFTY_\\w+").matcher(Program.run("completion", "fish").out())
       .results().map(found -> found.group()).toList();
     assertTrue(names.containsAll(List.of("status", "RAFTY_SERVERS")), names::toString);

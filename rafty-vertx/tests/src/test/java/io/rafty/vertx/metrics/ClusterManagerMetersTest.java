@@ -72,7 +72,7 @@ class ClusterManagerMetersTest {
   @Test
   void theManualHasATableOfThem() throws IOException {
     ClusterManagerMeters.create(nodes.start(ManagedNodes.loopback(1)), registry);
-    Manual.says("cluster-manager.adoc", "cluster-meters", registry.getMeters().stream().map(Meter::getId)
+    Manual.says("metrics.adoc", "cluster-meters", registry.getMeters().stream().map(Meter::getId)
       .map(id -> "| `" + id.getName() + "` | " + id.getDescription() + "\n").sorted()
       .collect(Collectors.joining("", "[cols=\"2,3\"]\n|===\n| meter | what\n\n", "|===\n")));
   }

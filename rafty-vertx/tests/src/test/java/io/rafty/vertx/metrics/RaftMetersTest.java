@@ -403,7 +403,7 @@ class RaftMetersTest {
     Map<String, String> rows = new TreeMap<>();
     registry.getMeters().stream().filter(meter -> !meter.getId().getName().endsWith(".percentile"))
       .forEach(meter -> rows.put(meter.getId().getName(), row(meter)));
-    Manual.says("monitoring.adoc", "meters",
+    Manual.says("metrics.adoc", "meters",
       "[cols=\"3,1,1,2,4\"]\n|===\n| meter | kind | unit | tags | what\n\n"
       + rows.values().stream().collect(Collectors.joining("\n")) + "\n|===\n");
   }
