@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of formats on the page about upgrades agrees with the sources. */
+/** The table of formats in the manual agrees with the sources. */
 class UpgradesPageTest {
 
   private static final Pattern NEWEST =
@@ -53,7 +53,7 @@ class UpgradesPageTest {
         inSources.put(name, upTo(newest.group(1)));
       }
     }
-    String page = Files.readString(SourceFile.root().resolve("src-docs/upgrades.adoc")).replace("\r", "");
+    String page = Files.readString(SourceFile.root().resolve("src-docs/internals.adoc")).replace("\r", "");
     Map<String, String> onPage = new TreeMap<>();
     String table = page.substring(page.indexOf("== Format versions")).split("\\|===\n")[1];
     List<String> all = Stream.of(table.split("\\|")).skip(1).map(String::strip).toList();
@@ -63,6 +63,6 @@ class UpgradesPageTest {
         onPage.put(file, cells.get(1));
       }
     }
-    assertEquals(inSources, onPage, "numbers of formats in the sources, and in the table of src-docs/upgrades.adoc");
+    assertEquals(inSources, onPage, "numbers of formats in the sources, and in the table of src-docs/internals.adoc");
   }
 }
