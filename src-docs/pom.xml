@@ -118,6 +118,7 @@
             <configuration>
               <sourcepath>${api.sources}</sourcepath>
               <doctitle>rafty-vertx</doctitle>
+              <overview>${project.basedir}/site/overview.html</overview>
               <windowtitle>rafty-vertx API</windowtitle>
               <header><![CDATA[<a href="{@docRoot}/../index.html">Manual</a>]]></header>
               <bottom>rafty-vertx ${project.version}</bottom>
