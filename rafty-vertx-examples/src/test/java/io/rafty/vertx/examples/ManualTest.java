@@ -62,6 +62,19 @@ class ManualTest {
     }));
   }
 
+  /** A git host derives other anchors from the headings than the site does. */
+  @Test
+  void everyLinkFromMarkdownToASectionIsValid() throws IOException {
+    TreeMap<String, String> pages = pages();
+    for (String file : List.of("README.md", "CHANGELOG.md", "rafty-vertx-examples/README.md")) {
+      all("src-docs/([\\w-]+\\.adoc)#([^)]+)\\)", Files.readString(Path.of("..", file))).forEach(link -> {
+        List<String> anchors = all("(?m)^=+ (.+)$", pages.getOrDefault(link.group(1), "")).stream()
+          .map(heading -> anchor(heading.group(1)).substring(1).replace('_', '-')).toList();
+        assertTrue(anchors.contains(link.group(2)), () -> file + ": " + link.group() + " is none of " + anchors);
+      });
+    }
+  }
+
   @Test
   void everyImageExistsAndHasADescription() throws IOException {
     pages().forEach((page, text) -> all("image::(\\S+?)\\[(.*)]", text).forEach(image -> {
