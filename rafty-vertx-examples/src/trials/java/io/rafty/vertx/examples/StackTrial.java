@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs each row of "Frameworks and versions" with a copy of its project in {@code stacks}, against the last commit. That
- * is installed in a repository below {@code target}, which also keeps the downloads.
+ * Runs each row of "Frameworks and versions" with a copy of its project in {@code stacks}, against the last commit.
+ * That is installed in a repository below {@code target}, which also keeps the downloads.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class StackTrial {
