@@ -14,18 +14,19 @@ public final class Benchmarks {
     java -jar benchmarks.jar WHAT [name=value ...]
 
       compare      rafty-vertx beside other libraries and etcd. Each part replaces its own results in the folder 'out'
-                   parts=main, which is durable,http,start,idle,client,groups,failover,follower (50 minutes)
-                   parts=more, which is busy,young,loads,memory,elections,alone (30 minutes a round)
+                   parts=main, which is durable,slow-syncs,service,distant,overload,failover,groups,http,client,
+                     start,idle (25 minutes a round); slow-syncs is simulated, and needs Linux and cc
+                   parts=more, which is follower,busy,young,loads,memory,elections,alone (30 minutes a round)
                    rounds=3 cold=10 warm-up=40 seconds=3 losses=20 groups=100 idle=60 neighbours=0
                    baseline=FOLDER (a built checkout of another commit) example=launcher (or java)
                    java-home=FOLDER (another JDK, on which the example's start is measured, too)
-                   contenders=rafty-vertx,SOFAJRaft,Ratis,jgroups-raft,Aeron,MicroRaft,etcd
+                   contenders=rafty-vertx,jgroups-raft,Aeron,SOFAJRaft,MicroRaft,etcd (Ratis runs only if named)
                    out=benchmarks/target/results
-      publish      writes the results in that folder into the manual and README: out=...
+      publish      writes the results in that folder into the manual, README and benchmarks/results.md: out=...
       cluster      the cluster manager beside vertx-hazelcast (10 minutes); cuts need unshare, nsenter and ip
                    parts=faults,costs nodes=10 faults=restart,kill,freeze,cut rounds=3 registrations=100000 patience=60
                    contenders=rafty-vertx,vertx-hazelcast out=benchmarks/target/cluster-results
-      publish-cluster  writes the results in that folder into the manual: out=...
+      publish-cluster  writes the results in that folder into the manual and benchmarks/results.md: out=...
       throughput   commands a second at the leader, CPU and bytes allocated for each
       replication  the same at leader and follower
       reads        linearizable reads at leader and follower;  leases: reads at the leader that trust in clocks

@@ -6,7 +6,6 @@ import io.rafty.vertx.benchmarks.bus.Fleet;
 import io.rafty.vertx.benchmarks.bus.Manager;
 import io.rafty.vertx.benchmarks.machine.Machine;
 import io.rafty.vertx.benchmarks.report.ClusterReport;
-import io.rafty.vertx.benchmarks.report.Report;
 import io.rafty.vertx.benchmarks.report.Results;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +54,7 @@ final class ClusterRun {
   }
 
   static void publish(Choices choices) throws IOException {
-    new ClusterReport(Compare.kept(folder(choices), "cluster"), Manager.NAMES).write(Report.MANUAL);
+    new ClusterReport(Compare.kept(folder(choices), "cluster"), Manager.NAMES).publish(Path.of(""));
   }
 
   /** Reads the last of the arguments. */

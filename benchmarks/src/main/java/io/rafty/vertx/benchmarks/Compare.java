@@ -6,7 +6,9 @@ import io.rafty.vertx.benchmarks.machine.Limits;
 import io.rafty.vertx.benchmarks.machine.Machine;
 import io.rafty.vertx.benchmarks.machine.Neighbours;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.SlowSyncs;
 import io.rafty.vertx.benchmarks.report.Names;
+import io.rafty.vertx.benchmarks.report.Pages;
 import io.rafty.vertx.benchmarks.report.Report;
 import io.rafty.vertx.benchmarks.report.Results;
 import io.rafty.vertx.benchmarks.servers.Etcd;
@@ -28,13 +30,15 @@ import java.util.stream.Stream;
  */
 final class Compare {
 
-  private static final List<String> MAIN =
-    List.of("durable", "http", "start", "idle", "client", "groups", "failover", "follower");
-  private static final List<String> MORE = List.of("busy", "young", "loads", "memory", "elections", "alone");
+  private static final List<String> MAIN = List.of("durable", "slow-syncs", "service", "distant", "overload",
+    "failover", "groups", "http", "client", "start", "idle");
+  private static final List<String> MORE =
+    List.of("follower", "busy", "young", "loads", "memory", "elections", "alone");
   /** "goals" is another name of "main", which scripts may use. */
   private static final Map<String, List<String>> SETS = Map.of("main", MAIN, "goals", MAIN, "more", MORE);
   private static final List<String> WITH_ETCD = List.of("http", "start", "idle", "client", "young");
-  private static final List<String> WITH_BASELINE = List.of("durable", "start", "groups", "failover");
+  private static final List<String> WITH_BASELINE =
+    List.of("durable", "slow-syncs", "service", "distant", "start", "groups", "failover");
 
   private final List<String> parts;
   private final int rounds;
@@ -57,7 +61,8 @@ final class Compare {
     losses = choices.number("losses", 20, 1);
     neighbours = choices.number("neighbours", 0, 0);
     List<String> all = joined(Contender.NAMES, List.of(Etcd.NAME));
-    contenders = choices.texts("contenders", String.join(",", all), all);
+    contenders = choices.texts("contenders",
+      String.join(",", all.stream().filter(name -> !name.equals(Contender.RATIS)).toList()), all);
     groups = choices.numbers("groups", "100", 1);
     idle = choices.number("idle", 60, 0);
     baseline = SubjectParser.baseline(choices);
@@ -88,16 +93,16 @@ final class Compare {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  /** Writes the kept results into the manual and README. */
+  /** Writes the kept results into the manual, README and the page of raw results. */
   static void publish(Choices choices) throws IOException {
     Path folder = folder(choices);
     choices.check();
-    new Report(kept(folder, "compare")).publish();
+    new Report(kept(folder, "compare")).publish(Path.of(""));
   }
 
   /** The results that a command has left for the manual. */
   static Results kept(Path folder, String command) throws IOException {
-    for (Path needed : List.of(folder, Report.MANUAL)) {
+    for (Path needed : List.of(folder, Pages.MANUAL)) {
       if (!Files.isDirectory(needed)) {
         throw new UsageException("there is no folder " + needed + "; run '" + command + "' first, and both in the"
           + " folder of the project");
@@ -132,6 +137,8 @@ final class Compare {
       } catch (IllegalStateException e) {
         System.err.println(part + " failed: " + e.getMessage());
         failed.add(part);
+      } catch (SlowSyncs.UnavailableException e) {
+        System.err.println(part + " was skipped: " + e.getMessage());
       }
     }
     Report report = new Report(Results.read(folder));
@@ -145,6 +152,14 @@ final class Compare {
       baseline, round, results);
     switch (part) {
       case "durable" -> libraries.durable();
+      case "slow-syncs" -> {
+        try (Scratch scratch = Scratch.create()) {
+          libraries.slowSyncs(SlowSyncs.compile(scratch.path()));
+        }
+      }
+      case "service" -> libraries.service();
+      case "distant" -> libraries.distant();
+      case "overload" -> libraries.overload();
       case "start" -> start(round, results);
       case "idle" -> servers(round, ServerParts.Generator.NONE, results).idle(idle);
       case "http" -> servers(round, ServerParts.Generator.HTTP, results).http();

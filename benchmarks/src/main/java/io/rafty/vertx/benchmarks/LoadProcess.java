@@ -2,9 +2,12 @@ package io.rafty.vertx.benchmarks;
 
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Cluster;
+import io.rafty.vertx.benchmarks.contenders.DocumentService;
 import io.rafty.vertx.benchmarks.contenders.Groups;
 import io.rafty.vertx.benchmarks.contenders.Setup;
+import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.contenders.Subject;
+import io.rafty.vertx.benchmarks.contenders.VerticleCluster;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Request;
 import io.rafty.vertx.benchmarks.load.Sample;
@@ -12,6 +15,7 @@ import io.rafty.vertx.benchmarks.load.Step;
 import io.rafty.vertx.benchmarks.load.Work;
 import io.rafty.vertx.benchmarks.machine.Child;
 import io.rafty.vertx.benchmarks.machine.Scratch;
+import io.rafty.vertx.benchmarks.machine.SlowSyncs;
 import io.rafty.vertx.benchmarks.machine.Usage;
 import io.rafty.vertx.benchmarks.report.Names;
 import io.rafty.vertx.benchmarks.report.Results;
@@ -31,7 +35,8 @@ import java.util.regex.Pattern;
 /**
  * A new JVM that measures some steps, so that the first of them finds nothing compiled.
  *
- * @param subject a library, whose servers run in that JVM; so many {@link Names#groups}; or rafty-vertx as a client
+ * @param subject a library or a service, whose servers run in that JVM; so many {@link Names#groups}; or rafty-vertx
+ *                as a client
  * @param servers for a client, the ids of the servers' processes
  */
 record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> servers) {
@@ -61,7 +66,7 @@ record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> se
     Queue<Step> open = new ConcurrentLinkedQueue<>(steps);
     List<String> jvm = new ArrayList<>(servers.isEmpty() ? FOR_A_CLUSTER : List.of());
     jvm.addAll(subject.jvm());
-    try (Child child = Child.start(LoadProcess.class, jvm, List.of(task.encode()),
+    try (Child child = Child.start(subject.launcher(), LoadProcess.class, jvm, List.of(task.encode()),
       result -> results.add(subject.name(), open.remove().name(), Sample.of(result)))) {
       if (!child.ended(PATIENCE_SECONDS + steps.stream().mapToLong(step -> step.lead() + step.seconds()).sum())) {
         System.err.println(subject.name() + " did not finish; " + Child.ADVICE);
@@ -81,23 +86,45 @@ record LoadProcess(Subject subject, Setup setup, List<Step> steps, List<Long> se
   }
 
   private void run() throws Exception {
+    SlowSyncs.checkIfExpected(new Scratch(setup.folder()));
     long begin = System.nanoTime();
     Function<Work, Request> requests = start();
     double startMillis = (System.nanoTime() - begin) / 1e6;
-    for (Step step : steps) {
+    double capacity = 0;
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i).forCapacity(capacity);
       Sample sample = step.measure(requests.apply(step.work()), servers);
-      Child.say((servers.isEmpty() ? sample.with(Metric.START, startMillis)
-        .with(Metric.COMPILERS, Usage.compilerSeconds()) : sample).toJson());
+      if (step.work().rate() == 0) {
+        capacity = sample.get(Metric.PER_SECOND);
+      }
+      if (servers.isEmpty()) {
+        // a full collection would disturb the next step
+        sample = sample.with(Metric.START, startMillis).with(Metric.COMPILERS, Usage.compilerSeconds())
+          .with(Metric.HEAP, i == steps.size() - 1 ? Usage.retainedHeapMib() : Double.NaN);
+      }
+      Child.say(sample.toJson());
     }
   }
 
   private Function<Work, Request> start() throws Exception {
-    Baseline.checkLoaded(subject.name());
-    Matcher groups = GROUPS.matcher(subject.name());
-    if (servers.isEmpty() && !groups.matches()) {
-      return Cluster.start(subject.name(), setup)::request;
+    String name = subject.name();
+    Baseline.checkLoaded(name);
+    Matcher groups = GROUPS.matcher(name);
+    if (!servers.isEmpty()) {
+      return always(Example.client(setup));
+    } else if (groups.matches()) {
+      return always(Groups.start(setup, Integer.parseInt(groups.group(1))));
+    } else if (ShopService.SUBJECTS.contains(name)) {
+      return always(ShopService.start(name, setup));
+    } else if (name.equals(DocumentService.SUBJECT)) {
+      return DocumentService.start(setup);
+    } else if (setup.roundTripMillis() > 0) {
+      return always(VerticleCluster.startEmpty(setup));
     }
-    Request only = groups.matches() ? Groups.start(setup, Integer.parseInt(groups.group(1))) : Example.client(setup);
+    return Cluster.start(name, setup)::request;
+  }
+
+  private static Function<Work, Request> always(Request only) {
     return work -> only;
   }
 }

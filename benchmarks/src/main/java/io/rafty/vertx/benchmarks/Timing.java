@@ -25,6 +25,16 @@ record Timing(int cold, int warmUp, int seconds) {
     return new Timing(cold, warmUp * 3 / 2, seconds);
   }
 
+  /** For loads that mostly wait for a disk or a network, which leaves the cores to the compiler. */
+  Timing quickToWarm() {
+    return new Timing(cold, (warmUp + 1) / 2, seconds);
+  }
+
+  /** A flood lasts as long as a cold measurement, so that queues fill and timeouts expire. */
+  Step flood(String name, Work work) {
+    return new Step(name, work, 0, cold, 0);
+  }
+
   Step cold(String name, Work work) {
     return new Step(name + Names.COLD, work, 0, cold, 0);
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.contenders.Subject;
+import io.rafty.vertx.benchmarks.machine.SlowSyncs;
 import io.rafty.vertx.benchmarks.report.Names;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,22 @@ class SubjectParserTest {
     Path jars = Files.createDirectories(checkout.resolve("benchmarks/target/lib")).toRealPath();
     List<String> jvm = chosen("baseline=" + checkout).get(1).jvm();
     assertTrue(jvm.get(jvm.indexOf("-cp") + 1).startsWith(jars.toString()), jvm::toString);
+  }
+
+  @Test
+  void theBaselineGetsOurOptionsForAColdStart() {
+    List<String> ours = Subject.of(Contender.OURS).tunedForColdStart().jvm();
+    Subject baseline = new Baseline(checkout).subject(Baseline.NAME);
+    List<String> tuned = baseline.tunedForColdStart().jvm();
+    assertTrue(tuned.containsAll(ours) && tuned.containsAll(baseline.jvm()), tuned::toString);
+  }
+
+  @Test
+  void aSubjectOnASlowDiskKeepsItsOptionsAndIsChecked() {
+    Subject aeron = Subject.of(Contender.AERON);
+    Subject slow = aeron.on(new SlowSyncs(Path.of("slow.so")));
+    assertEquals(List.of("env", "LD_PRELOAD=slow.so"), slow.launcher());
+    assertTrue(slow.jvm().containsAll(aeron.jvm()) && slow.jvm().contains(SlowSyncs.JVM_OPTION), slow::toString);
   }
 
   @Test

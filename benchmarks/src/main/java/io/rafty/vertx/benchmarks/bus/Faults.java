@@ -131,8 +131,7 @@ public final class Faults {
       }
       return probes.stream().anyMatch(probe -> probe.stream().allMatch(fleet.ledger::hasArrived));
     });
-    time(name + ": from its end until the bus is first whole",
-      whole ? (System.nanoTime() - begin) / 1e6 : Double.NaN);
+    time(name + Names.WHOLE, whole ? (System.nanoTime() - begin) / 1e6 : Double.NaN);
     if (whole) {
       traffic.restore(victims);
       fleet.awaitReady();

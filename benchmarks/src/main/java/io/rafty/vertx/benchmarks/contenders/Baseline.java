@@ -27,7 +27,7 @@ public record Baseline(Path folder) {
 
   /** A subject whose JVM finds those jars before this program's own. */
   public Subject subject(String name) {
-    return new Subject(name, List.of("-D" + EXPECTED + "=" + jars(), "-cp",
+    return Subject.of(name).with(List.of("-D" + EXPECTED + "=" + jars(), "-cp",
       jars() + File.separator + "*" + File.pathSeparator + System.getProperty("java.class.path")));
   }
 

@@ -12,11 +12,13 @@ public interface Contender extends AutoCloseable {
 
   String OURS = "rafty-vertx";
 
-  String BORROWING = "with borrowsCommands()";
   String AERON = "Aeron";
 
+  /** It is so slow here that the fault may lie in its adapter. It runs only on request, and is never published. */
+  String RATIS = "Ratis";
+
   /** Every name that {@link #named} knows, ours first. */
-  List<String> NAMES = List.of(OURS, "SOFAJRaft", "Ratis", "jgroups-raft", AERON, "MicroRaft");
+  List<String> NAMES = List.of(OURS, "jgroups-raft", AERON, "SOFAJRaft", RATIS, "MicroRaft");
 
   List<String> PEERS = NAMES.subList(1, NAMES.size());
 
@@ -98,9 +100,9 @@ public interface Contender extends AutoCloseable {
    */
   static Contender named(String name) {
     return switch (name) {
-      case "rafty-vertx", BORROWING, Baseline.NAME -> new RaftyContender();
+      case "rafty-vertx", Baseline.NAME -> new RaftyContender();
       case "SOFAJRaft" -> new SofaContender();
-      case "Ratis" -> new RatisContender();
+      case RATIS -> new RatisContender();
       case "jgroups-raft" -> new JgroupsContender();
       case AERON -> new AeronContender();
       case "MicroRaft" -> new MicroraftContender();

@@ -82,7 +82,7 @@ public final class RaftyContender implements Contender {
     return answer -> tell(node.request(bytes), answer);
   }
 
-  private static void tell(Future<Buffer> result, Answer answer) {
+  static void tell(Future<?> result, Answer answer) {
     result.onComplete((done, failure) -> {
       if (failure == null) {
         answer.answered();

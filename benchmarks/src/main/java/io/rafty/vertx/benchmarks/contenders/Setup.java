@@ -20,29 +20,34 @@ import java.util.List;
  * @param compacted       false if the log is never compacted
  * @param electionTimeout the shortest wait of a follower in milliseconds, or 0 for the contender's own; where there
  *                        is a longest wait it is twice as long
+ * @param roundTripMillis the simulated time of a round trip between servers, or 0 for none; only for rafty-vertx
  * @param ports           of loopback, one for each server
  * @param folder          for the files of all servers
  */
 public record Setup(boolean network, boolean durable, boolean leases, boolean compacted, int electionTimeout,
-                    List<Integer> ports, Path folder) {
+                    int roundTripMillis, List<Integer> ports, Path folder) {
 
   public static final String HOST = "127.0.0.1";
 
   /** A setup with free ports, for as many servers. */
   public static Setup of(int nodes, boolean network, boolean durable, Path folder) {
-    return new Setup(network, durable, false, true, 0, freePorts(nodes), folder);
+    return new Setup(network, durable, false, true, 0, 0, freePorts(nodes), folder);
   }
 
   public Setup withLeases(boolean wanted) {
-    return new Setup(network, durable, wanted, compacted, electionTimeout, ports, folder);
+    return new Setup(network, durable, wanted, compacted, electionTimeout, roundTripMillis, ports, folder);
   }
 
   public Setup withElectionTimeout(int millis) {
-    return new Setup(network, durable, leases, compacted, millis, ports, folder);
+    return new Setup(network, durable, leases, compacted, millis, roundTripMillis, ports, folder);
+  }
+
+  public Setup withRoundTrip(int millis) {
+    return new Setup(network, durable, leases, compacted, electionTimeout, millis, ports, folder);
   }
 
   public Setup withoutCompaction() {
-    return new Setup(network, durable, leases, false, electionTimeout, ports, folder);
+    return new Setup(network, durable, leases, false, electionTimeout, roundTripMillis, ports, folder);
   }
 
   public int nodes() {
@@ -71,13 +76,14 @@ public record Setup(boolean network, boolean durable, boolean leases, boolean co
   public JsonObject toJson() {
     return new JsonObject().put("network", network).put("durable", durable).put("leases", leases)
       .put("compacted", compacted).put("electionTimeout", electionTimeout).put("ports", new JsonArray(ports))
-      .put("folder", folder.toString());
+      .put("roundTripMillis", roundTripMillis).put("folder", folder.toString());
   }
 
   public static Setup of(JsonObject json) {
     List<Integer> ports = json.getJsonArray("ports").stream().map(Integer.class::cast).toList();
     return new Setup(json.getBoolean("network"), json.getBoolean("durable"), json.getBoolean("leases"),
-      json.getBoolean("compacted"), json.getInteger("electionTimeout"), ports, Path.of(json.getString("folder")));
+      json.getBoolean("compacted"), json.getInteger("electionTimeout"), json.getInteger("roundTripMillis"), ports,
+      Path.of(json.getString("folder")));
   }
 
   /** Free ports; all are held until the last is known, so that they differ. */

@@ -1,22 +1,49 @@
 package io.rafty.vertx.benchmarks.contenders;
 
+import io.rafty.vertx.benchmarks.machine.SlowSyncs;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a child process measures.
  *
- * @param name of its results
- * @param jvm  the options that only its JVM needs
+ * @param name     of its results
+ * @param jvm      the options that only its JVM needs
+ * @param launcher the command that goes before {@code java}; usually empty
  */
-public record Subject(String name, List<String> jvm) {
+public record Subject(String name, List<String> jvm, List<String> launcher) {
 
   /** The system property with which our state machine gets a part of an array, as those of the peers do. */
   static final String BORROWS = "rafty.benchmarks.borrows";
 
-  /** rafty-vertx with a state machine that overrides {@code borrowsCommands()}. */
-  public static final Subject BORROWING = new Subject(Contender.BORROWING, List.of("-D" + BORROWS + "=true"));
+  /** With the name of a subject after it, the system property that holds more options for the JVM of that subject. */
+  private static final String JVM_PROPERTY_PREFIX = "rafty.benchmarks.jvm.";
+
+  /** Less inlining lets the JIT compiler finish sooner. */
+  public static final String COLD_OPTION = "-XX:FreqInlineSize=50";
+
+  public Subject(String name, List<String> jvm) {
+    this(name, jvm, List.of());
+  }
 
   public static Subject of(String name) {
-    return new Subject(name, name.equals(Contender.AERON) ? AeronContender.JVM : List.of());
+    return new Subject(name, name.equals(Contender.AERON) ? AeronContender.JVM : List.of())
+      .with(Stream.of(System.getProperty(JVM_PROPERTY_PREFIX + name, "").split(" ", -1))
+        .filter(option -> !option.isBlank()).toList());
+  }
+
+  /** The same subject with more JVM options. */
+  Subject with(List<String> options) {
+    return new Subject(name, Stream.concat(jvm.stream(), options.stream()).toList(), launcher);
+  }
+
+  /** The same subject with the option that may speed up its first seconds. */
+  public Subject tunedForColdStart() {
+    return with(List.of(COLD_OPTION));
+  }
+
+  /** The same subject on a simulated slow disk. */
+  public Subject on(SlowSyncs disk) {
+    return new Subject(name, with(List.of(SlowSyncs.JVM_OPTION)).jvm, disk.launcher());
   }
 }

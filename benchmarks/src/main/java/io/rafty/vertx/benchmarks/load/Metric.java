@@ -4,6 +4,11 @@ package io.rafty.vertx.benchmarks.load;
 public enum Metric {
 
   PER_SECOND("per second"),
+  OFFERED("offered per second"),
+  REJECTED("rejected per second"),
+  UNKNOWN("unknown outcomes"),
+  /** New terms. */
+  ELECTIONS("elections"),
   P50("p50 ms"),
   P99("p99 ms"),
   P999("p99.9 ms"),

@@ -24,6 +24,8 @@ public record Machine(String date, String hardware, String software, String argu
   private static final OperatingSystemMXBean SYSTEM =
     (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
+  private static final String MEMORY = " GiB of memory";
+
   /** Records the current state; warns on standard error if the files are in memory. */
   public static Machine look(List<String> arguments) throws IOException {
     try (Scratch scratch = Scratch.create()) {
@@ -34,7 +36,7 @@ public record Machine(String date, String hardware, String software, String argu
       }
       return new Machine(LocalDate.now(ZoneOffset.UTC).toString(),
         processor() + ", " + SYSTEM.getAvailableProcessors() + " cores, "
-          + Math.round(SYSTEM.getTotalMemorySize() / (double) (1 << 30)) + " GiB of memory",
+          + Math.round(SYSTEM.getTotalMemorySize() / (double) (1 << 30)) + MEMORY,
         SYSTEM.getName() + " " + SYSTEM.getVersion() + ", files on " + fileSystem + ", JDK " + Runtime.version(),
         withoutFolders(arguments));
     }
@@ -49,6 +51,11 @@ public record Machine(String date, String hardware, String software, String argu
   /** The same for all runs on one machine, so that a report has it once. */
   public String text() {
     return hardware + ", " + software + ".";
+  }
+
+  /** Whether a note of a run is the {@link #text} of a machine. */
+  public static boolean isDescription(String note) {
+    return note.contains(MEMORY);
   }
 
   public String command() {

@@ -74,6 +74,12 @@ public record Usage(long nanos, long thread, long process, long servers, double 
     }
   }
 
+  /** Runs a full garbage collection, and returns the heap that remains in use. */
+  public static double retainedHeapMib() {
+    System.gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20);
+  }
+
   /** The processor time of the JIT compilers; NaN unless the system is Linux. The JVM's own figure includes waits. */
   public static double compilerSeconds() {
     try (Stream<Path> threads = Files.list(Path.of("/proc/self/task"))) {

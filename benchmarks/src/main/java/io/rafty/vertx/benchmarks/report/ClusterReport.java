@@ -1,5 +1,6 @@
 package io.rafty.vertx.benchmarks.report;
 
+import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import java.io.IOException;
@@ -11,32 +12,59 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The tables and the plots of cluster managers, as a fragment of the manual. */
+/** The tables and the plots of cluster managers. */
 public record ClusterReport(Results results, List<String> managers) {
 
   private static final List<Metric> COUNTS = List.of(Metric.SENT, Metric.FAILURES, Metric.LOST, Metric.LATE);
 
-  private static final String HEAD =
-    "// written by: java -jar benchmarks/target/benchmarks.jar publish-cluster\n\n";
-
+  /** Writes the raw tables beside the kept results. */
   public void write(Path folder) throws IOException {
-    Path images = Files.createDirectories(folder.resolve("images"));
+    writePlots(folder);
+    System.out.println("wrote " + Files.writeString(folder.resolve("results.md"), page()));
+  }
+
+  private void writePlots(Path folder) throws IOException {
     for (Plot plot : plots()) {
-      Files.writeString(images.resolve(plot.file()), plot.svg());
+      plot.write(folder);
     }
-    System.out.println("wrote " + Files.writeString(folder.resolve("_cluster-benchmarks.adoc"), page()));
+  }
+
+  /**
+   * Writes the generated blocks of the pages in the folder of a project. The peer's figures for a frozen process are
+   * left out: with few cores, its healthy members may miss each other's heartbeats.
+   */
+  public void publish(Path project) throws IOException {
+    ClusterReport published = new ClusterReport(results.without(
+      (manager, name) -> !manager.equals(Contender.OURS) && name.startsWith(Names.FREEZE),
+      note -> !note.startsWith(Contender.OURS) && note.contains(", " + Names.FREEZE + ":")), managers);
+    Pages pages = new Pages(project, "publish-cluster");
+    pages.replace(Pages.PERFORMANCE, "cluster", published.forManual());
+    pages.replace(Pages.RAW_RESULTS, "cluster", published.page());
+    pages.write();
+    published.writePlots(project.resolve(Pages.BENCHMARKS));
+  }
+
+  private String forManual() {
+    return new FigureTable(results, managers)
+      .row("Time for a new JVM to join, ms", "no shared data: joining, cold JVM", Metric.MILLIS)
+      .row("Time to leave, ms", "no shared data: `Vertx.close()`", Metric.MILLIS)
+      .row("Time to register 100,000 consumers, ms", "100,000 registrations: making them on one node", Metric.MILLIS)
+      .row("Time until no message goes to killed nodes, ms", Names.KILL + Names.ASTRAY, Metric.MILLIS)
+      .row("Time until no message goes to partitioned nodes, ms", Names.CUT + Names.ASTRAY, Metric.MILLIS)
+      .row("Time to recover after a partition ends, ms", Names.CUT + Names.WHOLE, Metric.MILLIS)
+      .row("Heap of an idle node, MiB", "memory of each of three idle nodes", Metric.HEAP).asciidoc()
+      + results.machines();
   }
 
   String page() {
-    return HEAD + table("Messages under faults", "sent / failed / lost / late", names().filter(this::isCount))
-      + plots().stream().map(Report::image).collect(Collectors.joining())
+    return table("Messages under faults", "sent / failed / lost / late", names().filter(this::isCount))
+      + plots().stream().map(Plot::markdown).collect(Collectors.joining())
       + table("Times and memory", "", names().filter(name -> !isCount(name))
         .sorted(Comparator.comparing(name -> has(name, Metric.HEAP)))) + new Report(results).notes();
   }
 
   private List<Plot> plots() {
-    return Stream.of(plot("cluster-kill.svg", Names.KILL), plot("cluster-freeze.svg", Names.FREEZE))
-      .filter(plot -> !plot.curves().isEmpty()).toList();
+    return List.of(plot("cluster-kill.svg", Names.KILL), plot("cluster-freeze.svg", Names.FREEZE));
   }
 
   private Plot plot(String file, String fault) {
@@ -62,15 +90,14 @@ public record ClusterReport(Results results, List<String> managers) {
   }
 
   private String table(String title, String corner, Stream<String> names) {
-    return Report.table(title, "3" + ",2".repeat(managers.size()),
-      Stream.concat(Stream.of(corner), managers.stream()).toList(), names.map(name ->
-        Stream.concat(Stream.of(name), managers.stream().map(manager -> cell(manager, name))).toList()).toList());
+    return Report.table(title, Stream.concat(Stream.of(corner), managers.stream()).toList(), names.map(name ->
+      Stream.concat(Stream.of(name), managers.stream().map(manager -> cell(manager, name))).toList()).toList());
   }
 
   private String cell(String manager, String name) {
     List<Sample> samples = results.samples(manager, name);
     if (samples.isEmpty()) {
-      return "not measured";
+      return Figure.NOT_MEASURED;
     }
     return isCount(name) ? COUNTS.stream().map(count -> Long.toString(Math.round(samples.get(0).get(count))))
       .collect(Collectors.joining(" / ")) : Results.text(samples).replaceFirst("^([\\d.]+) k ms$", "$1 s");

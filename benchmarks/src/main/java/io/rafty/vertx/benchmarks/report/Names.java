@@ -1,9 +1,12 @@
 package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.contenders.Baseline;
+import io.rafty.vertx.benchmarks.contenders.Subject;
+import io.rafty.vertx.benchmarks.machine.SlowSyncs;
 import java.util.List;
+import java.util.Locale;
 
-/** The names under which a comparison keeps its results. They are also the labels in the tables. */
+/** The names under which a comparison keeps its results. They are also the labels in the raw tables. */
 public final class Names {
 
   public static final String COLD = ", cold";
@@ -12,18 +15,33 @@ public final class Names {
   public static final String TUNED = ", timeouts of 150-300 ms";
   public static final String DETECTED = ", after detection";
 
-  public static final String KIB = "durable, 1 KiB, 1024 in flight";
-  public static final String LARGE = "durable, 64 KiB, 256 in flight";
-  public static final String READS = "linearizable reads, 256 in flight";
-  public static final String IN_PROCESS = "in process, memory, 1024 in flight";
+  /** The total rate of the independent callers, who do not wait for each other. */
+  public static final int INDEPENDENT_PER_SECOND = 5_000;
+  public static final int ROUND_TRIP_MILLIS = 5;
+  public static final int LARGE_DOCUMENT_BYTES = 1_000_000;
+
+  /** The multiples of its capacity that a cluster is offered. */
+  public static final List<Integer> OVERLOADS = List.of(1, 2, 10);
+
+  /** The loads that {@link #callers(String, int)} and {@link #independent} complete. */
+  public static final String DURABLE = "durable";
+  public static final String SLOW_SYNCS = "syncs " + SlowSyncs.DELAY_MILLIS + " ms slower (simulated)";
+  public static final String DISTANT = "round trips of " + ROUND_TRIP_MILLIS + " ms (simulated)";
+  public static final String SHOP = "shop service";
+
+  public static final String TUNED_COLD = "durable, 1,024 callers" + COLD + ", with `" + Subject.COLD_OPTION + "`";
+  public static final String KIB = "durable, 1 KiB, 1,024 callers";
+  public static final String LARGE = "durable, 64 KiB, 256 callers";
+  public static final String READS = "linearizable reads, 256 callers";
+  public static final String IN_PROCESS = "in process, memory, 1,024 callers";
   public static final String START = "start of three processes to the first write";
   public static final String STEADY = "2,000 puts per second from the first write on";
   public static final String STEADY_LATER = "2,000 puts per second from 5 s after the start";
-  public static final String CLIENT = "own client, 256 in flight";
+  public static final String CLIENT = "own client, 256 callers";
   public static final String IDLE = "three idle servers";
   public static final String AT_REST = "the largest idle server";
   public static final String AFTER_LOAD = "the largest server after the load over HTTP";
-  public static final String GROUPS = "busy groups, durable, 1024 in flight in all";
+  public static final String GROUPS = "busy groups, durable, 1,024 callers in all";
   public static final String KILLED = "leader killed to next commit";
   public static final String FROZEN = "leader frozen to next commit";
   public static final String FOLLOWER = "commit seen by both quiet followers";
@@ -33,6 +51,7 @@ public final class Names {
   public static final String FREEZE = "frozen process";
   public static final String CUT = "cut network";
   public static final String ASTRAY = ": until no message goes to a dead node";
+  public static final String WHOLE = ": from its end until the bus is first whole";
 
   /** The subject of the results that have no peer. */
   public static final String ALONE = "rafty-vertx alone";
@@ -47,7 +66,31 @@ public final class Names {
   }
 
   public static String durable(int outstanding) {
-    return "durable, " + outstanding + " in flight";
+    return callers(DURABLE, outstanding);
+  }
+
+  static String callers(int count) {
+    return String.format(Locale.ROOT, count == 1 ? "%d caller" : "%,d callers", count);
+  }
+
+  public static String callers(String load, int count) {
+    return load + ", " + callers(count);
+  }
+
+  public static String independent(String load) {
+    return load + ", independent callers";
+  }
+
+  public static String capacity(int bytes) {
+    return size(bytes) + ", capacity";
+  }
+
+  public static String overload(int bytes, int times) {
+    return size(bytes) + ", " + times + " × capacity";
+  }
+
+  private static String size(int bytes) {
+    return bytes < 1_000_000 ? bytes + " bytes" : bytes / 1_000_000 + " MB";
   }
 
   /** A subject of {@link #GROUPS}. */
@@ -60,7 +103,7 @@ public final class Names {
   }
 
   public static String memory(int outstanding) {
-    return "memory, " + outstanding + " in flight";
+    return callers("memory", outstanding);
   }
 
   public static String offered(int rate) {

@@ -15,10 +15,9 @@ import java.util.stream.Stream;
  *
  * @param across the meaning of the horizontal axis
  */
-record Plot(String file, String title, String across, boolean logarithmic, List<Curve> curves) {
+record Plot(String file, String title, String across, boolean logarithmic, List<Curve> curves) implements Chart {
 
-  private static final List<String> COLOURS = List.of("#6b3fd4", "#d9822b", "#3b82c4", "#2f9e5b", "#b0457b",
-    "#8a8a2e");
+  static final List<String> COLOURS = List.of("#6b3fd4", "#d9822b", "#3b82c4", "#2f9e5b", "#b0457b", "#8a8a2e");
   private static final String SECONDS = "seconds since the first request";
   private static final int WIDTH = 720;
   private static final int HEIGHT = 360;
@@ -39,9 +38,9 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
 
   static List<Plot> all(Results results) {
     return List.of(
-      new Plot("throughput.svg", "Durable commands per second, 1024 in flight", SECONDS, false,
+      new Plot("throughput.svg", "Durable commands per second, 1,024 callers", SECONDS, false,
         Contender.NAMES.stream().map(name -> new Curve(name, course(results, name, Names.durable(1_024)))).toList()),
-      new Plot("puts.svg", "Puts to three processes per second, 256 in flight", SECONDS, false,
+      new Plot("puts.svg", "Puts to three processes per second, 256 callers", SECONDS, false,
         Stream.of(Contender.OURS, Etcd.NAME).flatMap(name -> Stream.of(
           new Curve(name + ", own client", course(results, name, Names.CLIENT)),
           new Curve(name + ", plain HTTP", course(results, name, Names.http(256))))).toList()),
@@ -71,7 +70,13 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
       .filter(point -> !Double.isNaN(point.x)).toList();
   }
 
-  String svg() {
+  @Override
+  public boolean isEmpty() {
+    return curves.isEmpty();
+  }
+
+  @Override
+  public String svg() {
     List<Point> all = curves.stream().flatMap(curve -> curve.points.stream()).toList();
     Axis x = Axis.around(all.stream().mapToDouble(Point::x), logarithmic);
     Axis y = Axis.around(all.stream().mapToDouble(Point::y), logarithmic);
@@ -104,11 +109,11 @@ record Plot(String file, String title, String across, boolean logarithmic, List<
     return Math.round(BOTTOM - (BOTTOM - TOP) * y.position(value));
   }
 
-  private static String text(long x, long y, String anchor, String what) {
+  static String text(long x, long y, String anchor, String what) {
     return "<text x=\"" + x + "\" y=\"" + y + "\" text-anchor=\"" + anchor + "\">" + what + "</text>\n";
   }
 
-  private static String grid(String path) {
+  static String grid(String path) {
     return "<path d=\"" + path + "\" stroke=\"#999\" stroke-width=\"0.5\"/>\n";
   }
 }

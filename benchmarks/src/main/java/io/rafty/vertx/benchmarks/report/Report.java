@@ -1,23 +1,22 @@
 package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.DocumentService;
 import io.rafty.vertx.benchmarks.load.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The tables and plots of a comparison. All of them show the same results. */
+/** The raw tables and plots of a comparison, with ranges and ratios, and the publication of its results. */
 public record Report(Results results) {
 
-  public static final Path MANUAL = Path.of("src-docs");
-
-  private static final Path README = Path.of("README.md");
-  private static final String BEGIN = "<!-- benchmarks: written by `publish` -->\n";
   private static final String LOAD = "% of a core beside us / them";
-  private static final String END = "<!-- end of benchmarks -->\n";
+  private static final List<Metric> OF_OVERLOAD = List.of(Metric.OFFERED, Metric.PER_SECOND, Metric.REJECTED,
+    Metric.UNKNOWN, Metric.FAILURES, Metric.ELECTIONS, Metric.GENERATOR);
 
   /** The rows that were measured, for the console. A row of the libraries has a line for each peer. */
   public String summary() {
@@ -28,43 +27,44 @@ public record Report(Results results) {
       .map(row -> String.join(" | ", comparison(row))).collect(Collectors.joining("\n", "\n", "\n"));
   }
 
+  /** Writes the raw tables, with the baseline, beside the kept results. */
   public void write(Path folder) throws IOException {
-    Path images = Files.createDirectories(folder.resolve("images"));
     for (Plot plot : Plot.all(results)) {
-      if (plot.curves().isEmpty()) {
-        Files.deleteIfExists(images.resolve(plot.file()));
-      } else {
-        Files.writeString(images.resolve(plot.file()), plot.svg());
-      }
+      plot.write(folder);
     }
-    System.out.println("wrote " + Files.writeString(folder.resolve("_benchmarks.adoc"), page()));
+    System.out.println("wrote " + Files.writeString(folder.resolve("results.md"), page()));
   }
 
-  /** The manual describes this release, so it does not compare it with another. */
-  public void publish() throws IOException {
-    new Report(results.withoutBaseline()).write(MANUAL);
-    System.out.println("wrote " + Files.writeString(README, between(Files.readString(README), headlines())));
+  /** Writes the generated blocks of the pages in the folder of a project. A part without results gets no text. */
+  public void publish(Path project) throws IOException {
+    Results published = results.forPublication();
+    ManualTables tables = new ManualTables(published);
+    Pages pages = new Pages(project, "publish");
+    for (Map.Entry<String, String> block : tables.blocks().entrySet()) {
+      pages.replace(Pages.PERFORMANCE, block.getKey(), block.getValue());
+    }
+    pages.replace(Pages.README, "benchmarks", tables.headlines());
+    pages.replace(Pages.RAW_RESULTS, "compare", new Report(published).page());
+    pages.write();
+    for (Chart chart : CallersChart.all(published)) {
+      chart.write(project.resolve(Pages.MANUAL));
+    }
+    for (Plot plot : Plot.all(published)) {
+      plot.write(project.resolve(Pages.BENCHMARKS));
+    }
   }
 
   String page() {
-    return "// written by: java -jar benchmarks/target/benchmarks.jar publish\n\n"
-      + libraries() + comparisons("The key-value example and etcd", new Rows(results).servers())
-      + plots().map(Report::image).collect(Collectors.joining())
+    return libraries() + comparisons("The key-value example and etcd", new Rows(results).servers())
+      + Plot.all(results).stream().map(Plot::markdown).collect(Collectors.joining())
       + comparisons("Against the baseline", new Rows(results).baseline())
-      + comparisons("Without a peer", new Rows(results).withoutPeers()) + alone() + notes();
-  }
-
-  static String image(Plot plot) {
-    return "image::images/" + plot.file() + "[\"" + plot.title() + "\"]\n\n";
+      + comparisons("Without a peer", new Rows(results).withoutPeers()) + overload() + alone() + notes();
   }
 
   String notes() {
-    return results.notes().entrySet().stream().map(note -> "* `" + String.join("`, `", note.getValue()) + "`: "
-      + note.getKey() + "\n").collect(Collectors.joining("", "=== Machine and commands\n\n", ""));
-  }
-
-  private Stream<Plot> plots() {
-    return Plot.all(results).stream().filter(plot -> !plot.curves().isEmpty());
+    return results.notes().isEmpty() ? "" : results.notes().entrySet().stream().map(note -> "* `"
+      + String.join("`, `", note.getValue()) + "`: " + note.getKey() + "\n")
+      .collect(Collectors.joining("", "### Machine and commands\n\n", "\n"));
   }
 
   private static Stream<Row> attempted(List<Row> rows) {
@@ -72,7 +72,7 @@ public record Report(Results results) {
   }
 
   private static String comparisons(String title, List<Row> rows) {
-    return table(title, "5,3,3,2,2", List.of("", Contender.OURS, "compared with", "ratio", LOAD),
+    return table(title, List.of("", Contender.OURS, "compared with", "ratio", LOAD),
       attempted(rows).map(Report::comparison).toList());
   }
 
@@ -101,7 +101,7 @@ public record Report(Results results) {
     List<Row> rows = libraryRows();
     List<String> names = Contender.NAMES.stream().filter(name -> attempted(rows).anyMatch(row -> row.tried(name)))
       .toList();
-    return table("Java libraries", "3" + ",2".repeat(names.size() + 1), cells("", names.stream(), LOAD),
+    return table("Java libraries", cells("", names.stream(), LOAD),
       attempted(rows).map(row -> cells(row.label(), names.stream().map(name -> library(row, name)),
         row.metric() == Metric.PER_SECOND ? load(row) : "")).toList());
   }
@@ -115,7 +115,7 @@ public record Report(Results results) {
       return row.figure(name) + ", not comparable";
     }
     return row.figure(name) + (row.of(name).range().isEmpty() ? ""
-      : "; ours is *" + row.against(name).ratio() + "* as good");
+      : "; ratio " + row.against(name).ratio());
   }
 
   private static List<String> cells(String first, Stream<String> middle, String... last) {
@@ -123,7 +123,7 @@ public record Report(Results results) {
   }
 
   private String alone() {
-    return table(Names.ALONE, "1,1", List.of("durable, three servers unless stated", "figures"),
+    return table(Names.ALONE, List.of("durable, three servers unless stated", "figures"),
       results.names(Names.ALONE).stream().map(name -> List.of(name,
         Stream.of(Metric.PER_SECOND, Metric.P50, Metric.P99, Metric.MILLIS, Metric.PERCENT)
           .filter(metric -> results.of(Names.ALONE, name, metric).measured())
@@ -131,29 +131,14 @@ public record Report(Results results) {
           .reduce((one, other) -> one + "; " + other).orElse("failed"))).toList());
   }
 
-  static String table(String title, String widths, List<String> head, List<List<String>> rows) {
-    return rows.isEmpty() ? "" : Stream.concat(Stream.of(head), rows.stream())
-      .map(cells -> ("| " + String.join(" | ", cells)).strip()).collect(Collectors.joining("\n",
-        "=== " + title + "\n\n[cols=\"" + widths + "\",options=\"header\"]\n|===\n", "\n|===\n\n"));
+  private String overload() {
+    return table("Overload", cells("", OF_OVERLOAD.stream().map(Metric::unit)),
+      results.names(DocumentService.SUBJECT).stream().map(name -> cells(name, OF_OVERLOAD.stream()
+        .map(metric -> results.of(DocumentService.SUBJECT, name, metric))
+        .map(rounds -> rounds.measured() ? rounds.text() : Figure.NOT_MEASURED))).toList());
   }
 
-  String headlines() {
-    return "| | rafty-vertx | best of the others | ratio |\n|---|---|---|---|\n"
-      + new Rows(results).headlines().stream().map(row -> "| " + String.join(" | ", row.label(),
-        row.figure(row.ours()), row.rival(), row.ratio()) + " |\n").collect(Collectors.joining()) + "\n";
-  }
-
-  /**
-   * Puts the text between the marks.
-   *
-   * @throws IllegalArgumentException if they are not there
-   */
-  static String between(String page, String text) {
-    int begin = page.indexOf(BEGIN);
-    int end = page.indexOf(END);
-    if (begin < 0 || end < begin) {
-      throw new IllegalArgumentException("no '" + BEGIN.strip() + "' before '" + END.strip() + "'");
-    }
-    return page.substring(0, begin + BEGIN.length()) + text + page.substring(end);
+  static String table(String title, List<String> head, List<List<String>> rows) {
+    return new Table(head, rows).markdown(title);
   }
 }

@@ -1,8 +1,10 @@
 package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.contenders.Baseline;
+import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
+import io.rafty.vertx.benchmarks.machine.Machine;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -13,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,17 +54,29 @@ public final class Results {
     System.out.println(sentence);
   }
 
-  /** Without the samples and notes of the baseline. */
-  Results withoutBaseline() {
+  /** Without the baseline, since the documentation describes this release, and without {@link Contender#RATIS}. */
+  Results forPublication() {
+    return without((subject, name) -> subject.endsWith(Baseline.NAME) || subject.equals(Contender.RATIS),
+      note -> note.startsWith("The " + Baseline.NAME) || note.startsWith(Contender.RATIS));
+  }
+
+  /** Without the samples of some subjects and names, and without some notes. */
+  Results without(BiPredicate<String, String> sample, Predicate<String> sentence) {
     Results rest = new Results();
-    all.stream().filter(each -> !each.subject.endsWith(Baseline.NAME)).forEach(rest.all::add);
+    all.stream().filter(each -> !sample.test(each.subject, each.name)).forEach(rest.all::add);
     notes.forEach((note, parts) -> {
-      if (!note.startsWith("The " + Baseline.NAME)) {
+      if (!sentence.test(note)) {
         // readers paste the command, and have no such folder
         rest.notes.computeIfAbsent(note.replace(" baseline=FOLDER", ""), same -> new ArrayList<>()).addAll(parts);
       }
     });
     return rest;
+  }
+
+  /** A paragraph for each machine that has measured. */
+  String machines() {
+    return notes.keySet().stream().filter(Machine::isDescription).map(note -> "Measured on " + note + "\n\n")
+      .collect(Collectors.joining());
   }
 
   Map<String, List<String>> notes() {

@@ -1,6 +1,5 @@
 package io.rafty.vertx.benchmarks.report;
 
-import io.rafty.vertx.benchmarks.contenders.Contender;
 import io.rafty.vertx.benchmarks.load.Metric;
 import java.util.Comparator;
 import java.util.List;
@@ -39,10 +38,9 @@ record Row(Results results, String name, Metric metric, String ours, List<String
       .max(Comparator.comparingDouble(rival -> advantage(of(rival).median(), 1)));
   }
 
-  /** Our own figure as a rival is only named, since it has a row of its own. */
   String rival() {
     return best().or(() -> rivals.stream().filter(this::tried).findFirst())
-      .map(rival -> rival.equals(Contender.OURS) ? "the defaults" : figure(rival) + ", " + rival).orElse("");
+      .map(rival -> figure(rival) + ", " + rival).orElse("");
   }
 
   /** The same figure beside one rival alone. */

@@ -2,12 +2,13 @@ package io.rafty.vertx.benchmarks.report;
 
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.servers.Etcd;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The rows of the tables. Only those against the baseline repeat a figure of another table. */
+/** The rows of the raw tables. Only those against the baseline repeat a figure of another table. */
 record Rows(Results results) {
 
   private static final int GROUPS = 100;
@@ -35,31 +36,40 @@ record Rows(Results results) {
       .map(subject -> new Row(results, Names.START, Metric.MILLIS, subject, List.of(rival)));
   }
 
-  /** Failover and groups are in another table instead, once a peer or the baseline has been measured. */
+  /** A figure is in another table instead, once a peer or the baseline has been measured for it. */
   List<Row> withoutPeers() {
     List<Row> compared = Stream.concat(libraries().stream(), baseline().stream()).filter(row -> !row.rival().isEmpty())
       .toList();
     return Stream.of(
-      alone(Names.KILLED, Metric.MILLIS),
-      alone(Names.FOLLOWER, Metric.P50),
-      alone(Names.FOLLOWER, Metric.MAX),
-      new Row(results, Names.durable(1_024), Metric.PER_SECOND, Contender.BORROWING, List.of(Contender.OURS)),
-      groups(Metric.PER_SECOND, Names.groups(1)),
-      groups(Metric.CPU, Names.groups(1)))
-      .filter(row -> !row.rival().isEmpty() || compared.stream().noneMatch(other -> other.name().equals(row.name())))
+      Stream.of(
+        alone(Names.KILLED, Metric.MILLIS),
+        alone(Names.FOLLOWER, Metric.P50),
+        alone(Names.FOLLOWER, Metric.MAX),
+        alone(Names.independent(Names.DURABLE), Metric.HEAP),
+        groups(Metric.PER_SECOND, Names.groups(1)),
+        groups(Metric.CPU, Names.groups(1))),
+      byCallers(Names.SHOP, ShopService.CREATE, List.of(ShopService.OF)),
+      byCallers(Names.DISTANT, Contender.OURS, List.of())).flatMap(rows -> rows)
+      .filter(row -> !row.rival().isEmpty() || compared.stream()
+        .noneMatch(other -> other.name().equals(row.name()) && other.metric() == row.metric()))
       .toList();
   }
 
   /** Only the rows for which the baseline was tried. */
   List<Row> baseline() {
+    List<String> baseline = List.of(Baseline.NAME);
     return Stream.of(
+      byCallers(Names.DURABLE, Contender.OURS, baseline),
       Stream.of(
-        before(Names.durable(1_024), Metric.PER_SECOND),
         before(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
+        before(Names.TUNED_COLD, Metric.PER_SECOND),
         before(Names.durable(1_024), Metric.COMPILERS),
-        before(Names.durable(256), Metric.PER_SECOND),
-        before(Names.durable(1), Metric.P50),
-        before(Names.KIB, Metric.PER_SECOND),
+        before(Names.independent(Names.DURABLE), Metric.HEAP)),
+      byCallers(Names.SLOW_SYNCS, Contender.OURS, baseline),
+      byCallers(Names.DISTANT, Contender.OURS, baseline),
+      byCallers(Names.SHOP, ShopService.OF, List.of(ShopService.OF_BASELINE)),
+      byCallers(Names.SHOP, ShopService.CREATE, List.of(ShopService.OF_BASELINE)),
+      Stream.of(
         groups(Metric.START, Names.groupsOfBaseline(GROUPS)),
         groups(Metric.COMPILERS, Names.groupsOfBaseline(GROUPS)),
         groups(Metric.PER_SECOND, Names.groupsOfBaseline(GROUPS)),
@@ -71,36 +81,35 @@ record Rows(Results results) {
         before(Names.KILLED, Metric.MILLIS))).flatMap(rows -> rows).filter(row -> !row.rival().isEmpty()).toList();
   }
 
-  /** For README: chosen by what readers ask, whoever wins. */
-  List<Row> headlines() {
-    return List.of(
-      peers(Names.KILLED, Metric.MILLIS),
-      peers(Names.durable(1), Metric.P50),
-      peers(Names.durable(1_024), Metric.PER_SECOND),
-      peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
-      etcd(Names.http(256), Metric.PER_SECOND));
+  private Stream<Row> byCallers(String load, String ours, List<String> rivals) {
+    return Stream.concat(
+      Stream.of(1, 8, 64, 1_024)
+        .map(callers -> new Row(results, Names.callers(load, callers), Metric.PER_SECOND, ours, rivals)),
+      Stream.of(Names.callers(load, 1), Names.independent(load)).flatMap(name -> Stream.of(Metric.P50, Metric.P99)
+        .map(metric -> new Row(results, name, metric, ours, rivals))));
   }
 
   List<Row> libraries() {
-    return List.of(
-      peers(Names.durable(256), Metric.PER_SECOND),
-      peers(Names.durable(1_024), Metric.PER_SECOND),
-      peers(Names.durable(256) + Names.COLD, Metric.PER_SECOND),
+    return Stream.of(byCallers(Names.DURABLE, Contender.OURS, Contender.PEERS),
+      byCallers(Names.SLOW_SYNCS, Contender.OURS, Contender.PEERS), otherLoads()).flatMap(rows -> rows).toList();
+  }
+
+  private Stream<Row> otherLoads() {
+    return Stream.of(
       peers(Names.durable(1_024) + Names.COLD, Metric.PER_SECOND),
+      peers(Names.TUNED_COLD, Metric.PER_SECOND),
       peers(Names.durable(256) + Names.BUSY, Metric.PER_SECOND),
       peers(Names.durable(1_024) + Names.BUSY, Metric.PER_SECOND),
       peers(Names.durable(1_024), Metric.P99),
       peers(Names.durable(1_024), Metric.CPU),
       peers(Names.durable(1_024), Metric.ALLOCATED),
       peers(Names.durable(1_024), Metric.COMPILERS),
-      peers(Names.durable(1), Metric.P50),
-      peers(Names.durable(1), Metric.P99),
       peers(Names.offered(50_000), Metric.P50),
       peers(Names.offered(50_000), Metric.P99),
       peers(Names.KIB, Metric.PER_SECOND),
       peers(Names.LARGE, Metric.PER_SECOND),
       // jgroups-raft asks no majority
-      new Row(results, Names.READS, Metric.PER_SECOND, Contender.OURS, List.of("SOFAJRaft", "Ratis")),
+      new Row(results, Names.READS, Metric.PER_SECOND, Contender.OURS, List.of("SOFAJRaft", Contender.RATIS)),
       peers(Names.memory(256), Metric.PER_SECOND),
       peers(Names.memory(1_024), Metric.PER_SECOND),
       peers(Names.IN_PROCESS, Metric.PER_SECOND),

@@ -28,6 +28,10 @@ public record Spread(List<Double> values) {
     return Arrays.stream(sorted()).max().orElse(Double.NaN);
   }
 
+  double total() {
+    return Arrays.stream(sorted()).sum();
+  }
+
   boolean measured() {
     return sorted().length > 0;
   }

@@ -2,27 +2,23 @@ package io.rafty.vertx.benchmarks.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.rafty.vertx.benchmarks.contenders.Baseline;
 import io.rafty.vertx.benchmarks.contenders.Contender;
+import io.rafty.vertx.benchmarks.contenders.ShopService;
 import io.rafty.vertx.benchmarks.load.Metric;
 import io.rafty.vertx.benchmarks.load.Sample;
 import io.rafty.vertx.benchmarks.machine.Scratch;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** From kept results to the pages. */
+/** From kept results to the raw tables. */
 class ReportTest {
-
-  private static final String BEGIN = "<!-- benchmarks: written by `publish` -->\n";
-  private static final String END = "<!-- end of benchmarks -->\n";
 
   @TempDir
   Path folder;
@@ -49,13 +45,13 @@ class ReportTest {
   @Test
   void withoutResultsThereIsNoTableAndNothingIsPlotted() {
     String page = new Report(new Results()).page();
-    assertFalse(page.contains("|===") || page.contains("image::"), page);
+    assertEquals("", page);
   }
 
   @Test
   void eachFigureStandsOnceAndOnlyMeasuredLibrariesHaveAColumn() {
     Results results = new Results();
-    results.add(Contender.OURS, Names.durable(256), Sample.of(Metric.PER_SECOND, 333));
+    results.add(Contender.OURS, Names.durable(64), Sample.of(Metric.PER_SECOND, 333));
     results.add(Contender.OURS, Names.KILLED, Sample.of(Metric.MILLIS, 444));
     for (int round = 0; round < 2; round++) {
       String page = new Report(results).page();
@@ -79,26 +75,19 @@ class ReportTest {
   }
 
   @Test
-  void borrowedCommandsHaveARatioToTheDefaultsWhoseFigureIsNotRepeated() {
-    String page = new Report(throughputs(Map.of(Contender.OURS, 444, Contender.BORROWING, 888))).page();
-    assertHas(page, "| 888, with borrowsCommands() | the defaults | 2.00 x |");
-    assertEquals(2, page.split("444").length, page);
-  }
-
-  @Test
   void eachPeerWithSeveralRoundsHasItsOwnRatio() {
     Results results = throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, "Aeron", 100));
     results.add("jgroups-raft", Names.durable(1_024), Sample.of(Metric.PER_SECOND, 300));
     Report report = new Report(results);
-    assertHas(report.page(), "| 300 (300-300); ours is *2.00 x* as good |", "| 100 |");
+    assertHas(report.page(), "| 300 (300-300); ratio 2.00 x |", "| 100 |");
     assertHas(report.summary(), "300 (300-300), jgroups-raft | 2.00 x", "100, Aeron | 6.00 x");
   }
 
   @Test
   void theBaselineHasItsOwnRowsAndIsNeverTheBestOfTheOthers() {
     Report report = new Report(throughputs(Map.of(Contender.OURS, 600, "jgroups-raft", 300, Baseline.NAME, 400)));
-    assertHas(report.headlines(), "| 600 | 300, jgroups-raft | 2.00 x |");
-    assertHas(report.page(), "=== Against the baseline", "| 600 | 400, baseline | 1.50 x |");
+    assertHas(report.summary(), "| 600 | 300, jgroups-raft | 2.00 x |");
+    assertHas(report.page(), "### Against the baseline", "| 600 | 400, baseline | 1.50 x |");
   }
 
   @Test
@@ -127,37 +116,24 @@ class ReportTest {
       "ms, rafty-vertx on Java 25 | 500 | 2500, baseline | 5.00 x");
     assertEquals(List.of(2, 2), List.of(page.split("777").length, page.split("444").length), page);
 
-    String published = new Report(results.withoutBaseline()).page();
+    String published = new Report(results.forPublication()).page();
     assertHas(published, "| 777, 100 groups |", "| 444 |");
     assertFalse(published.contains("baseline"), published);
   }
 
   @Test
+  void bothServicesAreComparedWithTheServiceOfTheBaseline() {
+    Results results = new Results();
+    Map.of(ShopService.CREATE, 300, ShopService.OF, 400, ShopService.OF_BASELINE, 200).forEach((subject, rate) ->
+      results.add(subject, Names.callers(Names.SHOP, 1_024), Sample.of(Metric.PER_SECOND, rate)));
+    assertHas(new Report(results).summary(), "300, Service.create | 200, Service.of of the baseline | 1.50 x",
+      "400, Service.of | 200, Service.of of the baseline | 2.00 x", "300, Service.create | 400, Service.of | 0.75 x");
+  }
+
+  @Test
   void aPublishedCommandNeedsNoBaseline() throws IOException {
     keep("start", Names.START, 900, "`compare parts=start baseline=FOLDER` on Monday.");
-    assertHas(new Report(Results.read(folder).withoutBaseline()).page(), "`start`: `compare parts=start` on Monday.");
-  }
-
-  @Test
-  void readmeHasTheRowsThatPublishWrites() throws IOException {
-    String readme = Files.readString(Path.of("..", "README.md"));
-    String manual = Files.readString(Path.of("..", "src-docs", "_benchmarks.adoc"));
-    for (Row row : new Rows(new Results()).headlines()) {
-      String start = "| " + row.label() + " | ";
-      String line = readme.lines().filter(each -> each.startsWith(start)).findFirst().orElseThrow();
-      assertTrue(manual.contains(line.substring(0, line.indexOf(" |", start.length()))), line);
-    }
-  }
-
-  @Test
-  void onlyTheTextBetweenTheMarksIsReplaced() {
-    assertEquals("before\n" + BEGIN + "new\n" + END + "after",
-      Report.between("before\n" + BEGIN + "old\n" + END + "after", "new\n"));
-  }
-
-  @Test
-  void aPageWithoutMarksIsNotTouched() {
-    assertThrows(IllegalArgumentException.class, () -> Report.between("no marks", "new"));
+    assertHas(new Report(Results.read(folder).forPublication()).page(), "`start`: `compare parts=start` on Monday.");
   }
 
   @Test

@@ -1,0 +1,54 @@
+package io.rafty.vertx.benchmarks.report;
+
+import io.rafty.vertx.benchmarks.load.Metric;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.text.NumberFormat;
+import java.util.Locale;
+
+/** The one number in a cell of the manual or README. */
+record Figure(String subject, String name, Metric metric, Statistic statistic) {
+
+  static final String NOT_MEASURED = "–";
+
+  private static final MathContext THREE_DIGITS = new MathContext(3);
+
+  /** How the rounds become one number. Rare events are added up, because their median would hide them. */
+  enum Statistic { MEDIAN, MAXIMUM, TOTAL }
+
+  Figure(String subject, String name, Metric metric) {
+    this(subject, name, metric, Statistic.MEDIAN);
+  }
+
+  boolean wasTried(Results results) {
+    return !results.samples(subject, name).isEmpty();
+  }
+
+  /** True if a round has failed, or a request in a way that no table has a column for. */
+  boolean hasFailures(Results results) {
+    return results.samples(subject, name).stream()
+      .anyMatch(sample -> sample.figures().isEmpty() || sample.get(Metric.FAILURES) > 0);
+  }
+
+  String text(Results results) {
+    Spread rounds = results.of(subject, name, metric);
+    if (!rounds.measured()) {
+      return hasFailures(results) ? "failed" : NOT_MEASURED;
+    }
+    return switch (statistic) {
+      case MEDIAN -> number(rounds.median());
+      case MAXIMUM -> number(rounds.most());
+      case TOTAL -> String.format(Locale.ROOT, "%,.0f", rounds.total());
+    };
+  }
+
+  /** Three significant digits, but at most two decimals. */
+  static String number(double value) {
+    double rounded = BigDecimal.valueOf(value).round(THREE_DIGITS).doubleValue();
+    NumberFormat format = NumberFormat.getNumberInstance(Locale.ROOT);
+    int decimals = rounded == 0 || rounded >= 100 ? 0 : rounded >= 10 ? 1 : 2;
+    format.setMinimumFractionDigits(decimals);
+    format.setMaximumFractionDigits(decimals);
+    return format.format(rounded);
+  }
+}
