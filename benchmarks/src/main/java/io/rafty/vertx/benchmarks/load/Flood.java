@@ -51,7 +51,8 @@ final class Flood {
       never.await(1, TimeUnit.MILLISECONDS);
     }
     return outcomes.failures(elapsedSeconds).with(Metric.OFFERED, sent / elapsedSeconds)
-      .with(Metric.PER_SECOND, succeeded / elapsedSeconds).with(Metric.GENERATOR, used.percentOfCore(used.thread()))
+      .with(Metric.PER_SECOND, succeeded / elapsedSeconds)
+      .with(Metric.GENERATOR, used.percentOfCore((double) used.thread()))
       .with(Metric.OTHER_LOAD, used.otherLoad());
   }
 }
