@@ -130,7 +130,7 @@ class KeyValueClientTest {
         args.set(args.size() - 1, String.valueOf(timeout));
         assertEquals(3, run(args.toArray(String[]::new)));
       } while (text(err).endsWith("could not be reached yet\n"));
-      assertTrue(text(err).matches("the (read|command) was not carried out within " + timeout + " ms; errors:"
+      assertTrue(text(err).matches("the (read|command) was not executed within " + timeout + " ms; errors:"
         + " localhost:" + port + " could not be reached: .*\n"), text(err));
     }
   }

@@ -108,7 +108,7 @@ final class Call {
 
   /** The timeout is over. This does not count as a failure of the server: the timeout may be very short. */
   private void timedOut() {
-    current.ifPresent(server -> note(server, sent ? "has not answered yet" : "could not be reached yet"));
+    current.ifPresent(server -> note(server, sent ? "has not responded yet" : "could not be reached yet"));
     giveUpAttempt();
     giveUp();
   }
@@ -161,7 +161,7 @@ final class Call {
       return;
     }
     giveUpAttempt();
-    failed(server, sent ? HttpResponses.unclear("has not answered within " + core.attemptTimeout() + " ms")
+    failed(server, sent ? HttpResponses.unclear("did not respond within " + core.attemptTimeout() + " ms")
       : HttpResponses.refused("could not be reached within " + core.attemptTimeout() + " ms", 0));
   }
 
@@ -307,15 +307,15 @@ final class Call {
 
   private void giveUp() {
     end(Future.failedFuture(uncertain
-      ? unknown("may have been applied, but was not answered within " + timeout + " ms")
+      ? unknown("may have been applied, but no response arrived within " + timeout + " ms")
       : rejected(latest.map(RejectedException::reason).orElse(message.isCommand() ? Reason.NO_LEADER
-        : Reason.NOT_CONFIRMED), "was not carried out within " + timeout + " ms")));
+        : Reason.NOT_CONFIRMED), "was not executed within " + timeout + " ms")));
   }
 
   /** Ends the call because the client is closed. */
   void close() {
     giveUpAttempt();
-    String what = "was under way when the client was closed";
+    String what = "was in progress when the client was closed";
     end(Future.failedFuture(uncertain ? unknown("may have been applied: it " + what)
       : rejected(Reason.STOPPED, what)));
   }

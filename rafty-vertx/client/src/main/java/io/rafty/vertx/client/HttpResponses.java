@@ -73,7 +73,7 @@ final class HttpResponses {
         head.index());
     }
     return head.type().startsWith(message.answerType()) ? new Answered(body, head.index())
-      : unclear("answered 200 with content of type '" + head.type() + "', not " + message.answerType()
+      : unclear("responded with status 200 and content type '" + head.type() + "', not " + message.answerType()
         + ": is it a rafty-vertx server?");
   }
 
@@ -99,7 +99,7 @@ final class HttpResponses {
       return permanent(status == 501 ? new UnsupportedOperationException(what) : new QueryFailedException(what));
     }
     if (status >= 400 && status < 500 && !GIVEN_UP.contains(status)) {
-      return refused("answered " + status + ", but not as a rafty-vertx server does: is the path right?", pause);
+      return refused("responded with status " + status + ", but not like a rafty-vertx server: check the path", pause);
     }
     return new Failed(new UnknownOutcomeException(error.isEmpty() ? "answered " + status : what), false,
       text(json, "reason").startsWith(FixedLimits.RESULT_TOO_LARGE), Optional.empty(), pause);

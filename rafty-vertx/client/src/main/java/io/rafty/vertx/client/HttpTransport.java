@@ -86,7 +86,7 @@ final class HttpTransport implements Transport {
 
   /** Vert.x itself is being closed. */
   private static Failed closed(IllegalStateException why) {
-    return HttpResponses.permanent(new RejectedException(Reason.STOPPED, "was not asked: " + why.getMessage()));
+    return HttpResponses.permanent(new RejectedException(Reason.STOPPED, "was not contacted: " + why.getMessage()));
   }
 
   @Override
@@ -182,7 +182,7 @@ final class HttpTransport implements Transport {
 
     @Override
     public void lost(String why) {
-      end(HttpResponses.unclear("was lost: " + why));
+      end(HttpResponses.unclear("did not respond: " + why));
     }
 
     private void end(AttemptResult reply) {
@@ -246,7 +246,7 @@ final class HttpTransport implements Transport {
     }
 
     private Failed tooLarge() {
-      String what = "answered with more than the " + options.getMaxAnswerBytes()
+      String what = "responded with more than the " + options.getMaxAnswerBytes()
         + " bytes that option 'maxAnswerBytes' allows";
       return new Failed(message.isCommand() ? new UnknownOutcomeException(what)
         : new RejectedException(Reason.TOO_LARGE, what), !message.isCommand(), true, Optional.empty(), 0);

@@ -70,10 +70,11 @@ final class KnownCluster {
     String id = Objects.toString(json.getValue("clusterId"), "");
     if (!isClusterId(id)) {
       return Optional.of(HttpResponses.refused(json.containsKey("clusterId") ? "belongs to no cluster yet"
-        : "does not name its cluster at /status: is it a rafty-vertx server?", 0));
+        : "does not report a cluster id at /status: is it a rafty-vertx server?", 0));
     }
     if (Boolean.TRUE.equals(json.getValue(FixedLimits.RETIRED))) {
-      return Optional.of(HttpResponses.refused("does not serve beside another cluster: see its status", 0));
+      return Optional.of(HttpResponses.refused("is not serving requests, because it has detected a second cluster:"
+        + " check its status", 0));
     }
     if (clusterId.isEmpty()) {
       clusterId = id;
@@ -85,7 +86,7 @@ final class KnownCluster {
     // the commit index is as good: a command that was not sent yet can only come after it in the log
     long index = Math.max(number(json, "lastApplied"), number(json, "commitIndex"));
     if (index == 0 && json.containsKey("commitIndex")) {
-      return Optional.of(HttpResponses.refused("was just started, and does not know yet what is committed", 0));
+      return Optional.of(HttpResponses.refused("has just started, and does not know its commit index yet", 0));
     }
     if (forCalls) {
       heardAt = now;

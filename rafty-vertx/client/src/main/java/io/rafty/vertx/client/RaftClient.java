@@ -236,7 +236,7 @@ public final class RaftClient {
     if (shared.open.incrementAndGet() > shared.limit) {
       shared.open.decrementAndGet();
       return Future.failedFuture(new RejectedException(Reason.OVERLOADED, shared.limit + " requests are in"
-        + " progress, as many as option 'maxConcurrentRequests' allows: wait until some of them have ended"));
+        + " progress, the maximum that option 'maxConcurrentRequests' allows: retry when some have completed"));
     }
     ClientRequest addressed = machine.isEmpty() ? message : message.machine(machine);
     // called twice: the caller's context may be closed by the time of the answer, and the client's before the call

@@ -23,7 +23,7 @@ final class VertxOptionsCheck {
       check("http.", written, http.toJson());
       return http;
     } catch (ClassCastException e) {
-      throw new IllegalArgumentException("option 'http' is not what Vert.x reads: " + e.getMessage(), e);
+      throw new IllegalArgumentException("option 'http' cannot be parsed by Vert.x: " + e.getMessage(), e);
     }
   }
 

@@ -168,7 +168,7 @@ class ClientCallTest {
     everywhere(world, message -> Optional.empty());
     Future<Buffer> end = world.command(world.client(PlayedWorld.options()), "command");
     assertInstanceOf(UnknownOutcomeException.class, end.cause());
-    assertTrue(end.cause().getMessage().contains("has not answered"), end.cause()::getMessage);
+    assertTrue(end.cause().getMessage().contains("did not respond within"), end.cause()::getMessage);
     assertEquals(10_000, world.took);
     assertEquals(3, world.arrived.stream().map(Arrived::server).distinct().count(), world.arrived::toString);
   }

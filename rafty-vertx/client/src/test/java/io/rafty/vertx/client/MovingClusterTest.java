@@ -102,7 +102,7 @@ class MovingClusterTest {
     start(1, PlayedWorld.options());
     swap();
     world.ownStatus.forEach((removed, status) -> status.put("address", removed.replace(":1", ":2")));
-    assertTrue(answer().contains("was not carried out"));
+    assertTrue(answer().contains("was not executed"));
     world.ownStatus.forEach((removed, status) -> status.put("address", removed));
     assertEquals("new", answer());
   }
