@@ -96,8 +96,8 @@ abstract sealed class AbstractServiceMachine<S, E> implements StateMachine permi
 
   void requireVersion(int version) {
     if (version > service.version()) {
-      throw new IllegalStateException("all members have had version " + version + " of '" + service.name()
-        + "', but this server has version " + service.version() + ": upgrade it");
+      throw new IllegalStateException("all members have reached version " + version + " of '" + service.name()
+        + "', but this server has version " + service.version() + ": upgrade this server");
     }
   }
 

@@ -48,8 +48,8 @@ final class ChangesResponse {
     if (cluster.equals(Configuration.NO_CLUSTER)) {
       response.endUnavailable();
     } else if (id.group(2) != null && !id.group(2).equals(response.history)) {
-      node.lastChange().onComplete(last -> response.endLost(last, "the changes are those of another cluster, perhaps"
-        + " since a backup was restored: read the state again"), response::end);
+      node.lastChange().onComplete(last -> response.endLost(last, "the event id belongs to another cluster, perhaps"
+        + " because a backup was restored: read the state again"), response::end);
     } else {
       (given == null ? node.lastChange() : Future.succeededFuture(Long.valueOf(id.group(1)))).onComplete(after ->
         response.pump(after, node.machine().changes(after, Codec.of(Function.identity(), events::forHttp))),

@@ -127,7 +127,7 @@ final class Consumers<E> {
   /** Calls the consumer on a worker thread: one that blocks an event loop would stop each leader in turn. */
   Future<?> call(String name, String event, String idempotencyKey) {
     if (!invocations.getOrDefault(name, Future.succeededFuture()).isComplete()) {
-      return Future.failedFuture(new IllegalStateException("its previous call has not returned yet"));
+      return Future.failedFuture(new IllegalStateException("the consumer's previous call has not returned yet"));
     }
     E decoded = decode(event);
     Callable<Future<?>> invoke = () -> Objects.requireNonNull(Objects.requireNonNull(service.consumers().get(name))

@@ -109,8 +109,8 @@ final class HandlerEvaluator<S, E> {
     // a rejected timer would be lost
     if (timer.isEmpty() && keepsEvents(effects) && consumers.rejects(command, ledger, eventBytes)) {
       throw new RetryLater(
-        "the events that consumers have not handled have reached their memory limit: retry later. The"
-        + " condition consumer-behind of the leader names the consumer");
+        "the backlog of events that consumers have not handled has reached its memory limit: retry later. The leader's"
+        + " condition consumer-behind shows which consumer is behind");
     }
     Buffer logged = timer.isPresent() ? NO_RESULT : result;
     // encoding copies a collection that the handler has stored in a second place

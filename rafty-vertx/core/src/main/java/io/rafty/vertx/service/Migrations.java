@@ -112,8 +112,8 @@ final class Migrations<S, E> {
     Definition<S, E> migration = service.migrations().get(version);
     CollectionTraversal elements = migration == null ? null : migration.traverse(store, service);
     if (elements == null || running.filter(begun -> !begun.source().equals(elements.path())).isPresent()) {
-      throw new UnstorableException("it has begun to visit '" + running.orElseThrow().source() + "', but this code has"
-        + " no such migration: deploy a version that finishes it");
+      throw new UnstorableException("a migration of '" + running.orElseThrow().source() + "' is in progress, but this"
+        + " code has no such migration: deploy a version that finishes it");
     }
     running.ifPresent(begun -> elements.resumeAfter(begun.after()));
     int mark = store.mark();

@@ -267,7 +267,7 @@ public final class Service<S, E> {
     SortedMap<Integer, Migrations.Definition<S, E>> more = new TreeMap<>(tasks.migrations);
     if (inVersion < 1 || more.put(inVersion, migration) != null) {
       throw new IllegalArgumentException("a migration cannot have version " + inVersion + ": give each migration a"
-        + " version of its own, from 1 on. One deploy may raise the version by several steps");
+        + " unique version, starting at 1. One deployment may raise the version by several steps");
     }
     return new Service<>(types, commands, queries, new Tasks<>(tasks.consumers, more), Math.max(version, inVersion),
       keptBytes, warnings);

@@ -52,7 +52,7 @@ final class TransactionMachine<S, E> extends AbstractServiceMachine<S, E> implem
   Object state() {
     if (restoring) {
       throw new RejectedException(RejectedException.Reason.STOPPED, "this server is restoring a snapshot, and has no"
-        + " state meanwhile: ask another server");
+        + " state until that completes: send the request to another server");
     }
     return store.state();
   }

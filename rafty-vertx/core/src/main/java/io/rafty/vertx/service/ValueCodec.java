@@ -34,8 +34,8 @@ public final class ValueCodec {
     Objects.requireNonNull(format, "format");
     Objects.requireNonNull(parse, "parse");
     if (Shapes.isBuiltIn(type)) {
-      throw new IllegalArgumentException(type.getTypeName() + " needs no codec: for another format, wrap it in a"
-        + " record, and give that the codec");
+      throw new IllegalArgumentException(type.getTypeName() + " has a built-in format, and cannot have a codec: wrap it"
+        + " in a record, and register the codec for that record");
     }
     String returnedNull = "the codec of " + type.getName() + " has returned null";
     return new ValueCodec(type, new TypeSettings.TextForm(

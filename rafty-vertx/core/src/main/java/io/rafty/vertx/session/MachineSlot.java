@@ -110,7 +110,7 @@ final class MachineSlot {
     try {
       transactions().applyWrites(clusterMillis, writes);
     } catch (IllegalArgumentException | CommandFailedException e) {
-      throw new OutdatedException("this server needs another version: the leader has written what " + describe()
+      throw new OutdatedException("this server needs another version: the leader has written data that " + describe()
         + " in version " + version + " cannot store: " + e.getMessage(), e);
     }
     lastTransaction = index;
@@ -142,8 +142,8 @@ final class MachineSlot {
   void reach(int all) {
     reached = all;
     objection = Guard.run(() -> machine.versionReached(all)).map(thrown -> all > version
-      ? new OutdatedException("this server needs a newer version: all members have had version " + all + " of "
-        + describe() + ", but this one has " + version, thrown)
+      ? new OutdatedException("this server needs a newer version: all members have reached version " + all + " of "
+        + describe() + ", but this server has version " + version, thrown)
       : new IllegalStateException("versionReached(" + all + ") of " + describe() + " has failed: " + thrown, thrown));
   }
 
@@ -208,7 +208,7 @@ final class MachineSlot {
     if (stale) {
       throw new IllegalStateException("the leader's snapshot has no state for " + describe() + ", so its old state"
         + " cannot be replaced: run 'rafty snapshot', and start this server again. If that state is in a database,"
-        + " first move that and the data folder aside");
+        + " first move the database and the data folder aside");
     }
   }
 

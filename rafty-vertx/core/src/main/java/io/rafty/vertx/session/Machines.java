@@ -64,8 +64,8 @@ public final class Machines {
   MachineSlot get(String name) {
     MachineSlot found = stateless || name.isEmpty() ? unnamed : byName.get(name);
     if (found == null) {
-      throw new IllegalStateException("this server has no state machine '" + name + "', but others have used it: start"
-        + " this server with a version that has it");
+      throw new IllegalStateException("this server has no state machine '" + name + "', but other servers have used it:"
+        + " start this server with a version that has it");
     }
     return found;
   }

@@ -32,7 +32,7 @@ public record SessionId(long high, long low) {
     try {
       return Buffer.buffer(MessageDigest.getInstance("SHA-256").digest(bytes));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("this JVM does not provide SHA-256", e);
     }
   }
 }

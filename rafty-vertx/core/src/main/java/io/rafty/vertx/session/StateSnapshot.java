@@ -46,7 +46,7 @@ final class StateSnapshot {
 
   private static Future<Void> named(Cut cut, int left, Restorer restorer) {
     if (left < 0) {
-      throw new IllegalStateException("the snapshot has " + left + " states");
+      throw new IllegalStateException("the snapshot has an invalid number of states: " + left);
     }
     if (left == 0) {
       return Future.succeededFuture();
@@ -119,7 +119,8 @@ final class StateSnapshot {
     private Future<Buffer> some(int most) {
       if (position == held.length()) {
         return source.next().compose(piece -> {
-          held = piece.orElseThrow(() -> new IllegalStateException("the snapshot ends within its states"));
+          held = piece.orElseThrow(() -> new IllegalStateException("the snapshot is truncated: it ends in the middle of"
+            + " a state"));
           position = 0;
           return some(most);
         });

@@ -46,7 +46,7 @@ final class TableSnapshot {
     Reader reader = new Reader(index);
     return chunks.forEachWhile(reader::take).map(read -> {
       if (!reader.over) {
-        throw new IllegalStateException("the snapshot ends within its sessions");
+        throw new IllegalStateException("the snapshot is truncated: it ends in the middle of the sessions");
       }
       Buffer begun = reader.rest();
       return new Parts(reader.table, reader.notes, reader.whole,

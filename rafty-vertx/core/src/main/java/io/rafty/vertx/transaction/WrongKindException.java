@@ -10,8 +10,8 @@ public final class WrongKindException extends IllegalStateException {
 
   /** Creates the failure of a server that does, or does not, use {@code Service.create} for that state machine. */
   public WrongKindException(String name, boolean usesCreate) {
-    super(usesCreate ? "this server runs '" + name + "' with Service.create, but its data was written without: start it"
-      + " with the state machine that it had before, such as Service.of. " + MIGRATION
+    super(usesCreate ? "this server runs '" + name + "' with Service.create, but its data was not written by"
+      + " Service.create: start this server with the state machine that it had before, such as Service.of. " + MIGRATION
       : "the data of '" + name + "' was written by Service.create: start this server with Service.create. There is no"
       + " way back to Service.of, except through the data from before the move. " + MIGRATION);
   }

@@ -257,7 +257,8 @@ class ValueTypesTest {
       "FinalField.names is final", () -> Service.create("a", Shelf.class, FinalField.class),
       "java.util.Currency cannot be stored in Data.updated", () -> Service.create("a", Data.class),
       "two codecs", () -> Service.create("a", Shelf.class, Void.class, CODECS[0], CODECS[0]),
-      "needs no codec", () -> ValueCodec.create(Instant.class, Instant::toString, Instant::parse))
+      "has a built-in format, and cannot have a"
+        + " codec", () -> ValueCodec.create(Instant.class, Instant::toString, Instant::parse))
       .forEach((words, definition) -> {
         String message = assertThrows(IllegalArgumentException.class, definition::run).getMessage();
         assertTrue(message.contains(words), message);

@@ -101,8 +101,8 @@ record JacksonAnnotations(boolean replaying, Consumer<String> unsupported) {
     if (!replaying) {
       return new JsonNames(stored, http, aliases, hidden, readOnly);
     } else if (readOnly || !http.equals(field.getName())) {
-      unsupported.accept("with Service.of, a body can always set " + place + ", and responses do not rename it: move to"
-        + " Service.create for the full effect of its Jackson annotation");
+      unsupported.accept("with Service.of, a request body can always set " + place + ", and responses do not rename it:"
+        + " move to Service.create for the full effect of its Jackson annotation");
       aliases.add(http);
     }
     return new JsonNames(stored, field.getName(), aliases, hidden, false);

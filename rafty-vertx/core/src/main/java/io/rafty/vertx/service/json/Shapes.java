@@ -131,7 +131,7 @@ public final class Shapes {
   /** The type argument with which a class implements a generic interface. */
   public static Type argument(Class<?> type, Class<?> generic) {
     return Generics.argumentsFor(type, generic).stream().findFirst().orElseThrow(() -> new IllegalArgumentException(
-      type.getName() + " names no type for its result: let it implement " + generic.getSimpleName() + "<Void>, for"
+      type.getName() + " does not declare its result type: make it implement " + generic.getSimpleName() + "<Void>, for"
         + " example"));
   }
 
